@@ -49,6 +49,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -257,14 +259,32 @@ class StreamRestoreIT {
 
     /** Crashes after the first change that no earlier run has made. Returns true if there is none. */
     private static boolean restoreWithCrash(String stream, String from, Set<Object> changes) throws IOException {
-        ClusterCalls real = ClusterCalls.of(client);
-        ClusterCalls crashing = new ClusterCalls(new ClusterCalls.Transport() {
-            @Override
-            public <Q, A> A idempotent(MethodDescriptor<Q, A> method, Q request) {
-                A response = real.call(method, request);
-                if (!method.getFullMethodName().contains("/Describe") && changes.add(request)) {
+        try {
+            restoreObserved(stream, stream, from, request -> {}, request -> {
+                if (changes.add(request)) {
                     throw new Crash();
                 }
+            });
+            return true;
+        } catch (Crash crash) {
+            return false;
+        }
+    }
+
+    /** Restores a plain stream, and passes on each request for a change before it is sent and after it has succeeded. */
+    private static void restoreObserved(
+            String stream, String name, String from, Consumer<Object> before, Consumer<Object> after)
+            throws IOException {
+        ClusterCalls real = ClusterCalls.of(client);
+        ClusterCalls observed = new ClusterCalls(new ClusterCalls.Transport() {
+            @Override
+            public <Q, A> A idempotent(MethodDescriptor<Q, A> method, Q request) {
+                if (method.getFullMethodName().contains("/Describe")) {
+                    return real.call(method, request);
+                }
+                before.accept(request);
+                A response = real.call(method, request);
+                after.accept(request);
                 return response;
             }
 
@@ -276,7 +296,7 @@ class StreamRestoreIT {
         StreamRestore restore = new StreamRestore(
                 new StreamRestore.Request(stream, 0, "", Optional.empty(), Set.of()),
                 new TargetStream(
-                        crashing, stream, Await.LIMIT, cluster.environment().time(), notice -> {}),
+                        observed, name, Await.LIMIT, cluster.environment().time(), notice -> {}),
                 new StreamRestore.Context(
                         new TerminalNarrator(CommandContext.system(cluster.environment()), Verbosity.QUIET),
                         warning -> {},
@@ -287,10 +307,99 @@ class StreamRestoreIT {
                         directory.resolve("scratch")));
         try (BackupPlace place = new PlaceOptions().open(from)) {
             restore.run(place);
-            return true;
-        } catch (Crash crash) {
-            return false;
         }
+    }
+
+    /** Returns an observer that acts at one change, of which the first has the number 1. */
+    private static Consumer<Object> atChange(int number, Runnable action) {
+        AtomicInteger seen = new AtomicInteger();
+        return request -> {
+            if (seen.incrementAndGet() == number) {
+                action.run();
+            }
+        };
+    }
+
+    /** Returns the backup of a new stream with one record. */
+    private static String backUpOneRecord(String stream) throws IOException {
+        cluster.streams().create(stream);
+        cluster.streams().put(stream, "key", "entry");
+        return backUp(directory.resolve(stream).toString());
+    }
+
+    @Test
+    void overlappingRunsReportWhatBecameOfTheStream() throws Exception {
+        String place = backUpOneRecord("twice");
+
+        // The changes are the creation, the records, the gap, the settings and the promotion.
+        for (int change = 5; change >= 1; change--) {
+            String name = "twice-" + change;
+            Consumer<Object> overtake = atChange(
+                    change,
+                    () -> assertThat(restore("twice", place, "--as", name)).startsWith("0: "));
+            if (change == 1) {
+                assertThatThrownBy(() -> restoreObserved("twice", name, place, overtake, request -> {}))
+                        .hasMessageContaining("--as");
+            } else {
+                restoreObserved("twice", name, place, overtake, request -> {});
+            }
+            assertThat(cluster.streams().texts(name)).containsExactly("entry");
+        }
+    }
+
+    @Test
+    void overlappingDeletionIsNeverASuccess() throws Exception {
+        String place = backUpOneRecord("dropped");
+        String name = "dropped-back";
+        Consumer<Object> delete = atChange(4, () -> {
+            client.admin().deleteStream(name);
+            client.admin().awaitDeleted(name, Await.LIMIT);
+        });
+
+        assertThatThrownBy(() -> restoreObserved(
+                        "dropped",
+                        name,
+                        place,
+                        delete,
+                        request -> client.admin().awaitActive(name, Await.LIMIT)))
+                .hasMessageContaining("was deleted");
+
+        assertUnfinished(name);
+        assertThat(restore("dropped", place, "--as", name)).startsWith("0: ");
+        assertThat(cluster.streams().texts(name)).containsExactly("entry");
+    }
+
+    @Test
+    void aLaterRunDoesNotIgnoreItsKey() throws Exception {
+        String place = backUpOneRecord("plain");
+        Consumer<Object> crash = request -> {
+            throw new Crash();
+        };
+        assertThatThrownBy(() -> restoreObserved("plain", "plain-back", place, request -> {}, crash))
+                .isInstanceOf(Crash.class);
+
+        for (int run = 0; run < 2; run++) {
+            assertThat(restore("plain", place, "--as", "plain-back", "--key", "millrace"))
+                    .startsWith("1: ")
+                    .contains("without encryption");
+            assertThat(restore("plain", place, "--as", "plain-back")).startsWith("0: ");
+            assertThat(restore("plain", place, "--as", "plain-keyed", "--key", "millrace"))
+                    .startsWith("0: ");
+        }
+        assertThat(client.encryption().keyId("plain-keyed")).contains("millrace");
+    }
+
+    @Test
+    void aLaterRunDoesNotVouchForAStreamThatWasCompactedSince() throws Exception {
+        createTopic("stock", 1, Map.of("remote.storage.enable", "false"));
+        cluster.streams().put("stock", "key", "entry");
+        String place = backUp(directory.resolve("stock").toString());
+        assertThat(restore("stock", place, "--as", "stock-back")).startsWith("0: ");
+        client.topics().configure("stock-back", Map.of("cleanup.policy", "compact"), List.of());
+
+        assertThat(restore("stock", place, "--as", "stock-back"))
+                .startsWith("1: ")
+                .contains("compacted", "--as");
     }
 
     @Test
@@ -480,6 +589,15 @@ class StreamRestoreIT {
                 .contains("shardId-000000000000", "Nothing was changed");
 
         assertThat(exists("copy")).isFalse();
+        assertThat(Commands.millrace(
+                        cluster,
+                        "topic",
+                        "describe",
+                        "ledger",
+                        "--access-key",
+                        key.key().id() + ":" + key.secret()))
+                .as("a caller who may not ask about restores")
+                .startsWith("0: ");
         assertThat(cluster.streams().texts("ledger")).containsExactly("entry");
     }
 

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  *
  * @param streamUid the UID that the stream has in the backup
  * @param startedMillis when the restore began, which tells two restores of the same backup apart
- * @param backupName the last part of the backup's location
+ * @param backupName the last folder of the backup's location
  */
 record RestoreMark(String manifestHash, long streamUid, long startedMillis, String backupName) {
 
@@ -22,9 +22,15 @@ record RestoreMark(String manifestHash, long streamUid, long startedMillis, Stri
     private static final int MAX_NAME = 255;
 
     static RestoreMark of(Backup backup, long streamUid, long nowMillis) {
-        String name = backup.location().replaceFirst("/+$", "").replaceFirst("(?s).*/", "");
+        String name = folderOf(backup.location());
         return new RestoreMark(
                 backup.manifestHash(), streamUid, nowMillis, name.substring(0, Math.min(name.length(), MAX_NAME)));
+    }
+
+    /** Returns the last folder of a location. An address in Azure may end with options, which may contain paths. */
+    static String folderOf(String location) {
+        String path = location.startsWith("azure://") ? location.replaceFirst("(?s)\\?.*", "") : location;
+        return path.replaceFirst("/+$", "").replaceFirst("(?s).*/", "");
     }
 
     /** Returns empty for a stream that was not restored, or that belongs to a mirror now. */

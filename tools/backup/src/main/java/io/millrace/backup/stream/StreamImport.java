@@ -2,6 +2,8 @@ package io.millrace.backup.stream;
 
 import io.millrace.backup.stream.TargetStream.State;
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.ShardId;
 import io.millrace.mirror.Parallel;
 import io.millrace.proto.api.v1.FollowSourceRequest;
@@ -36,20 +38,23 @@ final class StreamImport {
     private final BackupRecords records;
     private final TargetStream target;
     private final RestoreMark mark;
+    private final String keyId;
 
     /** Ends the read of a shard that another run has moved on. */
     private static final class Overtaken extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
-    StreamImport(BackedUpStream stream, BackupRecords records, TargetStream target, RestoreMark mark) {
+    /** @param keyId the master key of the restored stream, or empty if it need not be encrypted */
+    StreamImport(BackedUpStream stream, BackupRecords records, TargetStream target, RestoreMark mark, String keyId) {
         this.stream = stream;
         this.records = records;
         this.target = target;
         this.mark = mark;
+        this.keyId = keyId;
     }
 
-    void create(String keyId) {
+    void create() {
         var unused = target.follow(request()
                 .setSettings(RestoredSettings.whileUnfinished(stream.layout().getSettings()).toBuilder()
                         .setEncryptionKeyId(keyId)));
@@ -57,6 +62,22 @@ final class StreamImport {
 
     /** @param progress gets the sizes of the parts that are stored, on any of the threads */
     void fill(Executor threads, LongConsumer progress) throws IOException {
+        try {
+            importRecords(threads, progress);
+        } catch (MillraceException e) {
+            requireFinishedByAnotherRun(e);
+        }
+    }
+
+    /** A stream rejects the calls of a run as soon as another run has made it writable. */
+    private void requireFinishedByAnotherRun(MillraceException failure) {
+        if (failure.code() != ErrorCode.RESOURCE_IN_USE
+                || RestoreMark.isUnfinished(target.state(mark).layout())) {
+            throw failure;
+        }
+    }
+
+    private void importRecords(Executor threads, LongConsumer progress) throws IOException {
         while (true) {
             State state = target.state(mark);
             if (!RestoreMark.isUnfinished(state.layout())) {
@@ -77,8 +98,8 @@ final class StreamImport {
     }
 
     private void requireEncryption(StreamLayout copy) {
-        if (!stream.keyId().isEmpty() && copy.getSettings().getEncryptionKeyId().isEmpty()) {
-            throw CommandFailure.refused("The records of the backup are encrypted, but stream '" + target.name()
+        if (!keyId.isEmpty() && copy.getSettings().getEncryptionKeyId().isEmpty()) {
+            throw CommandFailure.refused("The restored records must be encrypted, but stream '" + target.name()
                     + "' is not. Run 'millrace stream encrypt " + target.name() + "'.");
         }
     }
@@ -92,7 +113,9 @@ final class StreamImport {
         if (copied.isEmpty()) {
             return false;
         }
-        StreamLayout after = target.follow(request().addAllCopiedShards(copied));
+        StreamLayout after = target.change(
+                state,
+                request().addAllCopiedShards(copied).setSettings(state.layout().getSettings()));
         return !after.getReady() || after.getShardsCount() != state.layout().getShardsCount();
     }
 
@@ -116,6 +139,15 @@ final class StreamImport {
             return filled;
         }
         requireComplete(filled);
+        try {
+            makeWritable(filled, settings);
+        } catch (MillraceException e) {
+            requireFinishedByAnotherRun(e);
+        }
+        return target.state(mark);
+    }
+
+    private void makeWritable(State filled, MirroredSettings settings) {
         long gap = mark.gap(stream.backup());
         Map<Integer, Long> ends = new TreeMap<>();
         for (SourceShard shard : records.shards()) {
@@ -124,9 +156,10 @@ final class StreamImport {
                 appendGap(filled, shard, gap);
             }
         }
-        var unused = target.follow(request().setSettings(settings));
+        String currentKey = filled.layout().getSettings().getEncryptionKeyId();
+        var unused =
+                target.change(filled, request().setSettings(settings.toBuilder().setEncryptionKeyId(currentKey)));
         target.promote(ends, gap);
-        return target.state(mark);
     }
 
     private void appendGap(State state, SourceShard shard, long gap) {

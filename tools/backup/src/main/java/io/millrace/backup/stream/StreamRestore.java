@@ -9,7 +9,9 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.encryption.MasterKeys;
+import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.TopicInfo;
 import io.millrace.mirror.Parallel;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.objectstore.Place;
@@ -102,6 +104,7 @@ public final class StreamRestore {
         if (earlier.isEmpty()) {
             requirePolicyDecision(stream);
         }
+        existing.ifPresent(this::requireChosenKey);
         StreamKeys keys = new StreamKeys(stream, context.masterKeys());
         keys.check();
         try (ScratchDirectory scratch = ScratchDirectory.in(context.scratch());
@@ -113,7 +116,7 @@ public final class StreamRestore {
             BackupRecords records = new BackupRecords(stream, groups, objects, keys, losses, context.warnings());
             Optional<State> state = earlier.map(target::state);
             if (state.isPresent() && !RestoreMark.isUnfinished(state.get().layout())) {
-                confirm(records, state.get());
+                confirm(stream, records, state.get());
             } else {
                 restore(stream, records, mark, state);
             }
@@ -140,6 +143,16 @@ public final class StreamRestore {
                 + ". Name that stream and backup to continue, or choose another name with --as.");
     }
 
+    /** Only a new stream takes a key, and the records that it has already are not encrypted again. */
+    private void requireChosenKey(StreamLayout existing) {
+        String keyId = existing.getSettings().getEncryptionKeyId();
+        if (!request.keyId().isEmpty() && !request.keyId().equals(keyId)) {
+            throw CommandFailure.refused("Stream '" + target.name() + "' already exists "
+                    + (keyId.isEmpty() ? "without encryption" : "with the master key " + keyId) + ", so --key "
+                    + request.keyId() + " cannot apply to it. Leave out --key, or choose another name with --as.");
+        }
+    }
+
     private void requirePolicyDecision(BackedUpStream stream) throws IOException {
         if (stream.hasDeny() && !has(Option.WITHOUT_POLICY)) {
             throw CommandFailure.refused("Stream '" + stream.name()
@@ -150,12 +163,22 @@ public final class StreamRestore {
     }
 
     /** A run may have been killed after its last step. */
-    private void confirm(BackupRecords records, State state) {
+    private void confirm(BackedUpStream stream, BackupRecords records, State state) {
         if (!records.shards().stream().allMatch(shard -> StreamImport.hasRecords(state, shard))) {
             throw exists(", and has deleted records since it was restored from this backup");
         }
+        if (isCleaned(state.layout()) && !isCleaned(stream.layout())) {
+            throw exists(", and has become a compacted topic since it was restored from this backup");
+        }
         requireNoLoss(state);
-        narrator.result("Stream '" + target.name() + "' has already been restored from this backup.");
+        narrator.result(
+                "Stream '" + target.name() + "' has already been restored from this backup, so nothing was changed."
+                        + " To get records that were erased or compacted since then, choose another name with --as.");
+    }
+
+    private static boolean isCleaned(StreamLayout stream) {
+        return TopicInfo.NONE.withConfigs(stream.getSettings().getConfigsMap()).isCompacted()
+                && !stream.getSettings().getCleaningUnconfirmed();
     }
 
     private void restore(BackedUpStream stream, BackupRecords records, RestoreMark mark, Optional<State> begun)
@@ -174,9 +197,10 @@ public final class StreamRestore {
             rehearse(records, start);
             return;
         }
-        StreamImport steps = new StreamImport(stream, records, target, mark);
+        String keyId = request.keyId().isEmpty() ? stream.keyId() : request.keyId();
+        StreamImport steps = new StreamImport(stream, records, target, mark, keyId);
         if (begun.isEmpty()) {
-            steps.create(request.keyId().isEmpty() ? stream.keyId() : request.keyId());
+            create(steps);
         } else {
             narrator.say("Continuing the restore that began at " + Instant.ofEpochMilli(mark.startedMillis()) + ".");
         }
@@ -198,6 +222,18 @@ public final class StreamRestore {
         requireNoLoss(finished);
         narrator.result("Stream '" + target.name() + "' is restored and accepts writes. " + cost(records)
                 + " New records skip " + Human.count(mark.gap(stream.backup()), "offset") + ".");
+    }
+
+    /** The cluster would explain a name that was taken meanwhile in the terms of mirrors. */
+    private void create(StreamImport steps) {
+        try {
+            steps.create();
+        } catch (MillraceException e) {
+            if (e.code() == ErrorCode.RESOURCE_IN_USE && target.find().isPresent()) {
+                throw exists(", because a client or another restore has just created it");
+            }
+            throw e;
+        }
     }
 
     /** The newest backup is often from after the accident. */

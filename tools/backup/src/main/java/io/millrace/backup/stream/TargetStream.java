@@ -91,6 +91,17 @@ public final class TargetStream {
         return patiently(() -> Optional.of(calls.call(MirrorStreamServiceGrpc.getFollowSourceMethod(), call)));
     }
 
+    /** Changes a stream. The cluster creates one that is missing, so the request must have the settings for that case too. */
+    StreamLayout change(State state, FollowSourceRequest.Builder request) {
+        StreamLayout after = follow(request);
+        if (after.getStreamUid() != state.layout().getStreamUid()) {
+            throw CommandFailure.refused(
+                    "Stream '" + name
+                            + "' was deleted while it was being restored, and the restore has created it again without records.");
+        }
+        return after;
+    }
+
     /** Returns false if another run of the same restore has changed the shard. */
     boolean append(State state, int shard, ImportBlocksRequest.Builder request) {
         ImportBlocksRequest call = request.setStreamName(name)
