@@ -214,12 +214,10 @@ public final class BackupCommand implements Callable<Integer> {
 
     private static void verify(Backup made, ServerConfig config, Narrator narrator) throws IOException {
         try {
-            new VerifyJob(config.tier().place(), false, narrator).run(made);
+            new VerifyJob(config.tier().place(), false, true, narrator).run(made);
         } catch (CommandFailure | ObjectStoreException e) {
             throw CommandFailure.refused(
-                    "the new backup could not be verified, so no backup was deleted. If one of its files is corrupt, later backups"
-                            + " inherit that until one is made with --full. The reason: " + e.getMessage(),
-                    e);
+                    "the new backup could not be verified, so no backup was deleted: " + e.getMessage(), e);
         }
     }
 }

@@ -70,7 +70,7 @@ public final class VerifyBackupCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         try (BackupPlace place = places.open(from)) {
             Narrator narrator = new TerminalNarrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
-            new VerifyJob(chosenTier(), readTier, narrator).run(Backup.open(place));
+            new VerifyJob(chosenTier(), readTier, false, narrator).run(Backup.open(place));
             return ExitCode.OK;
         } catch (ObjectStoreException e) {
             throw CommandFailure.refused(String.valueOf(e.getMessage()));

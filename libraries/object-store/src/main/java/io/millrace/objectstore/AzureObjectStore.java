@@ -15,6 +15,7 @@ import com.azure.storage.blob.models.BlobListDetails;
 import com.azure.storage.blob.models.BlobProperties;
 import com.azure.storage.blob.models.BlobStorageException;
 import com.azure.storage.blob.models.CopyStatusType;
+import com.azure.storage.blob.models.DeleteSnapshotsOptionType;
 import com.azure.storage.blob.models.ListBlobsOptions;
 import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
 import java.io.IOException;
@@ -125,9 +126,19 @@ final class AzureObjectStore implements ObjectStore {
                 .isPresent();
     }
 
+    /** A blob cannot be deleted without its snapshots. Not every kind of account knows the option for that. */
     @Override
     public void delete(String key) {
-        var unused = unlessMissing(() -> blob(key).deleteWithResponse(null, null, null, Context.NONE));
+        var unused = unlessMissing(() -> {
+            try {
+                return blob(key).deleteWithResponse(null, null, null, Context.NONE);
+            } catch (BlobStorageException e) {
+                if (!AzureFailures.code(e.getResponse()).equals("SnapshotsPresent")) {
+                    throw e;
+                }
+                return blob(key).deleteWithResponse(DeleteSnapshotsOptionType.INCLUDE, null, null, Context.NONE);
+            }
+        });
     }
 
     private <T> Optional<T> unlessMissing(Supplier<T> call) {

@@ -5,6 +5,7 @@ import com.azure.storage.blob.BlobClient;
 import com.azure.storage.blob.BlobContainerClient;
 import com.azure.storage.blob.models.BlobItem;
 import com.azure.storage.blob.models.BlobListDetails;
+import com.azure.storage.blob.models.BlobStorageException;
 import com.azure.storage.blob.models.ListBlobsOptions;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 record AzureVersions(Supplier<BlobContainerClient> container, AzureFailures failures) {
 
     private static final int PAGE_BLOBS = 1000;
+    private static final int BAD_REQUEST = 400;
 
     /** See {@link ObjectStore#findOldVersions}. */
     ObjectStore.VersionSearch find(String prefix, String position) {
@@ -50,25 +52,37 @@ record AzureVersions(Supplier<BlobContainerClient> container, AzureFailures fail
 
     private Page page(String prefix, String position) {
         return call(() -> {
-            // An account with a hierarchical namespace has no versions, and rejects the full listing.
-            boolean isFlat = !container.get().getAccountInfo(null).isHierarchicalNamespaceEnabled();
-            ListBlobsOptions options = new ListBlobsOptions()
-                    .setPrefix(prefix)
-                    .setMaxResultsPerPage(PAGE_BLOBS)
-                    .setDetails(new BlobListDetails()
-                            .setRetrieveDeletedBlobs(true)
-                            .setRetrieveVersions(isFlat)
-                            .setRetrieveSnapshots(isFlat));
-            PagedResponse<BlobItem> page = container
-                    .get()
-                    .listBlobs(options, position.isEmpty() ? null : position, null)
-                    .iterableByPage()
-                    .iterator()
-                    .next();
-            return new Page(
-                    page.getValue().stream().filter(AzureVersions::isOld).toList(),
-                    Optional.ofNullable(page.getContinuationToken()).filter(marker -> !marker.isEmpty()));
+            try {
+                return page(prefix, position, true);
+            } catch (BlobStorageException e) {
+                // An account with a hierarchical namespace has no versions, and rejects the full listing. Asking for
+                // the
+                // kind of the account would need another role.
+                if (e.getStatusCode() != BAD_REQUEST) {
+                    throw e;
+                }
+                return page(prefix, position, false);
+            }
         });
+    }
+
+    private Page page(String prefix, String position, boolean withVersions) {
+        ListBlobsOptions options = new ListBlobsOptions()
+                .setPrefix(prefix)
+                .setMaxResultsPerPage(PAGE_BLOBS)
+                .setDetails(new BlobListDetails()
+                        .setRetrieveDeletedBlobs(true)
+                        .setRetrieveVersions(withVersions)
+                        .setRetrieveSnapshots(withVersions));
+        PagedResponse<BlobItem> page = container
+                .get()
+                .listBlobs(options, position.isEmpty() ? null : position, null)
+                .iterableByPage()
+                .iterator()
+                .next();
+        return new Page(
+                page.getValue().stream().filter(AzureVersions::isOld).toList(),
+                Optional.ofNullable(page.getContinuationToken()).filter(marker -> !marker.isEmpty()));
     }
 
     private static boolean isOld(BlobItem item) {
@@ -77,12 +91,17 @@ record AzureVersions(Supplier<BlobContainerClient> container, AzureFailures fail
                 || (item.getVersionId() != null && !Boolean.TRUE.equals(item.isCurrentVersion()));
     }
 
-    /** Callers answer {@link Problem#DENIED} with the permissions of S3, so a failure keeps only its message. */
+    /** Callers answer {@link Problem#DENIED} with the permissions of S3, so a failure has its remedy in its message. */
     private <T> T call(Supplier<T> call) {
         try {
             return failures.translate(call);
         } catch (ObjectStoreException e) {
-            throw new ObjectStoreException(String.valueOf(e.getMessage()), e);
+            throw new ObjectStoreException(
+                    e.getMessage()
+                            + (e.problem() == Problem.DENIED
+                                    ? ". Deleting versions needs the role Storage Blob Data Owner"
+                                    : ""),
+                    e);
         }
     }
 }

@@ -129,6 +129,10 @@ class AzureObjectStoreIT extends ObjectStoreContractTest {
         assertThat(objects().deleteOldVersions("snapshots/", "")).contains("");
         assertThat(objects().deleteOldVersions("snapshots/", "")).isEmpty();
         assertThat(objects().exists("snapshots/a")).isTrue();
+
+        unused = blob("snapshots/a").createSnapshot();
+        objects().delete("snapshots/a");
+        assertThat(objects().exists("snapshots/a")).isFalse();
     }
 
     @Test

@@ -293,8 +293,7 @@ class AzureStandInTest {
                 old.set(0, softly ? blob("b", "<VersionId>1</VersionId><Deleted>true</Deleted>") : "");
                 send(exchange, 202, "");
             } else if (query.contains("restype=account")) {
-                exchange.getResponseHeaders().add("x-ms-is-hns-enabled", "false");
-                send(exchange, 200, "");
+                fail(exchange, 403, "AuthorizationPermissionMismatch");
             } else if (query.contains("marker=next")) {
                 assertThat(query).contains("deleted", "versions", "snapshots");
                 list(exchange, "", old.get(0), blob("b", current));
@@ -312,6 +311,19 @@ class AzureStandInTest {
         } else {
             assertThat(store.deleteOldVersions("", "next")).isEmpty();
         }
+    }
+
+    @Test
+    void aHierarchicalAccountIsSearchedForSoftDeletedBlobsOnly() {
+        ObjectStore store = store("", KEY, exchange -> {
+            if (exchange.getRequestURI().getQuery().contains("snapshots")) {
+                fail(exchange, 400, "FeatureNotYetSupportedForHierarchicalNamespaceAccounts");
+            } else {
+                list(exchange, "", blob("a", "<Deleted>true</Deleted>"));
+            }
+        });
+
+        assertThat(store.findOldVersions("", "").found()).isTrue();
     }
 
     @Test

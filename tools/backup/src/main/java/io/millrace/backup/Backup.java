@@ -208,21 +208,37 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
 
     /** Copies a file and checks it on the way; see {@link #bytes(StoredFile)}. */
     public void copy(StoredFile file, OutputStream to) throws IOException {
+        Optional<String> defect = tryToCopy(file, to);
+        if (defect.isPresent()) {
+            throw corrupt(defect.get());
+        }
+    }
+
+    static CommandFailure corrupt(String defect) {
+        return CommandFailure.refused("the backup is corrupt: " + defect);
+    }
+
+    /** Says what is wrong with a file, if it is missing or not as it was written. */
+    Optional<String> defectOf(StoredFile file) throws IOException {
+        return tryToCopy(file, OutputStream.nullOutputStream());
+    }
+
+    private Optional<String> tryToCopy(StoredFile file, OutputStream to) throws IOException {
         String shared = manifest.shared().get(file.name());
         String name = shared == null ? in(folder, file.name()) : shared;
         boolean beside = shared != null && folder.isEmpty();
         String source = place.locate(beside ? "../" + name : name);
-        long bytes;
-        String hash;
-        try (InputStream in = (beside ? place.readBeside(name) : place.read(name))
-                        .orElseThrow(() -> CommandFailure.refused("the backup is corrupt: " + source + " is missing"));
-                DigestInputStream hashing = new DigestInputStream(in, MessageDigests.sha256())) {
-            bytes = hashing.transferTo(to);
-            hash = HexFormat.of().formatHex(hashing.getMessageDigest().digest());
+        Optional<InputStream> found = beside ? place.readBeside(name) : place.read(name);
+        if (found.isEmpty()) {
+            return Optional.of(source + " is missing");
         }
-        if (bytes != file.bytes() || !hash.equals(file.sha256())) {
-            throw CommandFailure.refused("the backup is corrupt: " + source + " has " + bytes + " bytes and SHA-256 "
-                    + hash + " instead of " + file.bytes() + " and " + file.sha256());
+        try (DigestInputStream hashing = new DigestInputStream(found.get(), MessageDigests.sha256())) {
+            long bytes = hashing.transferTo(to);
+            String hash = HexFormat.of().formatHex(hashing.getMessageDigest().digest());
+            return bytes == file.bytes() && hash.equals(file.sha256())
+                    ? Optional.empty()
+                    : Optional.of(source + " has " + bytes + " bytes and SHA-256 " + hash + " instead of "
+                            + file.bytes() + " and " + file.sha256());
         }
     }
 

@@ -95,8 +95,11 @@ public final class BackupJob {
     }
 
     /** Like {@link #run()}. */
-    public Backup run(Options options) throws IOException {
+    public Backup run(Options wanted) throws IOException {
         Optional<Backup> before = Backup.newestAtHand(place, narrator::say);
+        Optional<Backup> corrupt = before.filter(backup -> CorruptBackups.isMarked(place, backup.folder()));
+        corrupt.ifPresent(backup -> narrator.say(backup.location() + " is corrupt, so its files are not reused"));
+        Options options = new Options(wanted.full() || corrupt.isPresent(), wanted.series());
         String folder = NAME.format(began);
         KeptFiles kept = before.filter(
                         backup -> !options.full() && cluster.stoppedAt().isEmpty())

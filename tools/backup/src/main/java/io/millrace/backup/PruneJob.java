@@ -60,6 +60,7 @@ public final class PruneJob {
      */
     public record Result(
             List<String> deleted,
+            int deletedUnfinished,
             int sharedFiles,
             long sharedBytes,
             List<String> unfinished,
@@ -67,7 +68,9 @@ public final class PruneJob {
             boolean overtaken) {
 
         public String summary(boolean dryRun) {
-            return (dryRun ? "would delete " : "deleted ") + Human.count(deleted.size(), "backup") + " and "
+            return (dryRun ? "would delete " : "deleted ") + Human.count(deleted.size(), "backup")
+                    + (deletedUnfinished > 0 ? ", " + Human.count(deletedUnfinished, "unfinished backup") : "")
+                    + " and "
                     + Human.count(sharedFiles, "shared file") + " of " + Human.bytes(sharedBytes);
         }
 
@@ -92,7 +95,7 @@ public final class PruneJob {
     }
 
     /**
-     * Keeps the newest backups.
+     * Keeps the newest backups. Those that are known to be corrupt do not count.
      *
      * @param deleteUnfinished whether to delete the unfinished backups that are older than a complete one
      * @param verified the folder of a backup that must be among those to keep
@@ -108,8 +111,10 @@ public final class PruneJob {
                 complete.add(folder);
             } else if (place.exists(folder + PRUNED)) {
                 old.add(folder);
-            } else {
+            } else if (!isEmpty(folder)) {
                 others.add(folder);
+            } else if (!dryRun) {
+                place.deleteEmptyFolders(folder + "/");
             }
         }
         if (complete.isEmpty()) {
@@ -117,17 +122,22 @@ public final class PruneJob {
                     + "; name the place that the backups were made to");
         }
         Map<String, Long> shared = new HashMap<>(place.files(BackupPlace.SHARED));
-        int firstKept = Math.max(0, complete.size() - keep);
+        List<String> good = complete.stream()
+                .filter(folder -> !CorruptBackups.isMarked(place, folder))
+                .toList();
+        List<String> kept = good.subList(Math.max(0, good.size() - keep), good.size());
+        int firstKept = kept.size() < keep ? 0 : complete.indexOf(kept.get(0));
         String newest = complete.get(complete.size() - 1);
         if (verified.filter(folder -> complete.indexOf(folder) < firstKept).isPresent()) {
             throw CommandFailure.refused("nothing was deleted, because the new backup " + verified.get()
                     + " is not among the newest " + keep + ", which end with " + newest
                     + "; check the clocks of the machines that make backups");
         }
-        for (String folder : complete.subList(firstKept, complete.size())) {
+        for (String folder : kept) {
             checkFiles(Backup.open(place, folder), shared);
         }
         old.addAll(complete.subList(0, firstKept));
+        List<String> deleted = List.copyOf(old);
         for (String folder : others) {
             if (deleteUnfinished && folder.compareTo(newest) < 0 && abandon(folder, newest)) {
                 old.add(folder);
@@ -153,14 +163,23 @@ public final class PruneJob {
         List<String> unfinished = new ArrayList<>();
         for (String folder : shared.isEmpty() ? List.<String>of() : folders()) {
             if (!old.contains(folder)) {
-                Backup.read(place, folder)
-                        .ifPresentOrElse(
-                                backup -> backup.manifest().shared().values().forEach(shared::remove),
-                                () -> unfinished.add(folder));
+                Optional<Backup> backup = Backup.read(place, folder);
+                if (backup.isPresent()) {
+                    backup.get().manifest().shared().values().forEach(shared::remove);
+                } else if (!isEmpty(folder)) {
+                    unfinished.add(folder);
+                }
             }
         }
         if (!unfinished.isEmpty()) {
-            return new Result(old, 0, 0, unfinished, true, unfinished.get(0).compareTo(newest) < 0);
+            return new Result(
+                    deleted,
+                    old.size() - deleted.size(),
+                    0,
+                    0,
+                    unfinished,
+                    true,
+                    unfinished.get(0).compareTo(newest) < 0);
         }
         if (!dryRun && !shared.isEmpty()) {
             progress.accept("deleting " + Human.count(shared.size(), "shared file"));
@@ -172,7 +191,8 @@ public final class PruneJob {
                     .forEach(place::deleteEmptyFolders);
         }
         return new Result(
-                old,
+                deleted,
+                old.size() - deleted.size(),
                 shared.size(),
                 shared.values().stream().mapToLong(Long::longValue).sum(),
                 left,
@@ -188,6 +208,11 @@ public final class PruneJob {
         boolean mayFinish = place.exists(folder + HASH)
                 && Duration.between(began(folder), began(newest)).compareTo(MANIFEST_DELAY) < 0;
         return !mayFinish && !place.exists(folder + MANIFEST);
+    }
+
+    /** Some stores keep listing a folder whose objects are deleted. */
+    private boolean isEmpty(String folder) {
+        return place.files(folder + "/").isEmpty();
     }
 
     private static Instant began(String folder) {

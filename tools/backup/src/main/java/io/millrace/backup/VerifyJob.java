@@ -6,7 +6,6 @@ import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.objectstore.Place;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,8 +14,9 @@ import java.util.Optional;
  *
  * @param tierPlace where those objects are, or empty for the place that the backup names
  * @param readTier whether to download them too
+ * @param marks whether to note a corrupt file in the place, which must then be a place of backups
  */
-public record VerifyJob(Optional<Place> tierPlace, boolean readTier, Narrator narrator) {
+public record VerifyJob(Optional<Place> tierPlace, boolean readTier, boolean marks, Narrator narrator) {
 
     /** Throws a {@link CommandFailure} that names the first file or object that is missing or corrupt. */
     public void run(Backup backup) throws IOException {
@@ -25,7 +25,13 @@ public record VerifyJob(Optional<Place> tierPlace, boolean readTier, Narrator na
         long done = 0;
         try (ProgressDisplay progress = narrator.bytes("verifying")) {
             for (StoredFile file : files) {
-                backup.copy(file, OutputStream.nullOutputStream());
+                Optional<String> defect = backup.defectOf(file);
+                if (defect.isPresent()) {
+                    if (marks) {
+                        CorruptBackups.markAllWith(file, backup.place());
+                    }
+                    throw Backup.corrupt(defect.get() + (marks ? ". The next backup fetches every file again" : ""));
+                }
                 done += file.bytes();
                 progress.update(done, total, "");
             }

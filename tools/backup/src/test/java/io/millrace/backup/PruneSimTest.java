@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +54,6 @@ class PruneSimTest {
     private PlantedBug bug = PlantedBug.NONE;
     private int backups;
     private boolean deletesUnfinished;
-    private int abandonedWhileRunning;
 
     @Test
     void everyBackupStaysRestorableAndNothingElseIsLeft() throws Exception {
@@ -68,7 +68,19 @@ class PruneSimTest {
         for (int seed = 0; seed < Seeds.count("prune.seeds", 30, 200); seed++) {
             simulate(Seeds.shifted(seed));
         }
-        assertThat(abandonedWhileRunning).isPositive();
+    }
+
+    @Test
+    void anOvertakenBackupThatStillRunsCannotFinish() throws IOException {
+        deletesUnfinished = true;
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        try (BackupDraft slow = place.begin("20251231T235959Z", KeptFiles.NONE)) {
+            backUp(place, true, List.of(1));
+            assertThat(prune(place, 1).deletedUnfinished()).isEqualTo(1);
+
+            add(slow, 2);
+            assertThatThrownBy(() -> slow.finish(BackupManifest.FILE, new byte[0])).hasMessageContaining("--keep");
+        }
     }
 
     @Test
@@ -82,6 +94,24 @@ class PruneSimTest {
                     }
                 })
                 .hasMessageContaining("20260101T");
+    }
+
+    @Test
+    void aFolderThatIsOnlyListedKeepsNoSharedFile() throws IOException {
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch) {
+            @Override
+            public List<String> folders() throws IOException {
+                return Stream.concat(Stream.of("20200101T000000Z"), super.folders().stream())
+                        .toList();
+            }
+        };
+        backUp(place, true, List.of(1));
+        backUp(place, true, List.of(2));
+
+        PruneJob.Result result = prune(place, 1);
+
+        assertThat(result.unfinished()).isEmpty();
+        assertThat(result.sharedFiles()).isEqualTo(1);
     }
 
     @Test
@@ -303,7 +333,6 @@ class PruneSimTest {
                 // deleted.
                 boolean isAbandoned =
                         deletesUnfinished && String.valueOf(e.getMessage()).contains("cannot be finished");
-                abandonedWhileRunning += isAbandoned ? 1 : 0;
                 failure = killed || isAbandoned || (prunes && e instanceof CommandFailure) ? null : e;
             } finally {
                 ended = true;

@@ -143,7 +143,11 @@ public final class StoreRules implements AutoCloseable {
             if (refusal.isEmpty() && head[0].contains("?retention")) {
                 out.write(retention(path, new String(body, ISO_8859_1)).getBytes(ISO_8859_1));
             } else if (refusal.isEmpty()) {
-                defaultLock.filter(until -> writes).ifPresent(until -> locks.put(path, until));
+                // Amazon gives a copy a new lock, but SeaweedFS gives it that of its source.
+                String source = headers.get("x-amz-copy-source");
+                defaultLock
+                        .filter(until -> writes)
+                        .ifPresent(until -> locks.put(path, source == null ? until : lockOf("/" + source)));
                 headers.put("Connection", "close");
                 pass(head[0], headers, body, out);
             } else {

@@ -140,7 +140,7 @@ class UnattendedBackupIT {
 
             rules.forgetRequests();
             for (int run = 0; run < 3; run++) {
-                assertThat(backUp(to, options)).startsWith("0: ").doesNotContain("unfinished", "warning");
+                assertThat(backUp(to, options)).startsWith("0: ").doesNotContain("are unfinished", "warning");
             }
             assertThat(rules.requests("PUT", "/tier/"))
                     .as("uploads and copies of tiered objects")
@@ -210,6 +210,9 @@ class UnattendedBackupIT {
                         .isNotEmpty()
                         .allSatisfy(file -> assertThat(rules.lockOf("/backups/locked/" + file))
                                 .isEqualTo(until));
+                assertThat(place.files(made.folder() + "/").keySet())
+                        .allSatisfy(file -> assertThat(rules.lockOf("/backups/locked/" + file))
+                                .isEqualTo(until));
             }
         }
     }
@@ -226,18 +229,24 @@ class UnattendedBackupIT {
         assertThat(backUp(to.toString(), "--with-tier", "--keep", "1")).startsWith("0: ");
         assertThat(to.toFile().list()).hasSize(1);
 
+        Path intact = Path.of(Backup.open(open(to.toString())).location());
+        assertThat(backUp(to.toString(), "--with-tier", "--full")).startsWith("0: ");
         Optional<ClusterDescription.Backup> good = lastBackup();
         Backup kept = Backup.open(open(to.toString()));
         StoredFile copy = kept.manifest().tier().copies().get(0);
         Files.write(Path.of(kept.location(), copy.name()), new byte[(int) copy.bytes()]);
         assertThat(backUp(to.toString(), "--with-tier", "--keep", "1"))
                 .startsWith("1: ")
-                .contains("--full", copy.name());
+                .contains("no backup was deleted", copy.name());
         assertThat(Path.of(kept.location())).exists();
         assertThat(lastBackup()).isEqualTo(good);
 
-        assertThat(backUp(to.toString(), "--with-tier", "--keep", "1", "--full"))
-                .startsWith("0: ");
+        assertThat(backUp(to.toString(), "--with-tier", "--keep", "2"))
+                .startsWith("0: ")
+                .contains("is corrupt");
+        assertThat(intact).as("the only other good backup").exists();
+        assertThat(backUp(to.toString(), "--with-tier", "--keep", "2")).startsWith("0: ");
+        assertThat(backUp(to.toString(), "--with-tier", "--keep", "1")).startsWith("0: ");
         assertThat(to.toFile().list()).hasSize(1);
         assertThat(backUp(to.toString(), "--keep", "0")).startsWith("2: ");
         assertThat(backUp(to.toString(), "--keep", "1", "--from-tier")).startsWith("2: ");

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 
 /**
  * A {@link BackupDraft} in a bucket. Files are gathered in a local directory, one part at a time. Files that the previous backup contains
@@ -45,10 +44,16 @@ final class BucketDraft implements BackupDraft {
     private final boolean series;
     private final Map<String, String> shared = new HashMap<>();
     private final Map<String, Long> kept = new HashMap<>();
-    private Predicate<String> mayShare = file -> false;
+    private final ReusedLocks locks;
     private boolean complete;
 
-    private BucketDraft(BackupPlace place, String folder, KeptFiles before, Scratch scratch, boolean series)
+    private BucketDraft(
+            BackupPlace place,
+            String folder,
+            KeptFiles before,
+            Scratch scratch,
+            boolean series,
+            Consumer<String> warnings)
             throws IOException {
         if (!place.files(folder + "/").isEmpty()) {
             throw CommandFailure.refused(place.locate(folder) + " is not empty; try again in a second");
@@ -58,6 +63,7 @@ final class BucketDraft implements BackupDraft {
         this.before = before;
         this.scratch = scratch;
         this.series = series;
+        locks = new ReusedLocks(place, folder + "/" + STARTED, warnings);
         for (StoredFile file : before.files()) {
             there.put(file.sha256(), before.locate(file));
             earlierByName.put(file.name(), file);
@@ -67,15 +73,13 @@ final class BucketDraft implements BackupDraft {
     }
 
     static BucketDraft create(BackupPlace place, String folder, KeptFiles before, Scratch scratch) throws IOException {
-        return new BucketDraft(place, folder, before, scratch, false).start();
+        return new BucketDraft(place, folder, before, scratch, false, none -> {}).start();
     }
 
     static BucketDraft createInSeries(
             BackupPlace place, String folder, KeptFiles before, Scratch scratch, Consumer<String> warnings)
             throws IOException {
-        BucketDraft draft = new BucketDraft(place, folder, before, scratch, true);
-        draft.mayShare = new SharedLocks(place, folder + "/" + STARTED, warnings)::protect;
-        return draft.start();
+        return new BucketDraft(place, folder, before, scratch, true, warnings).start();
     }
 
     /**
@@ -116,9 +120,9 @@ final class BucketDraft implements BackupDraft {
             return Optional.empty();
         }
         String source = before.locate(file);
-        boolean inPlace = source.startsWith(BackupPlace.SHARED) && mayShare.test(source);
+        boolean inPlace = series && source.startsWith(BackupPlace.SHARED) && locks.share(source);
         String key = inPlace ? source : reusablePrefix() + name;
-        if (inPlace ? place.isArchived(source) : !place.copy(source, key)) {
+        if (inPlace ? place.isArchived(source) : !locks.copy(source, key)) {
             return Optional.empty();
         }
         note(file, key);
@@ -194,7 +198,7 @@ final class BucketDraft implements BackupDraft {
         for (StoredFile file : files) {
             String name = prefix + file.name();
             String source = there.get(file.sha256());
-            if (source == null || !isAvailable(source, file.bytes()) || !place.copy(source, name)) {
+            if (source == null || !isAvailable(source, file.bytes()) || !locks.copy(source, name)) {
                 place.write(name, new FileContent(gather(file.name()), file.bytes(), Optional.of(file.sha256())));
                 sent += file.bytes();
             }
