@@ -1,5 +1,6 @@
 package io.millrace.kafka;
 
+import io.millrace.common.fetch.BufferPool;
 import io.millrace.kafka.acl.AclHandlers;
 import io.millrace.kafka.admin.AdminHandlers;
 import io.millrace.kafka.api.Backend;
@@ -14,11 +15,15 @@ import io.millrace.kafka.quota.QuotaHandlers;
 import io.millrace.kafka.record.RecordHandlers;
 import io.millrace.kafka.sasl.Authenticator;
 import io.millrace.kafka.transaction.TransactionHandlers;
+import io.prometheus.client.Gauge;
 import java.io.IOException;
 import java.util.function.Predicate;
 
 /** Serves the Kafka protocol. Thread-safe. */
 public final class KafkaPort implements AutoCloseable {
+
+    /** Enough for eight responses of the largest size. Further ones are copied. */
+    private static final long MAX_FETCH_BUFFER_BYTES = 64 << 20;
 
     private final KafkaServer server;
 
@@ -30,18 +35,37 @@ public final class KafkaPort implements AutoCloseable {
     public KafkaPort(KafkaSettings settings, Backend backend, Authenticator authenticator) throws IOException {
         ByteBudget responses = new ByteBudget(settings.memoryBytes());
         ByteBudget sessions = new ByteBudget(settings.memoryBytes() / 2);
+        BufferPool buffers = new BufferPool(Math.min(settings.memoryBytes() / 2, MAX_FETCH_BUFFER_BYTES));
+        Gauge.build(
+                        "millrace_kafka_fetch_buffer_bytes",
+                        "Direct memory that holds the records of Fetch responses to consumers that are behind.")
+                .register(backend.metrics())
+                .setChild(new Gauge.Child() {
+                    @Override
+                    public double get() {
+                        return (double) buffers.lentBytes();
+                    }
+                });
         Handlers handlers = handlers(
-                settings, responses, sessions, id -> authenticator.secret(id).isPresent());
+                settings,
+                responses,
+                sessions,
+                buffers,
+                id -> authenticator.secret(id).isPresent());
         server = new KafkaServer(settings, backend, authenticator, handlers, responses, sessions);
     }
 
     /** Returns the requests that are served, apart from those that a connection handles itself. */
     static Handlers handlers(
-            KafkaSettings settings, ByteBudget responses, ByteBudget sessions, Predicate<String> isAccessKey) {
+            KafkaSettings settings,
+            ByteBudget responses,
+            ByteBudget sessions,
+            BufferPool buffers,
+            Predicate<String> isAccessKey) {
         Handlers handlers = new Handlers();
         TopicDirectory directory = new TopicDirectory();
         MetadataHandlers.register(handlers, directory, settings.advertised());
-        RecordHandlers.register(handlers, responses, sessions);
+        RecordHandlers.register(handlers, responses, sessions, buffers);
         AdminHandlers.register(handlers, settings.topicDefaults());
         AclHandlers.register(handlers, isAccessKey);
         QuotaHandlers.register(handlers);

@@ -2,6 +2,7 @@ package io.millrace.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.fetch.BufferPool;
 import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.protocol.ApiVersions;
 import java.io.IOException;
@@ -49,7 +50,8 @@ class ServedRequestsTest {
     private static Stream<ApiVersion> offered() {
         KafkaSettings settings = new KafkaSettings("", Map.of(), Map.of(), Map.of(), 1, 2, 1, Map.of());
 
-        return new ApiVersions(KafkaPort.handlers(settings, new ByteBudget(1), new ByteBudget(1), id -> false))
+        return new ApiVersions(KafkaPort.handlers(
+                        settings, new ByteBudget(1), new ByteBudget(1), new BufferPool(0), id -> false))
                 .offered().stream();
     }
 

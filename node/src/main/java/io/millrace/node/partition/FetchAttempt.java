@@ -1,5 +1,6 @@
 package io.millrace.node.partition;
 
+import io.millrace.common.fetch.FetchBuffer;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.node.reader.Page;
@@ -41,6 +42,7 @@ final class FetchAttempt {
 
     private final long overrun;
     private @Nullable DownloadWindow window;
+    private @Nullable FetchBuffer buffer;
     private long room;
     private int recordRoom = Integer.MAX_VALUE;
     private boolean any;
@@ -69,6 +71,12 @@ final class FetchAttempt {
     /** Makes the attempt stop after some records, which may be within a block. It must be called before {@link #run}. */
     FetchAttempt limitedTo(int records) {
         recordRoom = records;
+        return this;
+    }
+
+    /** Makes the attempt read into a buffer, and leave the batches of its response there. It must be called before {@link #run}. */
+    FetchAttempt into(@Nullable FetchBuffer lent) {
+        buffer = lent;
         return this;
     }
 
@@ -180,7 +188,12 @@ final class FetchAttempt {
     }
 
     private ReadLimit limit(int bytes, boolean evicted) {
-        return new ReadLimit(recordRoom, bytes, request.getReadUncommitted(), evicted && window().readsAhead());
+        return new ReadLimit(
+                recordRoom,
+                bytes,
+                request.getReadUncommitted(),
+                evicted && window().readsAhead(),
+                evicted ? null : buffer);
     }
 
     private PartitionRead fitted(PartitionRead read) {
@@ -279,7 +292,8 @@ final class FetchAttempt {
         long debtMillis = Long.MAX_VALUE;
         for (CompletableFuture<PartitionRead> read : reads) {
             try {
-                response.addResults(delivered.apply(read.join()).deliver(reader.quotas()));
+                response.addResults(
+                        delivered.apply(read.join()).deliver(reader.quotas(), buffer, response.getResultsCount()));
                 debtMillis = Math.min(debtMillis, read.join().debt().toMillis());
             } catch (RuntimeException e) {
                 PartitionException failure = PartitionException.of(e);

@@ -3,6 +3,7 @@ package io.millrace.node.partition;
 import io.millrace.common.concurrent.Signals;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.fetch.FetchBuffer;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.node.cluster.Listening;
 import io.millrace.node.reader.ShardReader;
@@ -13,6 +14,7 @@ import io.millrace.proto.api.v1.PartitionFetch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,9 +44,13 @@ final class Fetcher {
         this.maxWaiting = maxWaiting;
     }
 
-    /** Reads the partitions. Completing the future ends the wait. */
-    CompletableFuture<FetchBatchesResponse> fetch(FetchBatchesRequest request) {
-        Fetch fetch = new Fetch(request);
+    /**
+     * Reads the partitions. Completing the future ends the wait.
+     *
+     * @param lent the buffer for the first reading, if the caller has one
+     */
+    CompletableFuture<FetchBatchesResponse> fetch(FetchBatchesRequest request, Optional<FetchBuffer> lent) {
+        Fetch fetch = new Fetch(request, lent);
         fetch.look();
         return fetch.response;
     }
@@ -68,6 +74,7 @@ final class Fetcher {
     /** One fetch. {@link Signals} lets one thread at a time work on it. */
     private final class Fetch {
         private final FetchBatchesRequest request;
+        private final Optional<FetchBuffer> lent;
         private final ZoneReads zones;
         private final CompletableFuture<FetchBatchesResponse> response = new CompletableFuture<>();
         private final Signals signals = Signals.working();
@@ -75,7 +82,8 @@ final class Fetcher {
         private volatile boolean expired;
         private boolean listening;
 
-        Fetch(FetchBatchesRequest request) {
+        Fetch(FetchBatchesRequest request, Optional<FetchBuffer> lent) {
+            this.lent = lent;
             this.request = request;
             zones = new ZoneReads(context.view(), request);
             expired = request.getWaitMillis() <= 0;
@@ -91,12 +99,20 @@ final class Fetcher {
                             wanted -> find(wanted, zones),
                             Fetcher::checkRange,
                             Lookup::dependsOnMetadata)
-                    .thenCompose(found -> new FetchAttempt(reader, request, zones, found, cold).run())
-                    .thenAccept(attempt -> looked(attempt, seen))
+                    .thenCompose(found -> read(found, seen))
                     .exceptionally(failure -> {
                         response.completeExceptionally(GrpcErrors.unwrap(failure));
                         return null;
                     });
+        }
+
+        private CompletableFuture<Void> read(List<Lookup> found, int seen) {
+            FetchAttempt attempt = new FetchAttempt(reader, request, zones, found, cold);
+            Optional<FetchBuffer> buffer = lent.filter(FetchBuffer::beginReading);
+            return CompletableFuture.completedFuture(attempt.into(buffer.orElse(null)))
+                    .thenCompose(FetchAttempt::run)
+                    .thenAccept(done -> looked(done, seen))
+                    .whenComplete((done, failure) -> buffer.ifPresent(FetchBuffer::endReading));
         }
 
         private void looked(FetchAttempt attempt, int seen) {

@@ -2,6 +2,8 @@ package io.millrace.node.partition;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.fetch.FetchBuffer;
+import io.millrace.common.fetch.FetchBuffers;
 import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.peer.Replies;
 import io.millrace.node.reader.ShardReader;
@@ -20,6 +22,7 @@ import io.millrace.proto.api.v1.ShareRecordsRequest;
 import io.millrace.proto.api.v1.ShareRecordsResponse;
 import io.millrace.proto.api.v1.TrimPartitionsRequest;
 import io.millrace.proto.api.v1.TrimPartitionsResponse;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -76,9 +79,10 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
     @Override
     public void fetchBatches(FetchBatchesRequest request, StreamObserver<FetchBatchesResponse> observer) {
         ServerCallStreamObserver<FetchBatchesResponse> call = (ServerCallStreamObserver<FetchBatchesResponse>) observer;
+        Optional<FetchBuffer> lent = FetchBuffers.current();
         Replies.send(call, () -> {
             Lookups.checkCount(request.getPartitionsCount());
-            CompletableFuture<FetchBatchesResponse> fetch = fetcher.fetch(request);
+            CompletableFuture<FetchBatchesResponse> fetch = fetcher.fetch(request, lent);
             call.setOnCancelHandler(() -> fetch.complete(FetchBatchesResponse.getDefaultInstance()));
             return fetch;
         });

@@ -5,6 +5,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.common.batch.BatchBuilder;
 import io.millrace.common.batch.BatchCompression;
 import io.millrace.common.batch.RecordBatch;
+import io.millrace.common.fetch.FetchBuffer;
+import io.millrace.common.fetch.Region;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.record.BatchBlocks;
 import io.millrace.node.reader.BlockSlice;
@@ -66,6 +68,11 @@ record PartitionRead(
 
     /** Encodes the blocks as batches, and charges them to the shard. */
     PartitionBatches deliver(ReadQuotas quotas) {
+        return deliver(quotas, null, 0);
+    }
+
+    /** Like {@link #deliver(ReadQuotas)}, but leaves the batches in the buffer of the read, if it had one, as the result with a number. */
+    PartitionBatches deliver(ReadQuotas quotas, @Nullable FetchBuffer buffer, int number) {
         PartitionBatches.Builder result = PartitionBatches.newBuilder()
                 .setStartOffset(partition.startOffset())
                 .setStableOffset(partition.stableOffset())
@@ -79,21 +86,45 @@ record PartitionRead(
             RecordBatch.of(marker).setBaseOffset(baseOffset + page.next() - 1);
             return result.setData(UnsafeByteOperations.unsafeWrap(marker)).build();
         }
-        // The response refers to the records where they are, so that they are copied only into network buffers.
-        List<ByteString> parts = new ArrayList<>(2 * page.slices().size());
+        // The response refers to the records where they are.
+        List<ByteBuffer> parts = new ArrayList<>();
+        Region adjoining = null;
         long records = 0;
         for (BlockSlice slice : page.slices()) {
             StoredBlock block = slice.block();
-            RecordBatch batch = RecordBatch.of(BatchBlocks.asBatch(block.header(), block.bytes()));
-            parts.add(UnsafeByteOperations.unsafeWrap(batch.headerForConsumer(
-                    baseOffset + block.baseOffset(), block.header().arrivalMillis())));
-            parts.add(UnsafeByteOperations.unsafeWrap(batch.storedRecords()));
+            Region body = block.body();
+            RecordBatch batch =
+                    RecordBatch.of(body == null ? BatchBlocks.asBatch(block.header(), block.bytes()) : body.bytes());
+            byte[] header = batch.headerForConsumer(
+                    baseOffset + block.baseOffset(), block.header().arrivalMillis());
+            if (adjoining != null && (body == null || !adjoining.isFollowedBy(body))) {
+                parts.add(adjoining.bytes());
+                adjoining = null;
+            }
+            if (body == null) {
+                parts.add(ByteBuffer.wrap(header));
+                parts.add(batch.storedRecords());
+            } else {
+                body.bytes().put(header);
+                adjoining = adjoining == null ? body : adjoining.plus(body);
+            }
             records += batch.count();
             if (batch.compression() == BatchCompression.ZSTD) {
                 result.setHasZstd(true);
             }
         }
+        if (adjoining != null) {
+            parts.add(adjoining.bytes());
+        }
         quotas.charge(partition.stream(), shard, ReadQuotas.SHARED, page.rawBytes(), records);
-        return result.setData(ByteString.copyFrom(parts)).build();
+        if (buffer != null) {
+            buffer.setBatches(number, parts);
+            return result.setBufferedBytes(
+                            parts.stream().mapToInt(ByteBuffer::remaining).sum())
+                    .build();
+        }
+        return result.setData(ByteString.copyFrom(
+                        parts.stream().map(UnsafeByteOperations::unsafeWrap).toList()))
+                .build();
     }
 }

@@ -1,6 +1,8 @@
 package io.millrace.node.reader;
 
+import io.millrace.common.fetch.FetchBuffer;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The most that one read returns. A read returns its first block even if that exceeds the bytes.
@@ -10,8 +12,18 @@ import java.util.Optional;
  * @param uncommitted whether the read also returns the records of open and aborted transactions, which only Kafka's
  *     {@code read_uncommitted} does
  * @param readAhead whether tiered blocks beyond the limit may be downloaded, because the reader is going to ask for them soon
+ * @param buffer where the bodies of plain batches may be put, for a reader that only passes them on
  */
-public record ReadLimit(int records, int bytes, boolean uncommitted, boolean readAhead) {
+public record ReadLimit(
+        int records,
+        int bytes,
+        boolean uncommitted,
+        boolean readAhead,
+        @Nullable FetchBuffer buffer) {
+
+    public ReadLimit(int records, int bytes, boolean uncommitted, boolean readAhead) {
+        this(records, bytes, uncommitted, readAhead, null);
+    }
 
     /** Creates the limit of a read that returns only committed records. */
     public ReadLimit(int records, int bytes) {
@@ -28,7 +40,7 @@ public record ReadLimit(int records, int bytes, boolean uncommitted, boolean rea
         long moreRecords = records - page.records();
         long moreBytes = bytes - page.rawBytes();
         return moreRecords > 0 && moreBytes > 0
-                ? Optional.of(new ReadLimit((int) moreRecords, (int) moreBytes, uncommitted, readAhead))
+                ? Optional.of(new ReadLimit((int) moreRecords, (int) moreBytes, uncommitted, readAhead, buffer))
                 : Optional.empty();
     }
 }

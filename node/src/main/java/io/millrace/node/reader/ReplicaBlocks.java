@@ -33,7 +33,7 @@ final class ReplicaBlocks {
                 shardUid,
                 offset,
                 limit,
-                () -> replica.records().read(shardUid, offset, limit.records(), limit.bytes()));
+                () -> replica.records().read(shardUid, offset, limit.records(), limit.bytes(), limit.buffer()));
     }
 
     /** Reads like {@link ReplicaRecords#peek}, also below the local offset. */

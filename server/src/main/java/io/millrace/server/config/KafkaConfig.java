@@ -62,7 +62,7 @@ public record KafkaConfig(
         @Setting(
                 doc =
                         "The memory for requests that are in progress. The same amount is available for responses to"
-                                + " Fetch requests. When it is used up, clients wait. Fetch sessions can take half as much again.",
+                                + " Fetch requests. When it is used up, clients wait. Fetch sessions, and the buffers of consumers that are behind, can each take half as much again.",
                 fallback = "64MiB")
         DataSize memory,
 

@@ -8,6 +8,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.millrace.common.fetch.FetchBuffers;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -33,8 +34,10 @@ public final class InProcessEndpoint implements AutoCloseable {
         List<ServerServiceDefinition> guarded = services.stream()
                 .map(service -> ServerInterceptors.interceptForward(service, callers))
                 .toList();
-        InProcessServerBuilder builder =
-                InProcessServerBuilder.forName(name).addServices(guarded).intercept(new ErrorTranslation());
+        InProcessServerBuilder builder = InProcessServerBuilder.forName(name)
+                .addServices(guarded)
+                .intercept(new ErrorTranslation())
+                .intercept(new FetchBuffers());
         InlinePuts.install(builder, executor);
         server = builder.build().start();
         channel = InProcessChannelBuilder.forName(name).executor(executor).build();

@@ -144,7 +144,7 @@ public final class QuotaInterceptor implements ServerInterceptor {
                 return;
             }
             if (direction == Direction.READ) {
-                meter.charge(((Message) response).getSerializedSize());
+                meter.charge(QuotaMessages.size((Message) response));
             }
             Duration debt = throttling == Throttling.REJECT ? Duration.ZERO : meter.debt();
             if (!debt.isZero()) {

@@ -1,9 +1,11 @@
 package io.millrace.server.quota;
 
+import com.google.protobuf.Message;
 import io.millrace.proto.api.v1.AppendBatchesResponse;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
 import io.millrace.proto.api.v1.FetchBatchesResponse;
 import io.millrace.proto.api.v1.GetRecordsRequest;
+import io.millrace.proto.api.v1.PartitionBatches;
 import io.millrace.proto.api.v1.ShareRecordsRequest;
 import io.millrace.proto.api.v1.ShareRecordsResponse;
 import java.time.Duration;
@@ -40,6 +42,16 @@ final class QuotaMessages {
             return (Q) poll.toBuilder().setMaxBytes(limit).build();
         }
         return request;
+    }
+
+    /** Returns the bytes of a response, including the batches that it has left in a lent buffer. */
+    static long size(Message response) {
+        long buffered = response instanceof FetchBatchesResponse fetched
+                ? fetched.getResultsList().stream()
+                        .mapToLong(PartitionBatches::getBufferedBytes)
+                        .sum()
+                : 0;
+        return response.getSerializedSize() + buffered;
     }
 
     /** Tells a Kafka client to pause, unless the limit of a shard already asks for longer. */

@@ -25,7 +25,9 @@ import io.millrace.proto.api.v1.BlockSlice;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.ClientQuota;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
+import io.millrace.proto.api.v1.FetchBatchesResponse;
 import io.millrace.proto.api.v1.PartitionBatch;
+import io.millrace.proto.api.v1.PartitionBatches;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
 import io.millrace.proto.api.v1.PutRecordRequest;
 import io.millrace.proto.api.v1.Quota;
@@ -137,6 +139,19 @@ class QuotaInterceptorTest {
         assertThat(call.requested).isEqualTo(kafkaPort ? 1 : 0);
         env.runFor(Duration.ofSeconds(3));
         assertThat(call.requested).isOne();
+    }
+
+    @Test
+    void batchesInALentBufferAreCharged() {
+        quota("user/alice", 0, 1_000);
+        var call = new Call<>(PartitionServiceGrpc.getFetchBatchesMethod(), ALICE, true);
+        call.listener.onMessage(FetchBatchesRequest.getDefaultInstance());
+
+        call.ofHandler.sendMessage(FetchBatchesResponse.newBuilder()
+                .addResults(PartitionBatches.newBuilder().setBufferedBytes(1 << 20))
+                .build());
+
+        assertThat(call.sent.get(0).getThrottleMillis()).isPositive();
     }
 
     @Test

@@ -11,12 +11,16 @@ import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ClientIds;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.fetch.FetchBuffer;
+import io.millrace.common.fetch.FetchBuffers;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.proto.api.v1.Caller;
 import java.time.Duration;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,7 @@ public final class RequestContext {
     private final String clientId;
     private final Set<ClientCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
     private final AtomicInteger denials = new AtomicInteger();
+    private final Queue<FetchBuffer> buffers = new ConcurrentLinkedQueue<>();
     private volatile boolean canceled;
 
     public RequestContext(Backend backend, Client client, short version, String clientId) {
@@ -119,18 +124,41 @@ public final class RequestContext {
      * the connection closes first.
      */
     public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-        return call(method, request, timeout, CallOptions.DEFAULT);
+        return call(channel(), method, request, timeout, CallOptions.DEFAULT);
     }
 
     /** Like {@link #call}, but the future completes on the connection's thread, which saves a thread switch. */
     public <Q, A> CompletableFuture<A> callOnConnection(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-        return call(method, request, timeout, CallOptions.DEFAULT.withExecutor(client.executor()));
+        return call(channel(), method, request, timeout, CallOptions.DEFAULT.withExecutor(client.executor()));
+    }
+
+    /** Like {@link #callOnConnection}, and lends a buffer to the node. The buffer is closed by {@link #releaseBuffers} at the latest. */
+    public <Q, A> CompletableFuture<A> callLending(
+            FetchBuffer buffer, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+        buffers.add(buffer);
+        return call(
+                FetchBuffers.lending(buffer, channel()),
+                method,
+                request,
+                timeout,
+                CallOptions.DEFAULT.withExecutor(client.executor()));
+    }
+
+    /** Closes a lent buffer that the response will not use. */
+    public void release(FetchBuffer buffer) {
+        buffers.remove(buffer);
+        buffer.close();
+    }
+
+    /** Closes the lent buffers, because the socket has taken the response or never will. */
+    public void releaseBuffers() {
+        buffers.forEach(this::release);
     }
 
     private <Q, A> CompletableFuture<A> call(
-            MethodDescriptor<Q, A> method, Q request, Duration timeout, CallOptions threads) {
+            Channel channel, MethodDescriptor<Q, A> method, Q request, Duration timeout, CallOptions threads) {
         ClientCall<Q, A> call =
-                channel().newCall(method, threads.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS));
+                channel.newCall(method, threads.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS));
         Response<A> response = new Response<>(() -> calls.remove(call));
         ClientCalls.asyncUnaryCall(call, request, response);
         calls.add(call);

@@ -121,6 +121,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
             this.frame = frame;
             bytes = frame.bytes().limit();
         }
+
+        void releaseBuffers() {
+            if (context != null) {
+                context.releaseBuffers();
+            }
+        }
     }
 
     Connection(Shared shared, String listener, Channel channel, InetAddress address) {
@@ -207,6 +213,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         for (Exchange exchange : inProgress) {
             if (exchange.context != null && exchange.request.expectsResponse()) {
                 exchange.context.cancel();
+            }
+            if (exchange.done) {
+                exchange.releaseBuffers();
             }
         }
         attachments.values().forEach(Connection::closeAttachment);
@@ -392,7 +401,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         if (outcome.failure().isEmpty()) {
             return CompletableFuture.completedFuture(outcome.response());
         }
-        refuse(outcome.failure().get(), () -> write(request, outcome.response()));
+        refuse(outcome.failure().get(), () -> write(request, outcome.response(), () -> {}));
         return CompletableFuture.completedFuture(outcome.response());
     }
 
@@ -427,7 +436,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         byte[] challenge = ((SaslAuthenticateResponseData) outcome.response()).authBytes();
         write(
                 List.of(ByteBuffer.allocate(Integer.BYTES).putInt(0, challenge.length), ByteBuffer.wrap(challenge)),
-                false);
+                false,
+                () -> {});
     }
 
     /** Serves nothing more. After the delay for failed authentications, it sends the last response and closes. */
@@ -454,6 +464,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         exchange.done = true;
         exchange.response = response;
         if (closing) {
+            exchange.releaseBuffers();
             return;
         }
         shared.metrics.answered(request.key(), response, shared.nanos() - exchange.startedNanos);
@@ -476,23 +487,30 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         while (!closing && !inProgress.isEmpty() && inProgress.element().done) {
             Exchange exchange = inProgress.remove();
             if (exchange.request.expectsResponse()) {
-                write(exchange.request, Objects.requireNonNull(exchange.response));
+                try {
+                    write(exchange.request, Objects.requireNonNull(exchange.response), exchange::releaseBuffers);
+                } catch (RuntimeException | OutOfMemoryError notWritten) {
+                    exchange.releaseBuffers();
+                    throw notWritten;
+                }
             }
         }
     }
 
-    private void write(Request request, ApiMessage message) {
+    private void write(Request request, ApiMessage message, Runnable written) {
         write(
                 Response.encode(request, message),
-                request.key() == ApiKeys.FETCH || request.key() == ApiKeys.SHARE_FETCH);
+                request.key() == ApiKeys.FETCH || request.key() == ApiKeys.SHARE_FETCH,
+                written);
     }
 
     /** @param fetched whether the size was limited by the budget for responses */
-    private void write(List<ByteBuffer> bytes, boolean fetched) {
+    private void write(List<ByteBuffer> bytes, boolean fetched, Runnable written) {
         if (!memory.hasUnsent()) {
             writtenNanos = shared.nanos();
         }
         memory.write(bytes, fetched, () -> {
+            written.run();
             writtenNanos = shared.nanos();
             if (expired) {
                 channel.eventLoop().execute(this::advance);

@@ -29,6 +29,7 @@ final class ConnectionMemory {
     static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
 
     private static final int MAX_HANDSHAKE_BYTES = 4096;
+    private static final int MIN_UNCOPIED_BYTES = 4096;
     private static final int SMALL_OBJECT_BYTES = 16 * 1024;
 
     /** The first two bytes of a TLS handshake. */
@@ -136,7 +137,7 @@ final class ConnectionMemory {
         int size = parts.stream().mapToInt(ByteBuffer::remaining).sum();
         List<ByteBuf> steps = new ArrayList<>();
         try {
-            copyInSteps(parts, size, steps);
+            addSteps(parts, steps);
         } catch (RuntimeException | OutOfMemoryError e) {
             // A lack of direct memory does not end the process.
             steps.forEach(ByteBuf::release);
@@ -164,10 +165,26 @@ final class ConnectionMemory {
         });
     }
 
+    /** The socket takes direct memory as it is. A small part is cheaper to copy than to track. */
+    private void addSteps(List<ByteBuffer> parts, List<ByteBuf> steps) {
+        int copiedUpTo = 0;
+        for (int i = 0; i < parts.size(); i++) {
+            ByteBuffer part = parts.get(i);
+            if (part.isDirect() && part.remaining() >= MIN_UNCOPIED_BYTES) {
+                copyInSteps(parts.subList(copiedUpTo, i), steps);
+                copiedUpTo = i + 1;
+                for (int at = part.position(); at < part.limit(); at += Progress.STEP_BYTES) {
+                    steps.add(Unpooled.wrappedBuffer(part.slice(at, Math.min(Progress.STEP_BYTES, part.limit() - at))));
+                }
+            }
+        }
+        copyInSteps(parts.subList(copiedUpTo, parts.size()), steps);
+    }
+
     /** Netty reuses buffers of this size, whereas it would allocate and clear new memory for a whole response. */
-    private void copyInSteps(List<ByteBuffer> parts, int size, List<ByteBuf> steps) {
+    private void copyInSteps(List<ByteBuffer> parts, List<ByteBuf> steps) {
         ByteBuf step = Unpooled.EMPTY_BUFFER;
-        int left = size;
+        int left = parts.stream().mapToInt(ByteBuffer::remaining).sum();
         for (ByteBuffer part : parts) {
             while (part.hasRemaining()) {
                 if (!step.isWritable()) {

@@ -48,7 +48,7 @@ public final class Response {
         public void writeRecords(BaseRecords records) {
             if (records instanceof FetchedRecords fetched) {
                 endPart();
-                parts.addAll(fetched.batches().asReadOnlyByteBufferList());
+                fetched.parts().forEach(part -> parts.add(part.duplicate()));
             } else {
                 super.writeRecords(records);
             }

@@ -1,5 +1,6 @@
 package io.millrace.kafka.record;
 
+import io.millrace.common.fetch.BufferPool;
 import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.api.Handler;
 import io.millrace.kafka.api.RequestContext;
@@ -20,8 +21,8 @@ final class FetchHandler implements Handler<FetchRequestData> {
     private final FetchReader reader;
     private final ByteBudget sessionMemory;
 
-    FetchHandler(ByteBudget responses, ByteBudget sessionMemory) {
-        reader = new FetchReader(responses);
+    FetchHandler(ByteBudget responses, ByteBudget sessionMemory, BufferPool buffers) {
+        reader = new FetchReader(responses, buffers);
         this.sessionMemory = sessionMemory;
     }
 

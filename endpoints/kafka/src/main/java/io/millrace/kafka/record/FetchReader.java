@@ -1,5 +1,7 @@
 package io.millrace.kafka.record;
 
+import io.millrace.common.fetch.BufferPool;
+import io.millrace.common.fetch.FetchBuffer;
 import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicRef;
@@ -52,6 +54,7 @@ final class FetchReader {
     private static final int LEADER_HINT_VERSION = 16;
 
     private final ByteBudget responses;
+    private final BufferPool buffers;
 
     /** What a connection's previous response means for the next one. Used only on the connection's thread. */
     private static final class Lag {
@@ -71,7 +74,8 @@ final class FetchReader {
     /** @param response has the topics and partitions in the order in which they were given */
     record Result(FetchResponseData response, FetchWait waitsFor) {}
 
-    FetchReader(ByteBudget responses) {
+    FetchReader(ByteBudget responses, BufferPool buffers) {
+        this.buffers = buffers;
         this.responses = responses;
     }
 
@@ -132,11 +136,12 @@ final class FetchReader {
                 .setPartial(mode.partial())
                 .setWaitMillis(rejected ? 0 : mode.waitMillis());
         reads.forEach(read -> fetch.addPartitions(read.query()));
-        return (lag.behind ? catchUp(context, fetch.build()) : await(context, fetch.build()))
+        FetchBuffer buffer = new FetchBuffer(buffers);
+        return (lag.behind ? catchUp(context, fetch.build(), buffer) : await(context, fetch.build()))
                 .handleAsync(
                         (fetched, failure) -> {
                             if (failure == null) {
-                                complete(context, reads, fetched);
+                                complete(context, reads, fetched, buffer);
                                 if (fetched.getWait() != FetchWait.FETCH_WAIT_NONE) {
                                     return new Result(response, fetched.getWait());
                                 }
@@ -176,7 +181,7 @@ final class FetchReader {
         for (int i = 0; i < reads.size(); i++) {
             PartitionBatches batches = fetched.getResults(i);
             PartitionFetch query = reads.get(i).query();
-            if (!batches.getData().isEmpty()) {
+            if (bytes(batches) > 0) {
                 served = true;
             } else if (served
                     && batches.getError() == PartitionError.PARTITION_ERROR_NONE
@@ -209,18 +214,24 @@ final class FetchReader {
                                 .setRack(broker.rack())));
     }
 
-    private CompletableFuture<FetchBatchesResponse> catchUp(RequestContext context, FetchBatchesRequest fetch) {
+    private CompletableFuture<FetchBatchesResponse> catchUp(
+            RequestContext context, FetchBatchesRequest fetch, FetchBuffer buffer) {
         int limit = (int) Math.min(BEHIND_BYTES, responses.capacity() / 4);
         FetchBatchesRequest immediate = limited(fetch, limit).setWaitMillis(0).build();
         int reserved = immediate.getMaxBytes();
         if (!responses.tryReserve(reserved, responses.capacity() / 2)) {
             return await(context, fetch);
         }
-        return call(context, immediate)
+        return context.callLending(
+                        buffer, PartitionServiceGrpc.getFetchBatchesMethod(), immediate, RequestContext.DEFAULT_TIMEOUT)
                 .whenComplete((fetched, failure) -> responses.release(reserved))
-                .thenCompose(fetched -> fetch.getWaitMillis() == 0 || bytes(fetched) >= immediate.getMinBytes()
-                        ? CompletableFuture.completedFuture(fetched)
-                        : await(context, fetch));
+                .thenCompose(fetched -> {
+                    boolean isEnough = fetch.getWaitMillis() == 0 || bytes(fetched) >= immediate.getMinBytes();
+                    if (!isEnough || bytes(fetched) == 0) {
+                        context.release(buffer);
+                    }
+                    return isEnough ? CompletableFuture.completedFuture(fetched) : await(context, fetch);
+                });
     }
 
     private CompletableFuture<FetchBatchesResponse> await(RequestContext context, FetchBatchesRequest fetch) {
@@ -244,12 +255,15 @@ final class FetchReader {
     }
 
     private static long bytes(FetchBatchesResponse fetched) {
-        return fetched.getResultsList().stream()
-                .mapToLong(batches -> batches.getData().size())
-                .sum();
+        return fetched.getResultsList().stream().mapToLong(FetchReader::bytes).sum();
     }
 
-    private static void complete(RequestContext context, List<Read> reads, FetchBatchesResponse fetched) {
+    private static long bytes(PartitionBatches batches) {
+        return (long) batches.getData().size() + batches.getBufferedBytes();
+    }
+
+    private static void complete(
+            RequestContext context, List<Read> reads, FetchBatchesResponse fetched, FetchBuffer buffer) {
         for (int i = 0; i < reads.size(); i++) {
             PartitionBatches batches = fetched.getResults(i);
             PartitionData result = reads.get(i).result();
@@ -261,7 +275,10 @@ final class FetchReader {
                 result.setHighWatermark(batches.getEndOffset())
                         .setLastStableOffset(batches.getStableOffset())
                         .setLogStartOffset(batches.getStartOffset())
-                        .setRecords(new FetchedRecords(batches.getData()));
+                        .setRecords(
+                                batches.getBufferedBytes() > 0
+                                        ? new FetchedRecords(buffer.batches(i), batches.getBufferedBytes())
+                                        : new FetchedRecords(batches.getData()));
                 if (batches.getPreferredBrokerId() != 0) {
                     result.setPreferredReadReplica(batches.getPreferredBrokerId());
                     redirects(context).sent(reads.get(i).query(), now(context));

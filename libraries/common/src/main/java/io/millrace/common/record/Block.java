@@ -33,9 +33,7 @@ public final class Block implements Iterable<StoredRecord> {
     public static Block read(ByteBuffer bytes) {
         BlockHeader header = BlockHeader.read(bytes);
         ByteBuffer body = bytes.slice(bytes.position() + BlockHeader.SIZE, header.bodyLength());
-        if (BlockHeader.crc(body.duplicate()) != header.bodyCrc()) {
-            throw BlockHeader.corrupt("body checksum differs");
-        }
+        header.verify(body);
         if (header.isEncrypted()) {
             return new Block(header, BlockCodec.NONE, body);
         }

@@ -171,6 +171,18 @@ public record BlockHeader(
         block.putInt(at + CRC_POSITION, crc(block.duplicate().position(at).limit(at + CRC_POSITION)));
     }
 
+    /**
+     * Verifies a body that is stored apart from this header.
+     *
+     * @param body the bytes from the position to the limit, which stay as they are
+     * @throws MillraceException CORRUPT if it does not have the checksum
+     */
+    public void verify(ByteBuffer body) {
+        if (body.remaining() != bodyLength || crc(body.duplicate()) != bodyCrc) {
+            throw corrupt("body checksum differs");
+        }
+    }
+
     static int crc(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes);

@@ -2,6 +2,8 @@ package io.millrace.node.replica.read;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.fetch.FetchBuffer;
+import io.millrace.common.fetch.Region;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.replica.state.ShardView;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads blocks from the cache or from disk. It never returns a block with a wrong checksum, or a different block in place of a missing
@@ -34,13 +37,16 @@ public final class BlockReader {
     }
 
     /** See {@link ReplicaRecords#read}. */
-    List<StoredBlock> read(Source source, long fromOffset, int maxRecords, int maxBytes) {
+    List<StoredBlock> read(Source source, long fromOffset, int maxRecords, int maxBytes, @Nullable FetchBuffer buffer) {
         Reading reading = new Reading(source, fromOffset, maxRecords, maxBytes);
         while (!reading.done()) {
             if (!reading.takeCached()) {
                 // A cursor does not see blocks that are written after it was opened. Their absence is not corruption.
                 long end = source.view().offsets().end();
-                store.read(source.uid(), cursor -> reading.takeStored(cursor, end));
+                store.read(source.uid(), cursor -> {
+                    cursor.readInto(buffer);
+                    return reading.takeStored(cursor, end);
+                });
             }
         }
         source.shard().read(reading.offset);
@@ -239,6 +245,12 @@ public final class BlockReader {
 
     private static StoredBlock verified(Source source, RawBlock raw) {
         try {
+            Region body = raw.body();
+            if (body != null) {
+                BlockHeader header = raw.header();
+                header.verify(body.bytes());
+                return new StoredBlock(raw.baseOffset(), header, raw.bytes(), false, body);
+            }
             boolean whole = raw.bytes().length == raw.length();
             BlockHeader header = whole ? Block.read(raw.bytes()).header() : raw.header();
             return new StoredBlock(raw.baseOffset(), header, raw.bytes());
@@ -370,13 +382,15 @@ public final class BlockReader {
                     return false;
                 }
                 positioned = true;
-                if (block.bytes().length < BlockHeader.SIZE + block.header().bodyLength()) {
+                if (block.body() == null
+                        && block.bytes().length
+                                < BlockHeader.SIZE + block.header().bodyLength()) {
                     full = true;
                     return true;
                 }
                 // Older blocks would displace those that many readers want, and survive long enough to burden the
                 // collector.
-                if (block.endOffset() >= end) {
+                if (block.endOffset() >= end && block.body() == null) {
                     source.cache().put(source.uid(), source.generation(), block);
                 }
                 take(block);

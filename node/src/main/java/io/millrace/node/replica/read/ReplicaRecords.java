@@ -1,11 +1,13 @@
 package io.millrace.node.replica.read;
 
+import io.millrace.common.fetch.FetchBuffer;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.TimeIndex;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The blocks of a replica as they are stored: encrypted, hidden and unstable ones included, and nothing below a shard's
@@ -25,6 +27,11 @@ public interface ReplicaRecords {
      * @param maxBytes stop before the block whose uncompressed size would exceed this, unless it is the first
      */
     StoredRun read(long shardUid, long fromOffset, int maxRecords, int maxBytes);
+
+    /** Like {@link #read}, but the {@linkplain StoredBlock#body bodies} of plain batches may be in a fetch's buffer. */
+    default StoredRun read(long shardUid, long fromOffset, int maxRecords, int maxBytes, @Nullable FetchBuffer buffer) {
+        return read(shardUid, fromOffset, maxRecords, maxBytes);
+    }
 
     /** Reads at most one block like {@link #read}, without adding anything to the cache. */
     StoredRun peek(long shardUid, long fromOffset);

@@ -2,6 +2,7 @@ package io.millrace.node.replica.read;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.fetch.FetchBuffer;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.Shard;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The {@link ReplicaRecords} of a {@code RocksGroupReplica}. */
 public final class RocksRecords implements ReplicaRecords {
@@ -34,7 +36,13 @@ public final class RocksRecords implements ReplicaRecords {
 
     @Override
     public StoredRun read(long shardUid, long fromOffset, int maxRecords, int maxBytes) {
-        return inOneGeneration(shardUid, source -> run(source, reader.read(source, fromOffset, maxRecords, maxBytes)));
+        return read(shardUid, fromOffset, maxRecords, maxBytes, null);
+    }
+
+    @Override
+    public StoredRun read(long shardUid, long fromOffset, int maxRecords, int maxBytes, @Nullable FetchBuffer buffer) {
+        return inOneGeneration(
+                shardUid, source -> run(source, reader.read(source, fromOffset, maxRecords, maxBytes, buffer)));
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.millrace.node.replica.state;
 
+import io.millrace.common.fetch.Region;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.BlockHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A committed block whose checksums were verified. The cache and all readers share it, so nobody may change the bytes.
@@ -10,9 +12,19 @@ import io.millrace.common.record.BlockHeader;
  * @param header its header
  * @param bytes the whole block
  * @param decrypted whether this is the plain form of a block that is stored encrypted
+ * @param body the body, if it was read into a fetch's buffer. {@code bytes} is then only the header, and the block belongs to that fetch.
  */
 @SuppressWarnings("ArrayRecordComponent") // shared without copies; nobody compares blocks
-public record StoredBlock(long baseOffset, BlockHeader header, byte[] bytes, boolean decrypted) {
+public record StoredBlock(
+        long baseOffset,
+        BlockHeader header,
+        byte[] bytes,
+        boolean decrypted,
+        @Nullable Region body) {
+
+    public StoredBlock(long baseOffset, BlockHeader header, byte[] bytes, boolean decrypted) {
+        this(baseOffset, header, bytes, decrypted, null);
+    }
 
     /** Creates a block as it is stored. */
     public StoredBlock(long baseOffset, BlockHeader header, byte[] bytes) {

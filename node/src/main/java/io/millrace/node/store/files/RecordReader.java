@@ -45,6 +45,15 @@ public final class RecordReader implements AutoCloseable {
         }
     }
 
+    /** Like {@link #fill}, but overwrites the rest of the buffer. It may have an intact copy of the block, which would hide the loss. */
+    public void fillOrZero(Path file, long position, ByteBuffer target) {
+        if (!fill(file, position, target)) {
+            while (target.hasRemaining()) {
+                target.put((byte) 0);
+            }
+        }
+    }
+
     private FileChannel open(Path file) throws IOException {
         if (channel == null || !file.equals(openFile)) {
             close();

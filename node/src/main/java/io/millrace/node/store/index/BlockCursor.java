@@ -1,5 +1,8 @@
 package io.millrace.node.store.index;
 
+import io.millrace.common.fetch.FetchBuffer;
+import io.millrace.common.fetch.Region;
+import io.millrace.common.record.BlockHeader;
 import io.millrace.node.store.log.Place;
 import io.millrace.node.store.log.PlacedBlocks;
 import io.millrace.node.store.log.RawBlock;
@@ -25,6 +28,7 @@ public final class BlockCursor implements AutoCloseable {
     /** Null if headers are enough. */
     private final @Nullable PlacedBlocks placed;
 
+    private @Nullable FetchBuffer target;
     private long maxReadBytes = Long.MAX_VALUE;
     private long expectedBytes = UNKNOWN;
     private long expectedOffsets = Long.MAX_VALUE;
@@ -99,7 +103,7 @@ public final class BlockCursor implements AutoCloseable {
         if (run == null) {
             return firstFrom(offset, walking);
         }
-        if (walking && expectsAllOf(run)) {
+        if (walking && target == null && expectsAllOf(run)) {
             packs.prefetch(run);
         }
         RunTable found = tableOf(run);
@@ -110,6 +114,11 @@ public final class BlockCursor implements AutoCloseable {
     /** From now on, returns only the header of a block outside the database that is longer than this. */
     public void readAtMost(long bytes) {
         maxReadBytes = bytes;
+    }
+
+    /** From now on, reads the bodies of plain batches into a fetch's buffer while that has room. Null ends this. */
+    public void readInto(@Nullable FetchBuffer buffer) {
+        target = buffer;
     }
 
     /** Says how many more uncompressed bytes and offsets are wanted, so that one call can read them from a pack. */
@@ -163,20 +172,31 @@ public final class BlockCursor implements AutoCloseable {
         table = null;
         loose = block;
         Place place = block.place();
-        return place == null || placed == null || block.length() > maxReadBytes
-                ? block
-                : new RawBlock(block.baseOffset(), placed.read(place), block.length(), place);
+        if (place == null || placed == null || block.length() > maxReadBytes) {
+            return block;
+        }
+        int bodyLength = block.length() - BlockHeader.SIZE;
+        Region body = target != null && block.isPlainBatch() ? target.allocate(bodyLength, bodyLength) : null;
+        if (body == null) {
+            return new RawBlock(block.baseOffset(), placed.read(place), block.length(), place);
+        }
+        placed.readBody(place, body.bytes());
+        return block.withBody(body);
     }
 
     private Optional<RawBlock> atPacked(RunTable found, int at, boolean walking) {
         table = found;
         index = at;
         RunTable.Entry entry = found.entries().get(at);
+        RawBlock header = new RawBlock(entry.baseOffset(), entry.header(), entry.length(), null);
         if (placed == null || entry.length() > maxReadBytes) {
-            return Optional.of(new RawBlock(entry.baseOffset(), entry.header(), entry.length(), null));
+            return Optional.of(header);
         }
-        return Optional.of(packs.block(
-                found, at, walking && expectedBytes == UNKNOWN ? Long.MAX_VALUE : expectedBytes, expectedOffsets));
+        long aheadBytes = walking && expectedBytes == UNKNOWN ? Long.MAX_VALUE : expectedBytes;
+        Region body = target != null && header.isPlainBatch()
+                ? packs.body(found, at, aheadBytes, expectedOffsets, target)
+                : null;
+        return Optional.of(body == null ? packs.block(found, at, aheadBytes, expectedOffsets) : header.withBody(body));
     }
 
     @Override

@@ -34,7 +34,12 @@ public final class PlacedBlocks implements AutoCloseable {
      */
     public byte[] read(Place place) {
         byte[] block = Arrays.copyOf(place.header(), place.blockLength());
-        ByteBuffer body = ByteBuffer.wrap(block, BlockHeader.SIZE, block.length - BlockHeader.SIZE);
+        readBody(place, ByteBuffer.wrap(block, BlockHeader.SIZE, block.length - BlockHeader.SIZE));
+        return block;
+    }
+
+    /** Like {@link #read}, into a buffer that has room for exactly the body. */
+    public void readBody(Place place, ByteBuffer body) {
         try {
             Optional<EntryFile> file = files.holding(place.index());
             if (file.isEmpty()) {
@@ -44,7 +49,6 @@ public final class PlacedBlocks implements AutoCloseable {
             if (file.isPresent()) {
                 copy(file.get(), place, body);
             }
-            return block;
         } catch (UncheckedIOException e) {
             throw new UnreadableStoreException("log entry " + place.index() + ": " + e.getMessage(), e);
         }
@@ -81,8 +85,7 @@ public final class PlacedBlocks implements AutoCloseable {
         if (from + body.remaining() > file.length(place.index())) {
             throw new DamagedStoreException("log entry " + place.index() + " is too short in " + file.path());
         }
-        // What the file has lost stays zero, and fails the block's checksum.
-        var unused = reader.fill(file.path(), file.position(place.index()) + from, body);
+        reader.fillOrZero(file.path(), file.position(place.index()) + from, body);
     }
 
     @Override

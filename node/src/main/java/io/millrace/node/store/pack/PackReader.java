@@ -1,5 +1,7 @@
 package io.millrace.node.store.pack;
 
+import io.millrace.common.fetch.FetchBuffer;
+import io.millrace.common.fetch.Region;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.store.files.RecordReader;
 import io.millrace.node.store.log.RawBlock;
@@ -25,6 +27,11 @@ public final class PackReader implements RunTable.Source, AutoCloseable {
     private @Nullable ByteBuffer buffer;
     private long bufferedPack;
     private long bufferedFrom;
+
+    // What was last read into a fetch's buffer.
+    private @Nullable Region region;
+    private long regionPack;
+    private long regionFrom;
 
     /** @param cached whether headers may come from memory */
     public PackReader(PackFiles files, boolean cached) {
@@ -65,6 +72,28 @@ public final class PackReader implements RunTable.Source, AutoCloseable {
             }
         }
         return new RawBlock(entry.baseOffset(), block, block.length, null);
+    }
+
+    /** Like {@link #block}, but reads only the body, and into a fetch's buffer. Returns null if that has no room. */
+    public @Nullable Region body(RunTable table, int index, long aheadBytes, long aheadOffsets, FetchBuffer target) {
+        RunTable.Entry entry = table.entries().get(index);
+        long pack = table.run().pack();
+        long at = entry.position() - regionFrom;
+        Region read = region;
+        if (read == null || pack != regionPack || at < 0 || at + entry.bodyLength() > read.length()) {
+            read = target.allocate(
+                    entry.bodyLength(),
+                    lengthAhead(table.entries().subList(index, table.entries().size()), aheadBytes, aheadOffsets));
+            if (read == null) {
+                return null;
+            }
+            reader.fillOrZero(files.path(pack), entry.position(), read.bytes());
+            region = read;
+            regionPack = pack;
+            regionFrom = entry.position();
+            at = 0;
+        }
+        return read.part((int) at, entry.bodyLength());
     }
 
     private static int lengthAhead(List<RunTable.Entry> entries, long maxRawBytes, long maxOffsets) {
