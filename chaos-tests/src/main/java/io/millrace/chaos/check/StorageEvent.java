@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /**
  * What a server's log says about its files. Logs are used instead of metrics, because a killed server takes its counters
- * with it. Rolls and purges are logged only at the level {@code debug}.
+ * with it. Rolls, purges and final log files are logged only at the level {@code debug}.
  */
 public enum StorageEvent {
     ROLL(false, "Closed the log file"),
@@ -13,7 +13,7 @@ public enum StorageEvent {
     TRUNCATION(false, "removing uncommitted entries from log index"),
     INSTALLATION(false, "installed a checkpoint at log index"),
     PACK(false, "wrote a pack of"),
-    ADOPTION(false, " as a pack"),
+    FINAL_LOG_FILE(false, "is final, and needs no packing"),
     TORN_TAIL(false, "bytes of an interrupted, unacknowledged write"),
     MOVED_LOG(true, "The replica rejoins with an empty log"),
     STORE_PUT_ASIDE(true, "state cannot be loaded and is rebuilt", "is corrupt beyond repair on this disk"),

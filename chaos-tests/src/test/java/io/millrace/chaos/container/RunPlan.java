@@ -22,7 +22,7 @@ record RunPlan(Layout layout, Scenario scenario, List<WorkloadKind> workloads, l
 
     /**
      * Returns what the history must cover. Truncations, installations and torn tails depend on the moment of a fault, and these
-     * workloads have no blocks that are large enough for an adoption, so those are only counted.
+     * workloads have no blocks that are large enough for final log files, so those are only counted.
      */
     Set<StorageEvent> mustCover() {
         if (workloads.stream().allMatch(WorkloadKind.CONTROL::equals)) {

@@ -88,7 +88,7 @@ final class Load {
         CompletableFuture.allOf(writers.toArray(CompletableFuture[]::new)).join();
     }
 
-    /** Fills log files with the blocks of one topic, so that they are adopted as packs. */
+    /** Fills log files with the blocks of one topic, so that they become final. */
     void largeBlocks(double logFiles, String topic) {
         int size = 60_000;
         for (int bytes = 0; bytes < logFiles * Site.LOG_FILE_BYTES; bytes += size) {

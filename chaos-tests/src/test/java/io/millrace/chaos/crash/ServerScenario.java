@@ -24,14 +24,7 @@ final class ServerScenario implements Scenario {
     @Override
     public Set<Step> covers() {
         return Set.of(
-                Step.ROLL,
-                Step.PURGE,
-                Step.FLUSH,
-                Step.BLOB,
-                Step.PACK,
-                Step.ADOPTION,
-                Step.LOG_FILE_DELETION,
-                Step.PACK_DELETION);
+                Step.ROLL, Step.PURGE, Step.FLUSH, Step.BLOB, Step.PACK, Step.LOG_FILE_DELETION, Step.PACK_DELETION);
     }
 
     @Override
@@ -51,13 +44,13 @@ final class ServerScenario implements Scenario {
                 new RunningServer(site.single(recorder.root().resolve(DATA), flushInterval))) {
             server.awaitReady();
             RecoveryCheck.verify(server, promises, "after a recorded recovery");
-            work(new Load(server, ledger, random), recorder);
+            work(server, new Load(server, ledger, random), recorder);
             RecoveryCheck.verify(server, ledger.latest(), "without a further crash");
         }
         return new Recording(recorder.finish(), ledger);
     }
 
-    private void work(Load load, TraceRecorder recorder) {
+    private void work(RunningServer server, Load load, TraceRecorder recorder) {
         String small = "small-" + runs;
         String large = "large-" + runs;
         load.create(Load.KEPT, Load.COMPACTED, Load.BRIEF, small, large);
@@ -65,7 +58,7 @@ final class ServerScenario implements Scenario {
         load.trickleUntil("the store is flushed", () -> Step.FLUSH.countIn(recorder.trace()) > 0);
         load.smallBlocks(1, Load.COMPACTED, small);
         load.largeBlocks(3.2, large);
-        load.trickleUntil("a log file is adopted", () -> Step.ADOPTION.countIn(recorder.trace()) > 0);
+        load.trickleUntil("a log file is final", () -> server.sum("millrace_store_adopted_files_total") > 0);
         load.smallBlocks(1.5, Load.COMPACTED, Load.BRIEF);
         load.delete(large);
         load.delete(small);

@@ -19,8 +19,6 @@ enum Step {
     FLUSH(is(Call.CREATE, ".*/db/[0-9]+\\.sst")),
     BLOB(is(Call.CREATE, ".*/db/[0-9]+\\.blob")),
     PACK(is(Call.CREATE, ".*/db/packs/.*\\.pack")),
-    ADOPTION(
-            operation -> operation.source().endsWith(".log") && operation.path().matches(".*/db/packs/.*\\.pack")),
     LOG_FILE_DELETION(is(Call.UNLINK, ".*/db/entries/.*\\.log")),
     PACK_DELETION(is(Call.UNLINK, ".*/db/packs/.*\\.pack")),
     REUSED_BACKUP_FILE(is(Call.LINK, "backups/.*")),

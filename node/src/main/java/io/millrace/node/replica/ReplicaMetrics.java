@@ -87,7 +87,7 @@ final class ReplicaMetrics extends Collector {
                 GroupStore::logFileBytes));
         families.add(gauge(
                 "millrace_store_unpacked_bytes",
-                "Bytes of closed log files and of blocks in RocksDB.",
+                "Bytes of closed log files that are not final, and of blocks in RocksDB.",
                 GroupStore::unpackedBytes));
         families.add(gauge(
                 "millrace_store_packs",
@@ -114,7 +114,7 @@ final class ReplicaMetrics extends Collector {
                 it -> it.counts().writtenBytes()));
         families.add(counter(
                 "millrace_store_adopted_files",
-                "Log files that became packs without a rewrite.",
+                "Log files that became final, so that they need no packing.",
                 reclaimers,
                 it -> it.counts().adoptedFiles()));
         families.add(counter(

@@ -182,6 +182,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
             GroupResult result = parsed == null
                     ? new GroupResult.Refused(ErrorCode.VALIDATION, "unreadable command")
                     : state.apply(parsed, position.index(), changes);
+            batch.applies(position.index(), parsed);
             changes.writeTo(batch, parsed == null ? null : placed(position, parsed, command));
             state.queues().drainTo(batch.queueRows());
             state.tier().drainTo(batch.queueRows());
@@ -242,7 +243,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     @Override
     public void logFileClosed(LogFile file) {
         store.keep(file);
-        reclaimer.filesAdded();
+        reclaimer.fileClosed();
     }
 
     @Override

@@ -286,9 +286,9 @@ public final class GroupStore implements AutoCloseable {
                 db -> db.packs().all().stream().map(Pack::id).toList());
     }
 
-    /** Returns the size of the closed log files and of the blocks in the database. */
+    /** Returns the size of the closed log files that are not final, and of the blocks in the database. */
     public long unpackedBytes() {
-        return logFileBytes()
+        return database.tryRead(db -> db.entries().unsettledBytes(), () -> 0L)
                 + property("rocksdb.live-blob-file-size")
                 - property("rocksdb.live-blob-file-garbage-size");
     }

@@ -2,7 +2,6 @@ package io.millrace.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.common.id.ProducerId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.metadata.TopicInfo;
 import io.millrace.node.replica.state.StoredBlock;
@@ -79,77 +78,6 @@ class PackCostTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void largeBlocksAreNotWrittenAgainUnlessTheirFileHasOthers(boolean duplicate) {
-        try (PackingReplica replica = replica("a", MIB)) {
-            for (int i = 0; i < (duplicate ? 2 : 1); i++) {
-                replica.rig.append(0, Commands.block(FIRST, new ProducerId(1, 1), 0, Commands.random(0, 1, 20_000)));
-            }
-            fill(20, 20_000, replica);
-
-            assertThat(replica.metric("unpacked_bytes")).isZero();
-            assertThat(replica.metric("packed_bytes_total") > 0).isEqualTo(duplicate);
-            assertThat(replica.rig.payloads(FIRST, 0)).hasSize(11);
-        }
-    }
-
-    /** Each flush adds tables, whose compaction rewrites the index. RocksDB numbers its files consecutively. */
-    @Test
-    void logFilesThatBecomePacksShareTheirFlushes() throws IOException {
-        try (PackingReplica replica = replica("a", 8 * MIB)) {
-            for (int i = 0; i < 40; i++) {
-                replica.rig.append(i, Commands.block(FIRST, Commands.random(i, 1, 60_000)));
-                replica.log.roll(replica.rig.replica);
-            }
-            replica.settle();
-
-            assertThat(replica.metric("packed_bytes_total")).isZero();
-            assertThat(replica.files("."))
-                    .map(file -> file.getFileName().toString())
-                    .filteredOn(name -> name.endsWith(".sst"))
-                    .isNotEmpty()
-                    .allSatisfy(name -> assertThat(Integer.parseInt(name.replace(".sst", "")))
-                            .isLessThan(replica.files("packs").size()));
-        }
-    }
-
-    @Test
-    void logFilesBecomePacksWithoutSpareSpace() {
-        try (PackingReplica replica = replica("a", MIB)) {
-            replica.allowed = false;
-            fill(400, 20_000, replica);
-            replica.rig.diskBytes = replica.rig.usedBytes() * 100 / 84;
-            replica.allowed = true;
-            replica.settle();
-
-            assertThat(replica.metric("unpacked_bytes")).isZero();
-        }
-    }
-
-    @Test
-    void logFilesThatBecamePacksBeforeACrashAreReleasedWithoutSpareSpace() throws IOException {
-        try (PackingReplica replica = replica("a", MIB)) {
-            replica.allowed = false;
-            fill(400, 20_000, replica);
-            replica.allowed = true;
-            for (int steps = 0; steps < 1000 && replica.files("packs").isEmpty(); steps++) {
-                replica.step();
-            }
-            replica.crash(List.of());
-            assertThat(Files.isSameFile(
-                            replica.files("packs").get(0),
-                            replica.files("entries").get(0)))
-                    .isTrue();
-            replica.rig.diskBytes = replica.rig.usedBytes() * 100 / 84;
-            replica.settle();
-
-            assertThat(replica.metric("unpacked_bytes")).isZero();
-            assertThat(read(replica, FIRST)).isGreaterThan(200 * 20_000);
-        }
-    }
-
-    /** An interrupted adoption leaves such a file. */
     @Test
     void aFileThatWaitsForSpareSpaceDoesNotStopTheOthers() throws IOException {
         try (PackingReplica replica = replica("a", MIB)) {
@@ -157,7 +85,7 @@ class PackCostTest {
             fill(20, 1000, replica);
             Path waiting = replica.files("entries").get(0);
             Files.createLink(directory.resolve("link"), waiting);
-            fill(400, 20_000, replica);
+            fill(1600, 5000, replica);
             replica.rig.diskBytes = replica.rig.usedBytes() * 100 / 84;
             replica.allowed = true;
             replica.settle();
@@ -192,7 +120,7 @@ class PackCostTest {
             }
             replica.allowed = false;
             for (int i = 0; i < 20; i++) {
-                fill(60, 12_000, replica);
+                fill(140, 5000, replica);
                 replica.rig.replica.flush();
             }
             long size = read(replica, FIRST);

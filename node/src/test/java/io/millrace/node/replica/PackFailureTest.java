@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What goes wrong with one file or job is reported, and does not affect the others. */
 class PackFailureTest {
@@ -27,12 +26,10 @@ class PackFailureTest {
     @TempDir
     Path directory;
 
-    /** The larger blocks make their files packs without a rewrite. */
-    @ParameterizedTest
-    @ValueSource(ints = {4000, 20_000})
-    void anUnreadableLogFileIsReportedWhileTheOthersArePacked(int blockBytes) throws IOException {
+    @Test
+    void anUnreadableLogFileIsReportedWhileTheOthersArePacked() throws IOException {
         try (PackingReplica replica = replica("a")) {
-            append(replica, 200, blockBytes);
+            append(replica, 200, 4000);
             List<String> written = replica.rig.payloads(SHARD, 0);
             Path file = replica.files("entries").get(0);
             Path aside = makeUnreadable(file);

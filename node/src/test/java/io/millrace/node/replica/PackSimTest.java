@@ -68,7 +68,7 @@ class PackSimTest {
         }
         assertThat(events)
                 .containsAll(StorageEvent.BASIC)
-                .contains(StorageEvent.PACK_RETIRED, StorageEvent.CHECKPOINT_INSTALLED);
+                .contains(StorageEvent.LOG_FILE_FINAL, StorageEvent.PACK_RETIRED, StorageEvent.CHECKPOINT_INSTALLED);
     }
 
     @ParameterizedTest

@@ -279,6 +279,9 @@ public final class PackingReplica implements AutoCloseable {
             environment.runFor(DELAY.dividedBy(2));
         }
         Optional.ofNullable(tasks.poll()).ifPresent(Runnable::run);
+        if (!events.contains(StorageEvent.LOG_FILE_FINAL) && tasks.isEmpty() && metric("adopted_files_total") > 0) {
+            events.add(StorageEvent.LOG_FILE_FINAL);
+        }
     }
 
     void finishRound() {

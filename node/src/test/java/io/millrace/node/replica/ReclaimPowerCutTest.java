@@ -78,11 +78,15 @@ class ReclaimPowerCutTest {
     }
 
     @Test
-    void aLogFileIsAdopted() {
+    void aFinalLogFileIsEmptied() {
         scenario.append(FIRST, 3, CutScenario.LARGE);
+        scenario.append(SECOND, 1, CutScenario.LARGE);
         scenario.closeAndPurgeTheLog();
+        scenario.reclaim();
+        assertThat(replica.metric("adopted_files_total")).isPositive();
+        scenario.apply(Commands.trim(FIRST, 3));
 
-        cutWhileReclaiming("link store/db/packs/.*", DELETES_A_LOG_FILE);
+        cutWhileReclaiming(WRITES_A_PACK, DELETES_A_LOG_FILE);
     }
 
     @Test

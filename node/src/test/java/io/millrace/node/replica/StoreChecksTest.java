@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.file.SectorReader;
-import io.millrace.common.id.ProducerId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.TopicInfo;
@@ -71,22 +70,6 @@ class StoreChecksTest {
                             .array());
 
             assertThatThrownBy(() -> replica.rig.payloads(SHARD, 0)).hasMessageContaining("corrupt");
-        }
-    }
-
-    /** An erasure does not search packs, so it would miss the rejected duplicate. */
-    @Test
-    void aLogFileWhoseEndCannotBeReadIsNotAdopted() throws IOException {
-        try (PackingReplica replica = filled("a", 5, LARGE)) {
-            for (int i = 0; i < 2; i++) {
-                replica.rig.append(0, Commands.block(SHARD, new ProducerId(1, 1), 0, block(9, LARGE)));
-            }
-            replica.rig.log.close(replica.rig.replica);
-            truncate(replica.files("entries").get(0), 100);
-            replica.settle();
-
-            assertThat(replica.files("entries")).isEmpty();
-            assertThat(replica.metric("adopted_files_total")).isZero();
         }
     }
 

@@ -12,7 +12,7 @@ public enum StorageEvent {
     LOG_PURGED,
     LOG_FILE_RETIRED,
     PACK_WRITTEN,
-    LOG_FILE_ADOPTED,
+    LOG_FILE_FINAL,
     PACK_RETIRED,
     CHECKPOINT_INSTALLED,
 
@@ -44,7 +44,6 @@ public enum StorageEvent {
                     case "link db/entries" -> LOG_FILE_KEPT;
                     case "delete db/entries" -> LOG_FILE_RETIRED;
                     case "sync db/packs" -> PACK_WRITTEN;
-                    case "link db/packs" -> LOG_FILE_ADOPTED;
                     case "delete db/packs" -> PACK_RETIRED;
                     case "delete log" -> LOG_PURGED;
                     default -> null;

@@ -1,12 +1,15 @@
 package io.millrace.node.store.index;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.node.store.files.UnreadableStoreException;
 import io.millrace.node.store.log.AppendLayout;
+import io.millrace.node.store.log.BlockCounts;
 import io.millrace.node.store.log.EntryFiles;
+import io.millrace.proto.storage.v1.GroupCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,12 +21,25 @@ import org.rocksdb.Slice;
 
 /**
  * Whose blocks are in a file of the log. Stored, so that nobody has to read the file again; big-endian: last index, then for each shard
- * uid, bytes and end, and last the byte {@link #APPLIED}. The ends come from the index, so all entries of the file must be applied.
+ * uid, bytes and end, then the byte {@link #APPLIED}, the number of blocks, and a byte that is 1 for a final file. Earlier versions ignore
+ * what follows the shards, and write only the first of those three, or none. The ends come from the index, so all entries of the file must be applied.
  *
  * @param last index of the file's last entry
  * @param reliable whether the row has the mark
+ * @param blocks the number of blocks, {@link #UNCOUNTED} or {@link #UNREADABLE}. If it is a number, every shard of which the file has any
+ *     record has a part.
+ * @param isFinal whether the file stays as it is until its records are deleted (ADR 0128)
  */
-public record FileContents(long last, List<Part> parts, boolean reliable) {
+public record FileContents(long last, List<Part> parts, boolean reliable, int blocks, boolean isFinal) {
+
+    /** The row is of an earlier version. */
+    private static final int UNCOUNTED = -1;
+
+    /** A part of the file could not be read. */
+    private static final int UNREADABLE = -2;
+
+    /** Stands for a row that is missing. */
+    public static final FileContents NONE = new FileContents(-1, List.of(), false, UNCOUNTED, false);
 
     private static final int PART = 3 * Long.BYTES;
 
@@ -40,7 +56,7 @@ public record FileContents(long last, List<Part> parts, boolean reliable) {
     /**
      * What a file has of one shard.
      *
-     * @param bytes the size of its blocks, or more if some were rejected or the file is corrupt
+     * @param bytes the size of its blocks, or more if some were rejected, the file has copies of its blocks, or it is corrupt
      * @param endOffset behind the shard's last record in the file; 0 when none of it was stored
      */
     public record Part(long shardUid, long bytes, long endOffset) {
@@ -56,6 +72,26 @@ public record FileContents(long last, List<Part> parts, boolean reliable) {
         return known.isPresent() ? known.get() : rebuild(db, file);
     }
 
+    /** Like {@link #of}, but also reads a file whose blocks were never counted. */
+    public static FileContents counted(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
+        Optional<FileContents> known = stored(db, file).filter(row -> row.blocks != UNCOUNTED);
+        return known.isPresent() ? known.get() : rebuild(db, file);
+    }
+
+    /** Returns whether {@link #counted} has to read a file. */
+    public static boolean needsReading(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
+        return stored(db, file).orElse(NONE).blocks == UNCOUNTED;
+    }
+
+    /** Marks the file as final. If a crash undoes this, the file is examined again. */
+    public void markFinal(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
+        new FileContents(last, parts, reliable, blocks, true).write(db, file);
+    }
+
+    private void write(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
+        db.rocks().put(db.state(), db.write(), Keys.logFile(file.first()), encode());
+    }
+
     /** Reads a file, and replaces its row. */
     static FileContents rebuild(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
         Optional<List<ByteBuffer>> commands;
@@ -64,7 +100,7 @@ public record FileContents(long last, List<Part> parts, boolean reliable) {
         } catch (IOException e) {
             throw new UnreadableStoreException("cannot read " + file.path(), e);
         }
-        return store(db, file, commands.isPresent() ? bytesByShard(commands.get()) : everyShard(db, file));
+        return store(db, file, commands.isPresent() ? count(commands.get()) : everyShard(db, file));
     }
 
     /** Like {@link #of}, but accepts any row, so that an upgrade does not read all files. It may only decide that a file stays. */
@@ -73,7 +109,8 @@ public record FileContents(long last, List<Part> parts, boolean reliable) {
         return known.isPresent() ? known.get() : of(db, file);
     }
 
-    private static Optional<FileContents> stored(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
+    /** Returns the row of a file, without reading the file. */
+    public static Optional<FileContents> stored(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
         byte[] row = db.rocks().get(db.state(), db.verified(), Keys.logFile(file.first()));
         return row == null ? Optional.empty() : decode(row, file.last());
     }
@@ -81,24 +118,26 @@ public record FileContents(long last, List<Part> parts, boolean reliable) {
     /**
      * Stores what a new file has.
      *
-     * @param bytes of blocks, by shard, if they are known without reading the file
+     * @param counts its blocks, if they are known without reading the file
      */
-    static void note(RocksDatabase db, EntryFiles.Kept file, Optional<Map<Long, Long>> bytes) throws RocksDBException {
-        if (bytes.isPresent()) {
-            var unused = store(db, file, bytes.get());
+    static void note(RocksDatabase db, EntryFiles.Kept file, Optional<BlockCounts> counts) throws RocksDBException {
+        if (counts.isPresent()) {
+            var unused = store(db, file, counts.get());
         } else {
             var unused = estimate(db, file);
         }
     }
 
-    private static FileContents store(RocksDatabase db, EntryFiles.Kept file, Map<Long, Long> bytes)
+    private static FileContents store(RocksDatabase db, EntryFiles.Kept file, BlockCounts counts)
             throws RocksDBException {
         List<Part> parts = new ArrayList<>();
-        for (Map.Entry<Long, Long> shard : bytes.entrySet()) {
-            parts.add(new Part(shard.getKey(), shard.getValue(), PlacedRows.endIn(db, shard.getKey(), file.last())));
+        for (Map.Entry<Long, Long> shard : counts.bytesByShard().entrySet()) {
+            long end = counts.hasAppends(shard.getKey()) ? PlacedRows.endIn(db, shard.getKey(), file.last()) : 0;
+            parts.add(new Part(shard.getKey(), shard.getValue(), end));
         }
-        FileContents found = new FileContents(file.last(), parts, true);
-        db.rocks().put(db.state(), db.write(), Keys.logFile(file.first()), found.encode());
+        FileContents found =
+                new FileContents(file.last(), parts, true, counts.isComplete() ? counts.blocks() : UNREADABLE, false);
+        found.write(db, file);
         return found;
     }
 
@@ -117,18 +156,27 @@ public record FileContents(long last, List<Part> parts, boolean reliable) {
     }
 
     /** A corrupt file cannot say whose blocks it has, so it stays until no shard has records from its time. */
-    private static Map<Long, Long> everyShard(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
-        Map<Long, Long> bytes = new HashMap<>();
-        StateRows.visitShards(db, (uid, row) -> bytes.put(uid, file.bytes()));
-        return bytes;
+    private static BlockCounts everyShard(RocksDatabase db, EntryFiles.Kept file) throws RocksDBException {
+        BlockCounts counts = new BlockCounts();
+        counts.addUnreadable();
+        StateRows.visitShards(db, (uid, row) -> counts.add(uid, file.bytes()));
+        return counts;
     }
 
-    private static Map<Long, Long> bytesByShard(List<ByteBuffer> commands) {
-        Map<Long, Long> bytes = new HashMap<>();
+    private static BlockCounts count(List<ByteBuffer> commands) {
+        BlockCounts counts = new BlockCounts();
         for (ByteBuffer command : commands) {
-            AppendLayout.of(command).forEach(span -> bytes.merge(span.shardUid(), (long) span.length(), Long::sum));
+            try {
+                CodedInputStream input =
+                        UnsafeByteOperations.unsafeWrap(command).newCodedInput();
+                input.enableAliasing(true);
+                counts.add(GroupCommand.parseFrom(input));
+            } catch (IOException unreadable) {
+                AppendLayout.of(command).forEach(span -> counts.add(span.shardUid(), span.length()));
+                counts.addUnreadable();
+            }
         }
-        return bytes;
+        return counts;
     }
 
     /** Bytes of blocks that somebody may read. */
@@ -140,10 +188,10 @@ public record FileContents(long last, List<Part> parts, boolean reliable) {
     }
 
     private byte[] encode() {
-        ByteBuffer row =
-                ByteBuffer.allocate(Long.BYTES + parts.size() * PART + 1).putLong(last);
+        ByteBuffer row = ByteBuffer.allocate(Long.BYTES + parts.size() * PART + 2 + Integer.BYTES)
+                .putLong(last);
         parts.forEach(part -> row.putLong(part.shardUid).putLong(part.bytes).putLong(part.endOffset));
-        return row.put(APPLIED).array();
+        return row.put(APPLIED).putInt(blocks).put((byte) (isFinal ? 1 : 0)).array();
     }
 
     /** Empty when the row is of another file that began there. */
@@ -156,6 +204,9 @@ public record FileContents(long last, List<Part> parts, boolean reliable) {
         while (bytes.remaining() >= PART) {
             parts.add(new Part(bytes.getLong(), bytes.getLong(), bytes.getLong()));
         }
-        return Optional.of(new FileContents(last, parts, bytes.hasRemaining()));
+        if (bytes.remaining() != 2 + Integer.BYTES) {
+            return Optional.of(new FileContents(last, parts, bytes.hasRemaining(), UNCOUNTED, false));
+        }
+        return Optional.of(new FileContents(last, parts, bytes.get() == APPLIED, bytes.getInt(), bytes.get() == 1));
     }
 }

@@ -34,6 +34,9 @@ public final class LogKeeper {
     /** The highest log index that a place refers to, or -1 if there is none. */
     private volatile long placed = -1;
 
+    /** Whether an entry was applied since the database was opened. Nothing is known of the earlier ones. */
+    private volatile boolean isCounting;
+
     public void attach(LogReader reader) {
         log = reader;
     }
@@ -42,7 +45,8 @@ public final class LogKeeper {
     public void load(RocksDatabase db) throws RocksDBException {
         byte[] row = db.rocks().get(db.state(), db.verified(), Keys.placed());
         placed = row == null ? -1 : ByteBuffer.wrap(row).getLong();
-        placedBytes.beginAfter(placed);
+        placedBytes.beginAfter(Long.MAX_VALUE);
+        isCounting = false;
     }
 
     /** Must be called before the batch is written, so that a checkpoint that contains the batch also copies its log entry. */
@@ -54,7 +58,13 @@ public final class LogKeeper {
     }
 
     public void afterWrite(StoreBatch batch) {
-        placedBytes.add(batch.placedIndex(), batch.placedBytes());
+        if (batch.entryIndex() >= 0) {
+            if (!isCounting) {
+                isCounting = true;
+                placedBytes.beginAfter(batch.entryIndex() - 1);
+            }
+            placedBytes.add(batch.entryIndex(), batch.counts());
+        }
     }
 
     /**

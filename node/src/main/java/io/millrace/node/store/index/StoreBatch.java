@@ -9,13 +9,16 @@ import io.millrace.common.record.BlockHeader;
 import io.millrace.node.queuestate.Rows;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.TimeIndex;
+import io.millrace.node.store.log.BlockCounts;
 import io.millrace.node.store.log.Place;
+import io.millrace.proto.storage.v1.GroupCommand;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -28,7 +31,8 @@ public final class StoreBatch implements AutoCloseable {
     private final RocksDatabase database;
     private final Path directory;
     private final WriteBatch batch;
-    private final Map<Long, Long> placedBytes = new HashMap<>();
+    private final BlockCounts counts = new BlockCounts();
+    private long entryIndex = -1;
     private long placedIndex = -1;
 
     /** By shard, the offsets at which this batch deletes or overwrites blocks, which runs must no longer cover. */
@@ -65,12 +69,25 @@ public final class StoreBatch implements AutoCloseable {
     public void putPlace(long shardUid, long baseOffset, Place place) {
         edit(() -> batch.put(database.records(), Keys.block(shardUid, baseOffset), place.encode()));
         placedIndex = place.index();
-        placedBytes.merge(shardUid, (long) place.blockLength(), Long::sum);
     }
 
-    /** Bytes of the blocks whose places it has, by shard. */
-    Map<Long, Long> placedBytes() {
-        return placedBytes;
+    /** Says which log entry the batch applies, with its command unless that is unreadable. */
+    public void applies(long index, @Nullable GroupCommand command) {
+        entryIndex = index;
+        if (command == null) {
+            counts.addUnreadable();
+        } else {
+            counts.add(command);
+        }
+    }
+
+    /** Returns the index of the entry that the batch applies, or -1. */
+    long entryIndex() {
+        return entryIndex;
+    }
+
+    BlockCounts counts() {
+        return counts;
     }
 
     /** Log index of the last place, -1 without one. */

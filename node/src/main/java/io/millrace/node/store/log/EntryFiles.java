@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +51,9 @@ public final class EntryFiles {
     private final StoreDisk disk;
     private final PositionFiles positions;
     private final ConcurrentSkipListMap<Long, Kept> files = new ConcurrentSkipListMap<>();
+
+    /** Those of the files that are not known to be final. */
+    private final ConcurrentSkipListMap<Long, Kept> unsettled = new ConcurrentSkipListMap<>();
 
     /** No file has ever had a higher index. */
     private final AtomicLong highest = new AtomicLong(-1);
@@ -135,6 +139,7 @@ public final class EntryFiles {
 
     private void list(Kept file) {
         Kept before = files.put(file.first(), file);
+        unsettled.put(file.first(), file);
         if (before != null && !before.path().equals(file.path())) {
             superseded.add(before);
         }
@@ -148,6 +153,25 @@ public final class EntryFiles {
     /** Returns the files in the order of the log, without copying them. */
     public Iterable<Kept> view() {
         return files.values();
+    }
+
+    /** Like {@link #view}, without the final files. All files count until they have been examined after a start. */
+    public Iterable<Kept> unsettled() {
+        return unsettled.values();
+    }
+
+    public long unsettledBytes() {
+        return unsettled.values().stream().mapToLong(Kept::bytes).sum();
+    }
+
+    /** Notes that a file is final. */
+    public void settle(Kept file) {
+        unsettled.remove(file.first(), file);
+    }
+
+    /** Returns the first file that begins at an index or after it. */
+    public Optional<Kept> next(long index) {
+        return Optional.ofNullable(files.ceilingEntry(index)).map(Map.Entry::getValue);
     }
 
     public PositionFiles positions() {
@@ -301,6 +325,7 @@ public final class EntryFiles {
     /** Forgets a file that {@code FileGuard.retire} has deleted. */
     public void deleted(Kept file) throws IOException {
         files.remove(file.first(), file);
+        unsettled.remove(file.first(), file);
         superseded.remove(file);
         indexes.invalidate(file.path());
         positions.delete(file);

@@ -1,22 +1,19 @@
 package io.millrace.node.store.log;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.NavigableMap;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
-import java.util.TreeMap;
 
-/**
- * How many bytes of which shards the newest entries of the log hold, so that its files need not be read for that when they are closed.
- * Thread-safe.
- */
+/** What the newest entries of the log hold, so that its files need not be read for that when they are closed. Thread-safe. */
 public final class PlacedBytes {
 
     /** Of more and smaller entries a file is read instead, which costs less memory. */
     private static final int MAX_ENTRIES = 4096;
 
-    private final NavigableMap<Long, Map<Long, Long>> entries = new TreeMap<>();
+    private final Deque<Entry> entries = new ArrayDeque<>();
     private long unknownUpTo = Long.MAX_VALUE;
+
+    private record Entry(long index, BlockCounts blocks) {}
 
     /** Forgets everything: only entries behind this one will be known. */
     public synchronized void beginAfter(long index) {
@@ -24,24 +21,26 @@ public final class PlacedBytes {
         entries.clear();
     }
 
-    public synchronized void add(long index, Map<Long, Long> bytesByShard) {
-        if (bytesByShard.isEmpty()) {
+    /** Notes an entry. The indexes must rise. */
+    public synchronized void add(long index, BlockCounts blocks) {
+        if (blocks.isEmpty()) {
             return;
         }
-        entries.put(index, bytesByShard);
+        entries.add(new Entry(index, blocks));
         if (entries.size() > MAX_ENTRIES) {
             beginAfter(index);
         }
     }
 
-    /** Bytes by shard in a range of entries, which is forgotten with all before it; empty when it is not known as a whole. */
-    public synchronized Optional<Map<Long, Long>> take(long first, long last) {
-        NavigableMap<Long, Map<Long, Long>> upTo = entries.headMap(last, true);
-        Map<Long, Long> sums = new HashMap<>();
-        upTo.tailMap(first, true)
-                .values()
-                .forEach(entry -> entry.forEach((uid, bytes) -> sums.merge(uid, bytes, Long::sum)));
-        upTo.clear();
+    /** Returns the sums of a range of entries, which is forgotten with all before it; empty when it is not known as a whole. */
+    public synchronized Optional<BlockCounts> take(long first, long last) {
+        BlockCounts sums = new BlockCounts();
+        while (!entries.isEmpty() && entries.element().index() <= last) {
+            Entry entry = entries.remove();
+            if (entry.index() >= first) {
+                sums.add(entry.blocks());
+            }
+        }
         boolean known = first > unknownUpTo;
         unknownUpTo = Math.max(unknownUpTo, last);
         return known ? Optional.of(sums) : Optional.empty();

@@ -27,7 +27,9 @@ import org.rocksdb.RocksDBException;
 
 /**
  * Finds the log files whose records were deleted. Shards with different retention share these files, so a file that is partly dead is
- * worth emptying too. A pass over all files begins when records were deleted or files were added, and may take several rounds.
+ * worth emptying too. The files that are not final are examined whenever records were deleted or files were added. Of the final ones,
+ * only those are examined that {@link DyingFiles} finds. A pass over all of them, which may take several rounds, follows after each delay
+ * and when the disk fills.
  */
 final class DeadLogFiles implements Survey {
 
@@ -37,8 +39,8 @@ final class DeadLogFiles implements Survey {
     /** Limits the files examined in one step. For each of them, the step reads how much of each shard it contains. */
     private static final int MAX_FILES = 1000;
 
-    /** A step also ends when it has read this much of the files whose rows are not reliable. */
-    private static final long MAX_SCANNED_BYTES = 256L << 20;
+    /** A step also ends when it has read this much of the files whose rows are missing or not reliable. */
+    static final long MAX_SCANNED_BYTES = 256L << 20;
 
     /** A round that finds nothing to delete pauses after this many shards of files, which takes a fraction of a second. */
     private static final int MAX_FRUITLESS_PARTS = 1_000_000;
@@ -55,6 +57,8 @@ final class DeadLogFiles implements Survey {
     private final Map<Long, Long> deadBytes = new HashMap<>();
 
     private final Deque<JobInput> ready = new ArrayDeque<>();
+    private final DyingFiles dying = new DyingFiles();
+    private long lastPassNanos;
     private long seen = -1;
     private long fruitlessParts;
     private long scannedBytes;
@@ -63,18 +67,32 @@ final class DeadLogFiles implements Survey {
 
     DeadLogFiles(ReclaimContext context) {
         this.context = context;
+        lastPassNanos = context.time().monotonicNanos();
     }
 
-    /** Begins a pass over all files. */
-    void examineAll() {
-        context.db().entries().view().forEach(file -> pending.add(file.first()));
+    void examine(EntryFiles.Kept file) {
+        pending.add(file.first());
+    }
+
+    void examineUnsettled() {
+        context.db().entries().unsettled().forEach(this::examine);
+    }
+
+    /** Notes that a shard needs fewer of its records from the log. */
+    void trimmed(long shardUid) {
+        dying.trimmed(shardUid);
+    }
+
+    private void examineAll() {
+        context.db().entries().view().forEach(this::examine);
+        lastPassNanos = context.time().monotonicNanos();
         lowestPressure = context.pressure().level();
     }
 
     @Override
     public void beginRound() {
         double pressure = context.pressure().level();
-        if (pressure >= lowestPressure + PRESSURE_STEP) {
+        if (pressure >= lowestPressure + PRESSURE_STEP || context.hasWaited(lastPassNanos)) {
             examineAll();
         }
         lowestPressure = Math.min(lowestPressure, pressure);
@@ -100,7 +118,7 @@ final class DeadLogFiles implements Survey {
 
     /** Returns whether {@link #next} may find work in this round although it has just found none. */
     boolean hasMore() {
-        return !pending.isEmpty() && fruitlessParts < MAX_FRUITLESS_PARTS;
+        return (!pending.isEmpty() || dying.isWalking()) && fruitlessParts < MAX_FRUITLESS_PARTS;
     }
 
     /** Returns the dead bytes of the log files, as of their last examination. */
@@ -112,9 +130,30 @@ final class DeadLogFiles implements Survey {
     @Override
     public Optional<JobInput> next() throws RocksDBException {
         if (ready.isEmpty() && hasMore()) {
+            walk();
             examineSome();
         }
         return Optional.ofNullable(ready.poll());
+    }
+
+    /** A file without a row is not final, and so is examined anyway. */
+    private void walk() throws RocksDBException {
+        for (int files = 0; files < MAX_FILES && dying.isWalking(); files++) {
+            EntryFiles.Kept file = context.db()
+                    .entries()
+                    .next(dying.position())
+                    .filter(context::isApplied)
+                    .orElse(null);
+            if (file == null) {
+                dying.stop(context.shards()::firstInLog);
+                continue;
+            }
+            FileContents contents = FileContents.stored(context.db(), file).orElse(FileContents.NONE);
+            fruitlessParts += contents.parts().size();
+            if (dying.visit(file, contents, context.shards()::firstInLog)) {
+                examine(file);
+            }
+        }
     }
 
     /** Dead files are a job of their own, because deleting them needs no space and must not fail with a copy. */
@@ -158,7 +197,9 @@ final class DeadLogFiles implements Survey {
             return Optional.empty();
         }
         try {
-            FileContents contents = FileContents.estimate(context.db(), file);
+            Optional<FileContents> stored = FileContents.stored(context.db(), file);
+            scannedBytes += stored.isEmpty() ? file.bytes() : 0;
+            FileContents contents = stored.isPresent() ? stored.get() : FileContents.of(context.db(), file);
             fruitlessParts += contents.parts().size();
             if (!contents.reliable() && isWorthEmptying(file, contents, pressure)) {
                 scannedBytes += file.bytes();
@@ -181,7 +222,9 @@ final class DeadLogFiles implements Survey {
     private boolean isWorthEmptying(EntryFiles.Kept file, FileContents contents, Pressure pressure) {
         LogUsage usage = usage(file, contents);
         deadBytes.compute(file.first(), (first, before) -> usage.deadBytes() > 0 ? usage.deadBytes() : null);
-        return Planner.empties(usage, pressure) || context.db().disk().faults().hasBadSector(file.path());
+        return Planner.empties(usage, pressure)
+                || (contents.isFinal() && Planner.emptiesFinal(usage, pressure))
+                || context.db().disk().faults().hasBadSector(file.path());
     }
 
     private LogUsage usage(EntryFiles.Kept file, FileContents contents) {

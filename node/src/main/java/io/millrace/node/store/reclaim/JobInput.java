@@ -13,9 +13,6 @@ interface JobInput {
     /** What {@link #copy} returns at the end of a shard. */
     long DONE = Long.MAX_VALUE;
 
-    /** Makes packs of the files that need no rewrite. This comes before the other methods. */
-    default void adopt() throws IOException, RocksDBException {}
-
     /** Returns the shards to copy, each with at most this many bytes, or with 0 if that is not known. */
     Map<Long, Long> bytesByShard();
 

@@ -36,7 +36,6 @@ final class LogInput implements JobInput {
 
     private final ReclaimContext context;
     private final Map<EntryFiles.Kept, FileContents> files;
-    private final List<EntryFiles.Kept> adoptable;
     private final Set<EntryFiles.Kept> emptied;
 
     /** The parts of each shard, in the order of the log. */
@@ -49,33 +48,14 @@ final class LogInput implements JobInput {
 
     /** Rewrites files, which are in the order of the log. */
     LogInput(ReclaimContext context, Map<EntryFiles.Kept, FileContents> files) {
-        this(context, files, List.of(), Set.of());
+        this(context, files, Set.of());
     }
 
-    /**
-     * @param adoptable those files that may become packs as they are
-     * @param emptied those that only have to be retired, which needs no space
-     */
-    LogInput(
-            ReclaimContext context,
-            Map<EntryFiles.Kept, FileContents> files,
-            List<EntryFiles.Kept> adoptable,
-            Set<EntryFiles.Kept> emptied) {
+    /** @param emptied those files that only have to be retired, which needs no space */
+    LogInput(ReclaimContext context, Map<EntryFiles.Kept, FileContents> files, Set<EntryFiles.Kept> emptied) {
         this.context = context;
         this.files = files;
-        this.adoptable = adoptable;
-        this.emptied = new HashSet<>(emptied);
-    }
-
-    @Override
-    public void adopt() throws IOException, RocksDBException {
-        for (EntryFiles.Kept file : adoptable) {
-            context.checkOpen();
-            if (new LogAdoption(context, file, Objects.requireNonNull(files.get(file))).run()) {
-                emptied.add(file);
-            }
-        }
-        Retirements.unfinishedPacks(context.db());
+        this.emptied = emptied;
         files.forEach((file, contents) -> contents.parts().stream()
                 .filter(part -> !emptied.contains(file) && part.lives(context.shards()::firstInLog))
                 .forEach(part -> pieces.computeIfAbsent(part.shardUid(), uid -> new ArrayList<>(1))

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Empties some files and deletes them. This is the only way in which a block changes its place:
  *
  * <ol>
- * <li><b>Copy</b> the live blocks of some shards into a new pack, and sync it. An adopted log file is linked instead.
+ * <li><b>Copy</b> the live blocks of some shards into a new pack, and sync it.
  * <li><b>Verify</b> that the pack reads back, and <b>swap</b> the rows of the blocks that have not changed meanwhile ({@link NewPack}).
  * <li>Repeat that for the other shards, and then <b>retire</b> the inputs.
  * </ol>
@@ -59,7 +59,6 @@ final class ReclaimJob {
     boolean step() throws IOException, RocksDBException, SpaceBudget.NoSpaceException {
         if (!begun) {
             begun = true;
-            input.adopt();
             companies.addAll(context.rules().companies(input.bytesByShard(), context.shards()::streamUid));
         } else if (written != null) {
             commit(written);

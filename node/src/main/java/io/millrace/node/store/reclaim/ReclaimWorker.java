@@ -9,6 +9,7 @@ import io.millrace.node.store.index.Retirements;
 import io.millrace.node.store.log.EntryFiles;
 import io.millrace.node.store.pack.Pack;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
@@ -36,6 +38,7 @@ final class ReclaimWorker {
     private final ReclaimContext context;
     private final RunTrimmer runs;
     private final DeadLogFiles deadFiles;
+    private final LogBacklog backlog;
     private final DatabaseBacklog wholeBlocks;
     /** The last one has supplied the running job. */
     private final Deque<Survey> surveys;
@@ -49,9 +52,9 @@ final class ReclaimWorker {
         this.context = context;
         runs = new RunTrimmer(context);
         deadFiles = new DeadLogFiles(context);
+        backlog = new LogBacklog(context, this::remains, deadFiles::examine);
         wholeBlocks = new DatabaseBacklog(context);
-        surveys = new ArrayDeque<>(
-                List.of(deadFiles, new PackSurvey(context, runs), new LogBacklog(context, this::remains), wholeBlocks));
+        surveys = new ArrayDeque<>(List.of(deadFiles, new PackSurvey(context, runs), backlog, wholeBlocks));
     }
 
     RunTrimmer runs() {
@@ -89,7 +92,7 @@ final class ReclaimWorker {
         context.awaitShards();
         try {
             if (job == null) {
-                return plan() || (deadFiles.hasMore() && !resting.contains(deadFiles));
+                return plan() || (deadFiles.hasMore() && !resting.contains(deadFiles)) || backlog.takeHasMore();
             }
             if (!job.step()) {
                 job.remaining().forEach(this::remains);
@@ -145,6 +148,10 @@ final class ReclaimWorker {
         } catch (IOException e) {
             throw new UnreadableStoreException("cannot delete an unfinished pack: " + e, e);
         }
+    }
+
+    LogFileSearch search(Predicate<ByteBuffer> unwanted, LongPredicate shardUids) {
+        return new LogFileSearch(context, unwanted, shardUids);
     }
 
     /** Moves the live blocks out of a log file at once, however many they are, and deletes it. */

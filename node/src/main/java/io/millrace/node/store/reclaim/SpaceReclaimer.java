@@ -12,7 +12,10 @@ import io.millrace.node.store.index.RocksShared;
 import io.millrace.node.store.reclaim.plan.Planner;
 import io.millrace.node.store.reclaim.plan.Pressure;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +59,7 @@ public final class SpaceReclaimer implements AutoCloseable {
 
     private volatile Optional<String> stall = Optional.empty();
     private volatile long deadLogBytes;
+    private volatile OptionalLong lastFileNanos = OptionalLong.empty();
 
     /** The shards in which blocks were replaced since the last run. */
     private final Set<Long> replaced = ConcurrentHashMap.newKeySet();
@@ -99,6 +103,21 @@ public final class SpaceReclaimer implements AutoCloseable {
     public void filesAdded() {
         newFiles.set(true);
         schedule();
+    }
+
+    /** Like {@link #filesAdded}, for a file that writers have just filled. */
+    public void fileClosed() {
+        lastFileNanos = OptionalLong.of(nanos());
+        filesAdded();
+    }
+
+    private Duration sinceLastFile() {
+        OptionalLong closed = lastFileNanos;
+        return closed.isPresent() ? Duration.ofNanos(nanos() - closed.getAsLong()) : ChronoUnit.FOREVER.getDuration();
+    }
+
+    private long nanos() {
+        return database.shared().environment().time().monotonicNanos();
     }
 
     /** See {@link StorePurge}. The future fails if the store is closed or replaced meanwhile. */
@@ -205,14 +224,23 @@ public final class SpaceReclaimer implements AutoCloseable {
             SpaceBudget space = reclaiming.space();
             index = new IndexTrimmer(
                     db, space, shared.environment().time(), shared.config().memtableBytes() / 8);
-            context = new ReclaimContext(database, db, shards, applied, reclaiming.rules(), space, index, counts);
+            context = new ReclaimContext(
+                    database,
+                    db,
+                    shards,
+                    applied,
+                    SpaceReclaimer.this::sinceLastFile,
+                    reclaiming.rules(),
+                    space,
+                    index,
+                    counts);
             worker = new ReclaimWorker(context);
         }
 
         void begin() throws RocksDBException {
             deleteTrimmed();
             if (newFiles.getAndSet(false)) {
-                worker.deadFiles().examineAll();
+                worker.deadFiles().examineUnsettled();
             }
             worker.beginRound();
             if (!queued) {
@@ -224,6 +252,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             for (long shardUid : Set.copyOf(replaced)) {
                 replaced.remove(shardUid);
                 index.changed(shardUid);
+                worker.deadFiles().trimmed(shardUid);
                 worker.runs().trimmed(shardUid, true);
             }
             for (long shardUid : Set.copyOf(dropped)) {
@@ -235,6 +264,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             for (long shardUid : Set.copyOf(trimmed)) {
                 trimmed.remove(shardUid);
                 newFiles.set(true);
+                worker.deadFiles().trimmed(shardUid);
                 worker.runs().trimmed(shardUid, false);
                 context.edit(edit -> index.trim(shardUid, shards.garbageBelow(shardUid)));
             }

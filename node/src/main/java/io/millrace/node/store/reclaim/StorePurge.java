@@ -81,7 +81,7 @@ final class StorePurge {
             // The list may have a file that was still being written, which the rewriter must see too.
             db.flush();
             BlobRewriter blobs = new BlobRewriter(db, live, reclaiming.space());
-            LogFileSearch search = new LogFileSearch(db, unwanted);
+            LogFileSearch search = workers.apply(db).search(unwanted, shardUids);
             submit(db, same -> rewrite(db, blobs, search));
         });
         return result;
@@ -101,7 +101,7 @@ final class StorePurge {
         }
     }
 
-    private void search(RocksDatabase db, LogFileSearch search) throws IOException {
+    private void search(RocksDatabase db, LogFileSearch search) throws IOException, RocksDBException {
         boolean more = search.step();
         submit(db, more ? same -> search(db, search) : same -> remove(db, search.found(), 0));
     }

@@ -15,8 +15,8 @@ public final class LogBatch<F> {
     private static final int MAX_PARTS = 500_000;
 
     /**
-     * How many files that wait for spare space are passed over. An interrupted adoption leaves one, whereas a checkpoint makes all
-     * files wait, and reading them all would be futile.
+     * How many files that wait for spare space are passed over. A checkpoint makes all files wait, and reading them
+     * all would be futile.
      */
     private static final int MAX_SKIPPED_FILES = 16;
 
@@ -32,8 +32,6 @@ public final class LogBatch<F> {
     public enum Work {
         /** Its blocks are in packs already. */
         RETIRE,
-        /** It can become a pack as it is. */
-        ADOPT,
         REWRITE
     }
 
@@ -62,15 +60,6 @@ public final class LogBatch<F> {
             unchanged.add(file);
             return true;
         }
-        if (offer.work == Work.ADOPT) {
-            // The log may still append to a file that it has not given up.
-            if (offer.shared) {
-                return true;
-            }
-            unchanged.add(file);
-            // A file that cannot be adopted after all is rewritten, so the limits of a batch apply.
-            return offer.fileBytes * (unchanged.size() + 1) <= limit;
-        }
         if (!unchanged.isEmpty()) {
             return false;
         }
@@ -91,6 +80,11 @@ public final class LogBatch<F> {
 
     public List<F> files() {
         return List.copyOf(unchanged.isEmpty() ? rewritten : unchanged);
+    }
+
+    /** Returns whether the files have blocks to copy. */
+    public boolean rewrites() {
+        return unchanged.isEmpty();
     }
 
     /** Returns whether the files should not wait for more. */

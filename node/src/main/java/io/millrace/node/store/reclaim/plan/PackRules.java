@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Decides how large packs are, and which shards share one. Pure, except for its two suppliers.
@@ -23,6 +24,11 @@ import java.util.stream.Collectors;
 public record PackRules(long packBytes, Duration delay, BooleanSupplier allowed, LongFunction<Duration> lifetimes) {
 
     private static final int MAX_LEVEL = 4;
+
+    /** Writers count as busy for this long after they have filled a log file. */
+    private static final Duration BUSY = Duration.ofSeconds(3);
+
+    private static final int MAX_WAITING_PACKS = 4;
 
     /**
      * Limits the size of packs on a small disk. A pack is on disk twice while it is rewritten, and a disk that rejects writes has only a
@@ -41,9 +47,24 @@ public record PackRules(long packBytes, Duration delay, BooleanSupplier allowed,
         return Math.min(1 << 20, packBytes / 16);
     }
 
-    /** Blocks of this size are read about as fast as runs. A producer that is tuned for batches of 128 KiB reaches it. */
-    public long largeBlockBytes() {
-        return runBytes() * 3 / 32;
+    /**
+     * Returns whether packing a log file would gain nothing, because its blocks are read about as fast as runs and expire together. A
+     * producer that is tuned for batches of 128 KiB reaches that size.
+     *
+     * @param blocks the number of its blocks, or a negative one if that is not known
+     * @param streamUids the streams that have live records in it
+     */
+    public boolean isFinal(long liveBytes, int blocks, LongStream streamUids) {
+        return blocks > 0
+                && liveBytes / blocks >= runBytes() * 3 / 32
+                && streamUids.distinct().mapToObj(lifetimes).distinct().count() == 1;
+    }
+
+    /** Returns whether a rewrite waits for the end of a burst of writes, with which it would compete for the CPU and the disk. */
+    public boolean yields(Duration sinceLastFile, long unpackedBytes, Pressure pressure) {
+        return sinceLastFile.compareTo(BUSY) < 0
+                && unpackedBytes < MAX_WAITING_PACKS * packBytes
+                && pressure.level() == 0;
     }
 
     /** Returns whether a stream's records stay long enough to be worth a second write. */

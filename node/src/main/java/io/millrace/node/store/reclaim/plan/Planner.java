@@ -36,6 +36,11 @@ public final class Planner {
                 || pressure.exceeds(dead, file.blockBytes(), DEAD_LOG_SHARE);
     }
 
+    /** A final log file would otherwise keep its dead records for their whole retention, so it has the limit of a pack. */
+    public static boolean emptiesFinal(LogUsage file, Pressure pressure) {
+        return pressure.exceeds(file.blockBytes() - file.liveBytes(), file.blockBytes(), DEAD_PACK_SHARE);
+    }
+
     /** Returns whether {@link #toRewrite} may choose packs that are not {@linkplain Pack#isUnsettled unsettled}. */
     public static boolean needsAllPacks(PackTotals totals, Pressure pressure) {
         return pressure.level() > 0 && isWasteful(totals, pressure);

@@ -6,6 +6,7 @@ import io.millrace.node.store.pack.Pack;
 import io.millrace.node.store.pack.PackTotals;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,15 +77,35 @@ class PlannerTest {
     }
 
     @Test
-    void aFileIsAdoptedAtOnceButNotWhileTheLogHasIt() {
+    void anEmptiedFileIsRetiredAtOnce() {
         LogBatch<String> batch = new LogBatch<>(1000);
 
         batch.offer("waiting", offer(LogBatch.Work.REWRITE, false));
-        batch.offer("given up", offer(LogBatch.Work.ADOPT, false));
-        batch.offer("shared", offer(LogBatch.Work.ADOPT, true));
+        batch.offer("emptied", offer(LogBatch.Work.RETIRE, true));
 
         assertThat(batch.isDue()).isTrue();
-        assertThat(batch.files()).containsExactly("given up");
+        assertThat(batch.files()).containsExactly("emptied");
+    }
+
+    @Test
+    void aRewriteYieldsOnlyToBusyWritersAndOnlySoFar() {
+        PackRules rules = new PackRules(100, Duration.ofHours(1), () -> true, stream -> Duration.ofDays(stream));
+
+        assertThat(rules.yields(Duration.ofSeconds(1), 399, at(50))).isTrue();
+        assertThat(rules.yields(Duration.ofSeconds(5), 399, at(50))).isFalse();
+        assertThat(rules.yields(Duration.ofSeconds(1), 400, at(50))).isFalse();
+        assertThat(rules.yields(Duration.ofSeconds(1), 399, at(70))).isFalse();
+    }
+
+    @Test
+    void aFileIsFinalIfItsBlocksAreLargeAndExpireTogether() {
+        PackRules rules =
+                new PackRules(256 << 20, Duration.ofHours(1), () -> true, stream -> Duration.ofDays(stream / 10));
+
+        assertThat(rules.isFinal(960 << 10, 10, LongStream.of(10, 11))).isTrue();
+        assertThat(rules.isFinal(959 << 10, 10, LongStream.of(10, 11))).isFalse();
+        assertThat(rules.isFinal(960 << 10, 10, LongStream.of(10, 20))).isFalse();
+        assertThat(rules.isFinal(960 << 10, -1, LongStream.of(10))).isFalse();
     }
 
     private static LogBatch.Offer offer(LogBatch.Work work, boolean shared) {
