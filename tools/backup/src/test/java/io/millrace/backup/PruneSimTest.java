@@ -79,7 +79,8 @@ class PruneSimTest {
             assertThat(prune(place, 1).deletedUnfinished()).isEqualTo(1);
 
             add(slow, 2);
-            assertThatThrownBy(() -> slow.finish(BackupManifest.FILE, new byte[0])).hasMessageContaining("--keep");
+            assertThatThrownBy(() -> slow.finish(BackupManifest.FILE, new byte[0]))
+                    .hasMessageContaining("--keep");
         }
     }
 
