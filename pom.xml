@@ -110,6 +110,7 @@
     <!-- From 12.36 on, the client of Azure Blob Storage also brings Apache Arrow. The other versions go with it. -->
     <azure-storage-blob.version>12.35.2</azure-storage-blob.version>
     <azure-core.version>1.60.0</azure-core.version>
+    <azure-json.version>1.5.1</azure-json.version>
     <azure-identity.version>1.18.7</azure-identity.version>
     <azure-jdk-httpclient.version>1.1.7</azure-jdk-httpclient.version>
     <!-- nimbus-jose-jwt: tokens of identity providers, their keys and signatures. Has no dependencies of its own. -->
@@ -636,6 +637,11 @@
         <groupId>com.azure</groupId>
         <artifactId>azure-core</artifactId>
         <version>${azure-core.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.azure</groupId>
+        <artifactId>azure-json</artifactId>
+        <version>${azure-json.version}</version>
       </dependency>
       <dependency>
         <groupId>com.azure</groupId>
