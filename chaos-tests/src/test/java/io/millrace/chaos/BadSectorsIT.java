@@ -110,8 +110,9 @@ class BadSectorsIT {
                 .setting("raft.catch-up-log", "1MiB")
                 .setting("raft.flush-interval", "1s"));
         cluster.start(0, 1, 2);
-        for (int i = 0; i < 50; i++) {
-            cluster.write(RECORDS / 50);
+        // Log files of larger blocks would not be packed.
+        for (int i = 0; i < RECORDS / 75; i++) {
+            cluster.write(75);
         }
         cluster.awaitHealthy();
         return cluster;

@@ -59,11 +59,12 @@ final class RecoveryCheck {
         return new Halfway(ledger.latest(), recovered);
     }
 
-    /** Waits until the recovered log files are gone, and reads everything again. */
+    /** Waits until the recovered log files are packed or final, and reads everything again. */
     static void finish(RunningServer server, Halfway begun) {
         server.await(
                 "the log is purged and packed through index " + begun.recovered(),
-                () -> server.files().firstUnpacked() > begun.recovered() && server.metric("millrace_store_packs") > 0);
+                () -> server.files().firstInRaftLog() > begun.recovered()
+                        && server.metric("millrace_store_unpacked_bytes") == 0);
         verify(server, begun.promises(), "after packing");
     }
 

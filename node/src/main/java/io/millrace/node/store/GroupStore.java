@@ -280,6 +280,21 @@ public final class GroupStore implements AutoCloseable {
         return database.packTotals();
     }
 
+    /**
+     * Verifies the framing of the next log file, and has it rewritten if that is corrupt.
+     *
+     * @param after the result of the previous call, or -1
+     * @return the file's first index, or empty if there are no more files
+     */
+    public Optional<Long> verifyNextLogFile(long after) {
+        return database.withFiles(
+                "verifying a log file",
+                db -> db.entries().next(after + 1).map(file -> {
+                    db.entries().verifyFraming(file);
+                    return file.first();
+                }));
+    }
+
     public List<Long> packIds() {
         return database.call(
                 "listing its packs",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.metadata.TopicInfo;
+import io.millrace.node.replica.repair.ReplicaIntegrity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -172,6 +173,32 @@ class FinalLogFilesTest {
                     .isEqualTo(own);
             assertThat(away.metric("unpacked_bytes")).isZero();
             assertThat(away.rig.digests()).isEqualTo(sender.rig.digests());
+        }
+    }
+
+    /** The replica reads such a file through its stored positions, which a checkpoint lacks. */
+    @ParameterizedTest
+    @ValueSource(ints = {8, 9})
+    void aVerificationHasOneWithACorruptEntryHeaderRewritten(int position) throws IOException {
+        try (PackingReplica replica = replica("a")) {
+            fill(replica, 3, FIRST, FIRST);
+            replica.settle();
+            Path file = replica.files("entries").get(1);
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[position] ^= 1;
+            Files.write(file, bytes);
+            ReplicaIntegrity integrity =
+                    replica.rig.replica.maintenance().integrity().orElseThrow();
+
+            integrity.requestVerification();
+            while (integrity.verifySome()) {}
+            assertThat(integrity.problem()).contains("is rewriting a corrupt log file");
+            replica.settle();
+
+            assertThat(file).doesNotExist();
+            assertThat(replica.files("entries")).hasSize(2);
+            assertThat(integrity.problem()).isEmpty();
+            assertThat(replica.rig.payloads(FIRST, 0)).hasSize(6);
         }
     }
 

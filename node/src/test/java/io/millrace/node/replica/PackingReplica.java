@@ -346,7 +346,8 @@ public final class PackingReplica implements AutoCloseable {
     int repairFrom(ReplicaRig other) {
         ReplicaIntegrity integrity = rig.replica.maintenance().integrity().orElseThrow();
         int repaired = 0;
-        while (integrity.verifySome() || integrity.problem().isPresent()) {
+        while (integrity.verifySome()
+                || integrity.problem().filter(it -> !it.contains("rewriting")).isPresent()) {
             List<CorruptBlocks.Id> due = integrity.corrupt().due(1, 1000);
             for (CorruptBlocks.Id id : due) {
                 if (integrity.extentIfCorrupt(id).isPresent()) {

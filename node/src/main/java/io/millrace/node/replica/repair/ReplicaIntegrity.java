@@ -56,6 +56,8 @@ public final class ReplicaIntegrity {
     private long running;
     private Deque<ShardView> remaining = new ArrayDeque<>();
     private long offset;
+    /** The first index of the last log file whose framing was verified. Empty if there are no more to verify. */
+    private Optional<Long> logFile = Optional.empty();
 
     public ReplicaIntegrity(
             GroupStore store, PublishedShards published, BlockReader reader, Supplier<BlockCache.Region> cache) {
@@ -131,6 +133,9 @@ public final class ReplicaIntegrity {
         if (pending > 0) {
             return Optional.of("is repairing corrupt blocks (" + pending + " left)");
         }
+        if (!verifying && !store.faults().misframedFiles().isEmpty()) {
+            return Optional.of("is rewriting a corrupt log file");
+        }
         return verifying ? Optional.of("is verifying its records") : Optional.empty();
     }
 
@@ -148,6 +153,10 @@ public final class ReplicaIntegrity {
     public boolean verifySome() {
         if (!begin() || corrupt.isFull()) {
             return false;
+        }
+        if (logFile.isPresent()) {
+            logFile = store.verifyNextLogFile(logFile.get());
+            return true;
         }
         ShardView shard = remaining.peek();
         if (shard == null) {
@@ -258,6 +267,7 @@ public final class ReplicaIntegrity {
             running = requested;
             remaining = new ArrayDeque<>(published.views());
             offset = 0;
+            logFile = skipped.equals(NOTHING) ? Optional.of(-1L) : Optional.empty();
         }
         if (!isVerifying() && marked && corrupt.isEmpty()) {
             try {

@@ -39,6 +39,7 @@ public final class StoreFaults {
 
     // Guarded by this.
     private final Set<String> badFiles = new TreeSet<>();
+    private final Set<String> misframedFiles = new TreeSet<>();
     private long readErrors;
     private long violations;
     private @Nullable Fault firstReadError;
@@ -61,6 +62,26 @@ public final class StoreFaults {
             badFiles.add(nameOf(file.toString()));
         }
         readFailed(file.toString(), cause);
+    }
+
+    /** Notes a log file in which the header of an entry is corrupt, so that the file is rewritten. */
+    public synchronized void corruptFraming(Path file) {
+        if (misframedFiles.size() < MAX_BAD_FILES && misframedFiles.add(nameOf(file.toString()))) {
+            LOG.error(
+                    "Store {}: the header of an entry in {} is corrupt, so the file is rewritten; check the disk",
+                    store,
+                    file);
+        }
+    }
+
+    /** Returns the names of the log files that wait to be rewritten because the header of an entry is corrupt. */
+    public synchronized Set<String> misframedFiles() {
+        return new TreeSet<>(misframedFiles);
+    }
+
+    /** Notes that the store no longer has such a file. */
+    public synchronized void misframedFileGone(String name) {
+        misframedFiles.remove(name);
     }
 
     /** Notes a file that could not be opened if the disk is the cause, unlike the limit of open files, and returns whether it is. */

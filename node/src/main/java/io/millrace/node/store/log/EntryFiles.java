@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -270,6 +271,27 @@ public final class EntryFiles {
         EntryFile known = indexes.getIfPresent(file.path());
         if (known != null && !known.wasReadable()) {
             indexes.invalidate(file.path());
+        }
+    }
+
+    /**
+     * Has a file rewritten if a scan no longer finds its entries where they are known to lie. This replica still reads them, but a
+     * checkpoint, which lacks the positions, would not.
+     */
+    public void verifyFraming(Kept file) {
+        EntryFile known = indexes.get(file.path(), path -> entriesOf(file));
+        try {
+            EntryFile scanned = EntryFile.scan(file.path(), disk.sectors());
+            if (known != null
+                    && LongStream.rangeClosed(file.first(), file.last())
+                            .filter(known::has)
+                            .anyMatch(index -> !scanned.has(index)
+                                    || scanned.position(index) != known.position(index)
+                                    || scanned.length(index) != known.length(index))) {
+                disk.faults().corruptFraming(file.path());
+            }
+        } catch (IOException reportedByTheReadsOfItsBlocks) {
+            // The file is lost or unreadable.
         }
     }
 

@@ -3,6 +3,7 @@ package io.millrace.node.store.reclaim;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.store.files.DamagedStoreException;
+import io.millrace.node.store.files.StoreFaults;
 import io.millrace.node.store.files.UnreadableStoreException;
 import io.millrace.node.store.index.FileContents;
 import io.millrace.node.store.log.EntryFiles;
@@ -58,6 +59,7 @@ final class DeadLogFiles implements Survey {
 
     private final Deque<JobInput> ready = new ArrayDeque<>();
     private final DyingFiles dying = new DyingFiles();
+    private Set<String> misframed = Set.of();
     private long lastPassNanos;
     private long seen = -1;
     private long fruitlessParts;
@@ -104,11 +106,23 @@ final class DeadLogFiles implements Survey {
                         pending.add(file.first());
                     });
         }
+        examineMisframed();
         pending.addAll(postponed);
         postponed.clear();
         ready.clear();
         fruitlessParts = 0;
         obstacle = Optional.empty();
+    }
+
+    private void examineMisframed() {
+        StoreFaults faults = context.db().disk().faults();
+        misframed = faults.misframedFiles();
+        for (String name : misframed) {
+            EntryFiles.Kept.named(Path.of(name), 0)
+                    .flatMap(named -> context.db().entries().from(named.first()))
+                    .filter(file -> file.path().endsWith(name))
+                    .ifPresentOrElse(this::examine, () -> faults.misframedFileGone(name));
+        }
     }
 
     @Override
@@ -224,7 +238,8 @@ final class DeadLogFiles implements Survey {
         deadBytes.compute(file.first(), (first, before) -> usage.deadBytes() > 0 ? usage.deadBytes() : null);
         return Planner.empties(usage, pressure)
                 || (contents.isFinal() && Planner.emptiesFinal(usage, pressure))
-                || context.db().disk().faults().hasBadSector(file.path());
+                || context.db().disk().faults().hasBadSector(file.path())
+                || misframed.contains(String.valueOf(file.path().getFileName()));
     }
 
     private LogUsage usage(EntryFiles.Kept file, FileContents contents) {

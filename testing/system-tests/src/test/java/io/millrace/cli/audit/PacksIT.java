@@ -48,7 +48,7 @@ class PacksIT {
                 .failover()
                 .unlimited()
                 .setting("cluster.groups-per-three-nodes", "1")
-                .setting("storage.pack-size", "4MiB")
+                .setting("storage.pack-size", "8MiB")
                 .setting("storage.pack-delay", "200ms")
                 .setting("retention.reclaim-interval", "200ms")
                 .setting("raft.segment-size", "1MiB")

@@ -176,16 +176,22 @@ class IncrementalBackupIT {
     private void start(int servers) {
         cluster = builder("original", servers).start();
         cluster.streams().create(STREAM);
-        put(500);
+        put(500, RECORD_BYTES / 5);
+        put(400);
         for (int server = 0; server < servers; server++) {
             Path groups = cluster.config(server).data().dir().resolve("groups");
-            Await.until("the records are packed", () -> bytes(groups, ".pack") > 450L * RECORD_BYTES);
+            Await.until("the small records are packed", () -> bytes(groups, ".pack") > 80L * RECORD_BYTES);
+            Await.until("the large ones are in log files", () -> bytes(groups, ".log") > 350L * RECORD_BYTES);
         }
     }
 
     private void put(int count) {
+        put(count, RECORD_BYTES);
+    }
+
+    private void put(int count, int bytes) {
         for (int i = 0; i < count; i++) {
-            byte[] data = new byte[RECORD_BYTES];
+            byte[] data = new byte[bytes];
             random.nextBytes(data);
             cluster.client().put(STREAM, "key", data);
             written.add(hash(data));

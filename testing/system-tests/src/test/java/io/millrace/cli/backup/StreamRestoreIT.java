@@ -135,7 +135,12 @@ class StreamRestoreIT {
                 transact(producer, round);
                 IntStream.range(0, 40).forEach(i -> client.put("clicks", "key", new byte[50_000]));
             }
-            Await.until("the records are packed", () -> bytes(directory.resolve("cluster"), ".pack") > 36_000_000);
+            Await.until(
+                    "the records are packed",
+                    () -> cluster.metrics(0)
+                            .lines()
+                            .filter(line -> line.startsWith("millrace_store_unpacked_bytes"))
+                            .allMatch(line -> line.endsWith(" 0.0")));
             List<String> committed = read("orders", 3, 144);
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("orders", 0, "key", "open at the backup"))
