@@ -34,7 +34,6 @@ class StoreChecksTest {
 
     private static final long SHARD = PackingReplica.uid(1, 0);
     private static final int SMALL = 2000;
-    private static final int LARGE = 20_000;
 
     @TempDir
     Path directory;
