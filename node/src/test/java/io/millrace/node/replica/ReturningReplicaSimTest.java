@@ -140,10 +140,14 @@ class ReturningReplicaSimTest {
                             .isEqualTo(model.digests());
                 }
             }
-            // A purge empties every file that is left, whichever replica has written it.
+            // A purge empties the files that are left, whichever replica has written them. Final files go with their records.
+            a.purge(1, entry -> true);
+            assertThat(a.rig.digests()).as("seed %d", seed).isEqualTo(model.digests());
+            for (long shard : SHARDS) {
+                a.rig.apply(Commands.drop(shard));
+            }
             a.purge(1, entry -> true);
             assertThat(a.files("entries")).as("seed %d", seed).isEmpty();
-            assertThat(a.rig.digests()).as("seed %d", seed).isEqualTo(model.digests());
             all.forEach(replica -> events.addAll(replica.events));
         }
         FileTree.delete(base);

@@ -128,7 +128,7 @@ public final class PruneJob {
         List<String> kept = good.subList(Math.max(0, good.size() - keep), good.size());
         int firstKept = kept.size() < keep ? 0 : complete.indexOf(kept.get(0));
         String newest = complete.get(complete.size() - 1);
-        if (verified.filter(folder -> complete.indexOf(folder) < firstKept).isPresent()) {
+        if (verified.isPresent() && complete.indexOf(verified.get()) < firstKept) {
             throw CommandFailure.refused("nothing was deleted, because the new backup " + verified.get()
                     + " is not among the newest " + keep + ", which end with " + newest
                     + "; check the clocks of the machines that make backups");
