@@ -16,7 +16,7 @@ final class CutScenario implements AutoCloseable {
     static final long SECOND = PackingReplica.uid(2, 0);
     static final long ARRIVAL_MILLIS = 1_767_225_600_000L;
 
-    /** Files of blocks with this size become packs without a rewrite. */
+    /** Log files of blocks with this size become final. */
     static final int LARGE = 1000;
 
     static final int SMALL = 20;
@@ -101,7 +101,9 @@ final class CutScenario implements AutoCloseable {
         replica.allowed = allowed;
         assertThat(replica.rig.digests()).as("the shards after packing").isEqualTo(expected);
         assertThat(replica.metric("reclaim_stalled")).as("a stalled packer").isZero();
-        assertThat(replica.files("entries")).as("log files").isEmpty();
+        assertThat(replica.metric("unpacked_bytes"))
+                .as("log files that are not final")
+                .isZero();
         assertThat(replica.files("packing")).as("markers").isEmpty();
         assertThat(replica.files("packs")).as("the files of the packs").hasSize((int) replica.metric("packs"));
         assertThat(replica.rig.directory.toFile().list())

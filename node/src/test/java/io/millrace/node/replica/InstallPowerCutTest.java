@@ -39,7 +39,7 @@ class InstallPowerCutTest {
         scenario.append(FIRST, 3, SMALL);
         replica.settle();
         sender.settle();
-        scenario.append(SECOND, 1, SMALL);
+        scenario.append(SECOND, 1, CutScenario.LARGE);
         scenario.roll();
         sender.allowed = false;
         sender.log.roll(sender.rig.replica);
@@ -106,14 +106,16 @@ class InstallPowerCutTest {
         }
     }
 
-    /** Gives the model a pack with a new block, and leaves its other log files as they are. */
+    /** Gives the model a pack with new blocks. */
     private void packWhileAway(long uid) {
         PackingReplica sender = scenario.model;
-        scenario.applyWhileAway(scenario.appending(uid, CutScenario.LARGE));
+        for (int bytes = 0; bytes < CutScenario.LARGE; bytes += SMALL) {
+            scenario.applyWhileAway(scenario.appending(uid, SMALL));
+        }
         long packs = sender.metric("packs");
         sender.log.close(sender.rig.replica);
         sender.allowed = true;
-        sender.finishRound();
+        sender.settle();
         assertThat(sender.metric("packs")).isEqualTo(packs + 1);
         sender.allowed = false;
     }

@@ -140,7 +140,8 @@ class ReturningReplicaSimTest {
                             .isEqualTo(model.digests());
                 }
             }
-            // A purge empties the files that are left, whichever replica has written them. Final files go with their records.
+            // A purge empties the files that are left, whichever replica has written them. Final files go with their
+            // records.
             a.purge(1, entry -> true);
             assertThat(a.rig.digests()).as("seed %d", seed).isEqualTo(model.digests());
             for (long shard : SHARDS) {
