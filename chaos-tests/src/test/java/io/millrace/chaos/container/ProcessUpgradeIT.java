@@ -130,10 +130,12 @@ class ProcessUpgradeIT {
     private static void awaitPacks(ProcessCluster cluster, long bytes, DoubleSupplier fill) {
         DoubleSummaryStatistics fills = new DoubleSummaryStatistics();
         Supplier<List<Double>> packed = () -> cluster.nodes().stream()
-                .map(server -> server.metric("millrace_store_pack_live_bytes"))
+                .map(server -> server.metric("millrace_store_pack_live_bytes")
+                        + server.metric("millrace_store_log_file_bytes")
+                        - server.metric("millrace_store_unpacked_bytes"))
                 .toList();
         Await.until(
-                bytes + " bytes are packed",
+                bytes + " bytes are in packs or final log files",
                 Duration.ofMinutes(8),
                 HistoryCluster.POLL,
                 () -> {

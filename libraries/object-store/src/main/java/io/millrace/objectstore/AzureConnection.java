@@ -15,9 +15,8 @@ import com.azure.storage.blob.BlobServiceVersion;
 import com.azure.storage.common.policy.RequestRetryOptions;
 import com.azure.storage.common.policy.RetryPolicyType;
 import io.millrace.common.env.DaemonThreads;
+import io.millrace.common.file.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -127,7 +126,7 @@ final class AzureConnection implements StoreConnection {
 
     private String read(Path file) {
         try {
-            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).replace("\uFEFF", "");
+            return TextFile.read(file);
         } catch (IOException e) {
             throw missing("the key-file cannot be read (" + e + ")");
         }

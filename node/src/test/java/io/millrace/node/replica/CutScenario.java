@@ -24,6 +24,9 @@ final class CutScenario implements AutoCloseable {
     final PackingReplica replica;
     final PackingReplica model;
 
+    /** How many log files of large blocks may remain after packing. */
+    int finalFiles;
+
     private final List<GroupCommand> log = new ArrayList<>();
 
     CutScenario(Path directory) {
@@ -101,9 +104,7 @@ final class CutScenario implements AutoCloseable {
         replica.allowed = allowed;
         assertThat(replica.rig.digests()).as("the shards after packing").isEqualTo(expected);
         assertThat(replica.metric("reclaim_stalled")).as("a stalled packer").isZero();
-        assertThat(replica.metric("unpacked_bytes"))
-                .as("log files that are not final")
-                .isZero();
+        assertThat(replica.files("entries")).as("log files").hasSizeLessThanOrEqualTo(finalFiles);
         assertThat(replica.files("packing")).as("markers").isEmpty();
         assertThat(replica.files("packs")).as("the files of the packs").hasSize((int) replica.metric("packs"));
         assertThat(replica.rig.directory.toFile().list())

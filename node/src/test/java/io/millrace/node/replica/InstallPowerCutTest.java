@@ -40,6 +40,7 @@ class InstallPowerCutTest {
         replica.settle();
         sender.settle();
         scenario.append(SECOND, 1, CutScenario.LARGE);
+        scenario.finalFiles = 1;
         scenario.roll();
         sender.allowed = false;
         sender.log.roll(sender.rig.replica);
