@@ -126,9 +126,7 @@ class DiskWatermarkIT {
             }
             for (int server = 0; server < disks.size(); server++) {
                 Path entries = cluster.server(server).dataDir().resolve("groups/group-1/db/entries");
-                // On a disk this small, the blocks count as large, so the streams share final log files.
-                cluster.await(
-                        "the store has the log files", () -> entries.toFile().list().length > 90);
+                cluster.await("the records are packed", () -> entries.toFile().list().length == 0);
                 disks.get(server)
                         .fill((int) Math.ceil((0.925 - disks.get(server).used()) * MEBIBYTES));
             }

@@ -46,17 +46,21 @@ final class ControllerMetrics extends Collector {
                 "millrace_processes_running",
                 "Long operations (create, delete, reshard, drop) in progress.",
                 image.processes().size()));
+        GaugeMetricFamily backupTime = new GaugeMetricFamily(
+                "millrace_last_backup_timestamp_seconds",
+                "When the last successful backup began, or 0 if there is none. It is absent below feature level 9.",
+                List.of());
+        GaugeMetricFamily backupBytes = new GaugeMetricFamily(
+                "millrace_last_backup_bytes", "The size of the last successful backup.", List.of());
         // Below that level, a 0 would say "never" of a cluster that may well have backups.
         if (image.cluster().allows(FeatureLevels.LAST_BACKUP)) {
             SuccessfulBackup last =
                     image.cluster().backupHistory().last().orElse(SuccessfulBackup.getDefaultInstance());
-            samples.add(gauge(
-                    "millrace_last_backup_timestamp_seconds",
-                    "When the last successful backup began, or 0 if there is none. It is absent below feature level 9.",
-                    last.getStartedMillis() / 1e3));
-            samples.add(gauge("millrace_last_backup_bytes", "The size of the last successful backup.", (double)
-                    last.getSizeBytes()));
+            backupTime.addMetric(List.of(), last.getStartedMillis() / 1e3);
+            backupBytes.addMetric(List.of(), (double) last.getSizeBytes());
         }
+        samples.add(backupTime);
+        samples.add(backupBytes);
         if (leads) {
             samples.add(findings());
             samples.add(gauge(
