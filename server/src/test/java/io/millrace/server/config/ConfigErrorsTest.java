@@ -31,7 +31,7 @@ class ConfigErrorsTest {
             gateway.region: US EAST         | m.yaml: gateway.region: 'US EAST' is not a region like us-east-1
             gateway.access-keys: [id]       | m.yaml: gateway.access-keys: has an element that is not ID:SECRET; separate the ID and the secret with a colon
             gateway.authentication: maybe   | m.yaml: gateway.authentication: 'maybe' is not a valid value; use one of required, anonymous, none
-            delivery.places: [archive]      | m.yaml: delivery.places: 'archive' is not a place; write BUCKET=/absolute/directory, BUCKET=https://store:port or BUCKET=amazon:REGION
+            delivery.places: [archive]      | m.yaml: delivery.places: 'archive' is not a place; write BUCKET=/absolute/directory, BUCKET=https://store:port, BUCKET=amazon:REGION or CONTAINER=azure:ACCOUNT
             delivery.allowed-hosts: [a/b]   | m.yaml: delivery.allowed-hosts: 'a/b' is not a host; write HOST, *.DOMAIN, an address or a network
             delivery.memory: 1MiB           | m.yaml: delivery.memory: 1MiB is not between 32MiB and 1024GiB
             data.durability: maybe          | m.yaml: data.durability: 'maybe' is not a valid value; use one of fsync, relaxed
