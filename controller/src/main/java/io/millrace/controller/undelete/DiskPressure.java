@@ -23,10 +23,10 @@ final class DiskPressure {
     private static final double MARGIN = 0.03;
 
     /** How long a disk may stay within the margin. */
-    private static final Duration NEAR_PATIENCE = Duration.ofMinutes(5);
+    private static final Duration NEAR_TIMEOUT = Duration.ofMinutes(5);
 
     /** How long a disk may throttle writers. The nodes take about as long to free the space of a stream. */
-    private static final Duration THROTTLING_PATIENCE = Duration.ofMinutes(1);
+    private static final Duration THROTTLING_TIMEOUT = Duration.ofMinutes(1);
 
     private final Collection<NodeId> controllers;
     private final Map<NodeId, Long> nearSince = new HashMap<>();
@@ -60,7 +60,7 @@ final class DiskPressure {
             double counted = fill < near ? fill : fill - disks.excess(node);
             long nearNanos = lasted(nearSince, node, counted >= near, nowNanos);
             long throttlingNanos = lasted(throttlingSince, node, counted >= slowAt, nowNanos);
-            if (nearNanos >= NEAR_PATIENCE.toNanos() || throttlingNanos >= THROTTLING_PATIENCE.toNanos()) {
+            if (nearNanos >= NEAR_TIMEOUT.toNanos() || throttlingNanos >= THROTTLING_TIMEOUT.toNanos()) {
                 long size = heard.report(node).map(DiskPressure::sizeBytes).orElse(0L);
                 shortages.add(new Shortage(node, Math.round((fill - near) * size), size));
             }
