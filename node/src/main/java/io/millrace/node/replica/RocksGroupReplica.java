@@ -102,6 +102,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         published = readable.shards();
         integrity = readable.integrity();
         reclaimer = store.reclaimer(storage.reclaiming(), readable, () -> applied.index());
+        integrity.rewriteFilesWith(reclaimer::beginNow);
         maintenance = new RocksMaintenance(
                 store, readable, reclaimer, () -> state, storage.metrics().repairs());
         queries = new StateQueries(group, () -> state, published, applying);

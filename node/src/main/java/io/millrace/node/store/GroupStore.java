@@ -42,6 +42,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -290,9 +291,20 @@ public final class GroupStore implements AutoCloseable {
         return database.withFiles(
                 "verifying a log file",
                 db -> db.entries().next(after + 1).map(file -> {
-                    db.entries().verifyFraming(file);
+                    if (!db.entries().misframedEntries(file).isEmpty()) {
+                        faults().corruptFraming(file.path());
+                    }
                     return file.first();
                 }));
+    }
+
+    /** Scans all log files, and returns the indexes of the entries whose blocks a checkpoint could not read because of corrupt framing. */
+    public Set<Long> misframedEntries() {
+        return database.withFiles(
+                "verifying its log files",
+                db -> db.entries().all().stream()
+                        .flatMap(file -> db.entries().misframedEntries(file).stream())
+                        .collect(Collectors.toSet()));
     }
 
     public List<Long> packIds() {

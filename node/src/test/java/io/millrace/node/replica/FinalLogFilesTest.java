@@ -3,7 +3,9 @@ package io.millrace.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.id.ProducerId;
+import io.millrace.common.log.Checkpoint;
 import io.millrace.common.metadata.TopicInfo;
+import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.node.replica.repair.ReplicaIntegrity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -26,6 +30,7 @@ class FinalLogFilesTest {
     private static final int LARGE = 50_000;
     private static final long FIRST = PackingReplica.uid(1, 0);
     private static final long SECOND = PackingReplica.uid(2, 0);
+    private static final String REWRITING = "is rewriting a corrupt log file";
 
     @TempDir
     Path directory;
@@ -179,27 +184,122 @@ class FinalLogFilesTest {
     /** The replica reads such a file through its stored positions, which a checkpoint lacks. */
     @ParameterizedTest
     @ValueSource(ints = {8, 9})
-    void aVerificationHasOneWithACorruptEntryHeaderRewritten(int position) throws IOException {
+    void aVerificationHasOneWithACorruptEntryHeaderRewrittenAtOnce(int position) throws IOException {
         try (PackingReplica replica = replica("a")) {
-            fill(replica, 3, FIRST, FIRST);
-            replica.settle();
-            Path file = replica.files("entries").get(1);
-            byte[] bytes = Files.readAllBytes(file);
-            bytes[position] ^= 1;
-            Files.write(file, bytes);
-            ReplicaIntegrity integrity =
-                    replica.rig.replica.maintenance().integrity().orElseThrow();
+            Path file = withCorruptHeader(replica, position);
+            long before = replica.environment.time().monotonicNanos();
 
-            integrity.requestVerification();
-            while (integrity.verifySome()) {}
-            assertThat(integrity.problem()).contains("is rewriting a corrupt log file");
-            replica.settle();
+            integrity(replica).requestVerification();
+            assertThat(verify(replica)).contains(REWRITING);
+            replica.finishRound();
 
-            assertThat(file).doesNotExist();
-            assertThat(replica.files("entries")).hasSize(2);
-            assertThat(integrity.problem()).isEmpty();
-            assertThat(replica.rig.payloads(FIRST, 0)).hasSize(6);
+            assertThat(replica.environment.time().monotonicNanos())
+                    .as("the simulated time")
+                    .isEqualTo(before);
+            assertRewritten(replica, file);
         }
+    }
+
+    @Test
+    void aRestartDoesNotForgetACorruptEntryHeader() throws IOException {
+        try (PackingReplica replica = replica("a")) {
+            Path file = withCorruptHeader(replica, 9);
+            integrity(replica).requestVerification();
+            assertThat(verify(replica)).contains(REWRITING);
+
+            replica.restart();
+
+            assertThat(verify(replica)).contains(REWRITING);
+            replica.finishRound();
+            assertRewritten(replica, file);
+            replica.restart();
+            assertThat(integrity(replica).problem()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aNarrowerRequestDoesNotCancelTheSearchForCorruptEntryHeaders(int steps) throws IOException {
+        try (PackingReplica replica = replica("a")) {
+            withCorruptHeader(replica, 9);
+            integrity(replica).requestVerification();
+            for (int i = 0; i < steps; i++) {
+                integrity(replica).verifySome();
+            }
+
+            integrity(replica).requestVerificationOfLog();
+
+            assertThat(verify(replica)).contains(REWRITING);
+        }
+    }
+
+    @Test
+    void oneThatCannotBeOpenedDoesNotStopTheSearchForCorruptEntryHeaders() throws IOException {
+        try (PackingReplica replica = replica("a")) {
+            Path corrupt = withCorruptHeader(replica, 9);
+            replica.restart();
+            List<Path> files = replica.files("entries");
+            Files.delete(files.get(0));
+            Files.createSymbolicLink(files.get(0), files.get(0));
+
+            integrity(replica).requestVerification();
+            for (int i = 0; i <= files.size(); i++) {
+                integrity(replica).verifySome();
+            }
+            replica.finishRound();
+
+            assertThat(corrupt).doesNotExist();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 9})
+    void aSalvageKeepsTheBlocksBehindACorruptEntryHeader(int position) throws IOException {
+        try (PackingReplica replica = replica("a");
+                ReplicaRig restored = new ReplicaRig(directory.resolve("restored"))) {
+            withCorruptHeader(replica, position);
+            Map<Long, String> digests = replica.rig.digests();
+            replica.rig.replica.close();
+
+            try (SalvagedGroup group =
+                    new SalvagedGroup(ReplicaRig.GROUP, replica.rig.directory, replica.rig.storage)) {
+                assertThat(group.skipUnreadable(FIRST, block -> true)).isZero();
+                try (Checkpoint checkpoint = group.checkpoint()) {
+                    restored.install(checkpoint);
+                }
+            }
+
+            assertThat(restored.digests()).isEqualTo(digests);
+        }
+    }
+
+    /** Makes three final files, flips a bit in the second one, and returns that. */
+    private static Path withCorruptHeader(PackingReplica replica, int position) throws IOException {
+        fill(replica, 3, FIRST, FIRST);
+        replica.settle();
+        replica.rig.persist();
+        Path file = replica.files("entries").get(1);
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[position] ^= 1;
+        Files.write(file, bytes);
+        return file;
+    }
+
+    /** Finishes the verification, and returns the problem that is left. */
+    private static Optional<String> verify(PackingReplica replica) {
+        while (integrity(replica).verifySome()) {}
+        return integrity(replica).problem();
+    }
+
+    private static void assertRewritten(PackingReplica replica, Path file) {
+        assertThat(file).doesNotExist();
+        assertThat(replica.files("entries")).hasSize(2);
+        assertThat(verify(replica)).isEmpty();
+        assertThat(replica.rig.payloads(FIRST, 0)).hasSize(6);
+    }
+
+    private static ReplicaIntegrity integrity(PackingReplica replica) {
+        return replica.rig.replica.maintenance().integrity().orElseThrow();
     }
 
     private PackingReplica replica(String name) {

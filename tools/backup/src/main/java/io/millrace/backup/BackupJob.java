@@ -250,7 +250,11 @@ public final class BackupJob {
                 throw e;
             }
             cluster.repair(image, group.id());
-            copy = cluster.copyGroup(image, group.id(), preferred(lease, group, earlier), copier);
+            try {
+                copy = cluster.copyGroup(image, group.id(), preferred(lease, group, earlier), copier);
+            } catch (MillraceException again) {
+                throw again.code() == ErrorCode.CORRUPT ? stillCorrupt(group, again) : again;
+            }
         }
         BackupManifest.Group entry = copy.entry();
         objects.addAll(copy.objects());
@@ -261,6 +265,16 @@ public final class BackupJob {
                         + " were copied and the rest was reused, at log index " + entry.index()
                         + (copy.uploadedBytes() > 0 ? "; " + Human.bytes(copy.uploadedBytes()) + " uploaded" : ""));
         return entry;
+    }
+
+    /** A repair does not wait for a replica that is restarting. */
+    private static MillraceException stillCorrupt(GroupInfo group, MillraceException cause) {
+        return new MillraceException(
+                ErrorCode.CORRUPT,
+                "the copy of group " + group.id().value() + " is still corrupt (" + cause.getMessage()
+                        + "). Run the backup again when 'millrace cluster status' is healthy. If it fails again, check the"
+                        + " disk on which the copy was made",
+                cause);
     }
 
     /** Replicas have different files, so a backup returns to the source of the previous one. */

@@ -55,8 +55,8 @@ final class GroupRepair {
         while (!answer.getActivity().isEmpty() && answer.getLostBlocks() == 0) {
             if (time.monotonicNanos() - changedNanos > REPAIR_TIMEOUT.toNanos()) {
                 throw CommandFailure.refused(group + ": the replica at " + endpoint + " " + answer.getActivity()
-                        + " and is making no progress. 'millrace cluster status' shows whether the"
-                        + " other replicas are running");
+                        + " and is making no progress. 'millrace cluster status' shows the cause, such as"
+                        + " a stopped replica or a full disk");
             }
             Pause.of(POLL, narrator.environment());
             VerifyReplicaResponse next = ask(endpoint, group, false);

@@ -29,6 +29,8 @@ import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.index.MoveRows;
 import io.millrace.node.store.index.StoreBatch;
 import io.millrace.node.store.index.TransactionRows;
+import io.millrace.node.store.log.Place;
+import io.millrace.node.store.log.RawBlock;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.node.tierstate.TierState;
 import io.millrace.proto.storage.v1.CatalogObject;
@@ -48,6 +50,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A private copy of a group's store, in which the remains of a lost cluster are put together (ADR 0122). It changes shards without
@@ -63,6 +66,9 @@ public final class SalvagedGroup implements AutoCloseable {
     private final NodeStorage storage;
     private final GroupStore store;
     private final Map<Long, Shard> shards = new TreeMap<>();
+
+    /** The log entries that only this store can find, through its stored positions. Null until they are needed. */
+    private @Nullable Set<Long> misframed;
 
     /** Opens the store in a directory, or creates an empty one. */
     public SalvagedGroup(GroupId group, Path directory, NodeStorage storage) {
@@ -125,7 +131,10 @@ public final class SalvagedGroup implements AutoCloseable {
         });
     }
 
-    /** Reads all local blocks of a shard, replaces corrupt and unusable ones with placeholders, and returns how many offsets those span. */
+    /**
+     * Reads all local blocks of a shard, replaces corrupt and unusable ones with placeholders, and returns how many offsets those span.
+     * Intact blocks behind a corrupt entry header are copied into the database, where a checkpoint finds them.
+     */
     public long skipUnreadable(long uid, Predicate<StoredBlock> usable) {
         Shard shard = get(uid);
         Blocks blocks = new Blocks(shard);
@@ -146,10 +155,26 @@ public final class SalvagedGroup implements AutoCloseable {
             for (StoredBlock block : run) {
                 arrivalMillis = block.header().arrivalMillis();
                 at = block.endOffset();
-                skipped += usable.test(block) ? 0 : skip(uid, new OffsetRange(block.baseOffset(), at), arrivalMillis);
+                if (!usable.test(block)) {
+                    skipped += skip(uid, new OffsetRange(block.baseOffset(), at), arrivalMillis);
+                } else if (isMisframed(uid, block)) {
+                    put(uid, List.of(block), List.of());
+                }
             }
         }
         return skipped;
+    }
+
+    private boolean isMisframed(long uid, StoredBlock block) {
+        if (misframed == null) {
+            misframed = store.misframedEntries();
+        }
+        return !misframed.isEmpty()
+                && store.headers(uid, cursor -> cursor.seek(block.baseOffset()))
+                        .map(RawBlock::place)
+                        .map(Place::index)
+                        .filter(misframed::contains)
+                        .isPresent();
     }
 
     private long skip(long uid, OffsetRange range, long arrivalMillis) {

@@ -48,6 +48,10 @@ public final class ReplicaIntegrity {
     private long requested;
     private long finished;
     private boolean marked;
+    /** Whether the next verification begins with the framing of the log files. A narrower request does not cancel this. */
+    private boolean framingRequested;
+
+    private volatile Runnable rewriter = () -> {};
 
     /** Selects the log entries and packs that the latest request leaves out. */
     private volatile LongPredicate skipped = NOTHING;
@@ -71,11 +75,17 @@ public final class ReplicaIntegrity {
         return corrupt;
     }
 
+    /** Sets what begins to rewrite the log files whose framing is corrupt. It must not block. */
+    public void rewriteFilesWith(Runnable rewriter) {
+        this.rewriter = rewriter;
+    }
+
     /** Resumes a verification that a restart interrupted. */
     public synchronized void opened() {
         marked = Files.exists(marker());
         if (marked) {
             requested++;
+            framingRequested = true;
             skipped = VerificationMarker.read(marker());
         }
     }
@@ -92,7 +102,7 @@ public final class ReplicaIntegrity {
 
     /** Selects the log entries and packs that there is no reason to doubt. */
     public synchronized LongPredicate trusted() {
-        if (!corrupt.isEmpty()) {
+        if (knowsOfCorruption()) {
             return NOTHING;
         }
         // A repair cuts a block out of its pack for good, whereas a copied index may lead into a corrupt log file
@@ -104,13 +114,14 @@ public final class ReplicaIntegrity {
     /** Like {@link #requestVerification()}, without the blocks in some log entries and packs. A restart forgets the entries. */
     public synchronized void requestVerification(LongPredicate except) {
         skipped = except;
+        framingRequested |= except.equals(NOTHING);
         requested++;
         try {
-            // Corrupt blocks are known only in memory, and a restart must find them again.
+            // Corruption is known only in memory, and a restart must find it again.
             VerificationMarker.write(
                     store.disk(),
                     marker(),
-                    except.equals(NOTHING) || !corrupt.isEmpty()
+                    except.equals(NOTHING) || knowsOfCorruption()
                             ? Optional.empty()
                             : Optional.of(store.packIds().stream()
                                     .filter(id -> !except.test(id))
@@ -119,6 +130,10 @@ public final class ReplicaIntegrity {
             throw StorageFailedException.of(store.directory(), "requesting a verification", e);
         }
         marked = true;
+    }
+
+    private boolean knowsOfCorruption() {
+        return !corrupt.isEmpty() || store.faults().hasCorruptFraming();
     }
 
     public synchronized boolean isVerifying() {
@@ -133,7 +148,7 @@ public final class ReplicaIntegrity {
         if (pending > 0) {
             return Optional.of("is repairing corrupt blocks (" + pending + " left)");
         }
-        if (!verifying && !store.faults().misframedFiles().isEmpty()) {
+        if (!verifying && store.faults().hasCorruptFraming()) {
             return Optional.of("is rewriting a corrupt log file");
         }
         return verifying ? Optional.of("is verifying its records") : Optional.empty();
@@ -156,6 +171,9 @@ public final class ReplicaIntegrity {
         }
         if (logFile.isPresent()) {
             logFile = store.verifyNextLogFile(logFile.get());
+            if (logFile.isEmpty() && store.faults().hasCorruptFraming()) {
+                rewriter.run();
+            }
             return true;
         }
         ShardView shard = remaining.peek();
@@ -267,9 +285,12 @@ public final class ReplicaIntegrity {
             running = requested;
             remaining = new ArrayDeque<>(published.views());
             offset = 0;
-            logFile = skipped.equals(NOTHING) ? Optional.of(-1L) : Optional.empty();
+            if (framingRequested) {
+                framingRequested = false;
+                logFile = Optional.of(-1L);
+            }
         }
-        if (!isVerifying() && marked && corrupt.isEmpty()) {
+        if (!isVerifying() && marked && !knowsOfCorruption()) {
             try {
                 store.disk().discard(marker());
             } catch (IOException e) {

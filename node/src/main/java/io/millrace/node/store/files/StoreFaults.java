@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,14 +40,19 @@ public final class StoreFaults {
     private final RepeatedWarnings<String> warnings;
 
     // Guarded by this.
-    private final Set<String> badFiles = new TreeSet<>();
-    private final Set<String> misframedFiles = new TreeSet<>();
+    private final Map<String, Defect> badFiles = new TreeMap<>();
     private long readErrors;
     private long violations;
     private @Nullable Fault firstReadError;
     private @Nullable Fault lastReadError;
     private @Nullable Fault lastViolation;
     private boolean recurring;
+
+    /** Why a file must be rewritten. */
+    private enum Defect {
+        BAD_SECTOR,
+        CORRUPT_FRAMING
+    }
 
     /** @param subject the name of a file, or the description of a violation */
     private record Fault(String subject, long nanos) {}
@@ -59,14 +66,15 @@ public final class StoreFaults {
     /** Notes a read error that is tied to a place on the disk, so that the file is rewritten. */
     synchronized void badSector(Path file, IOException cause) {
         if (badFiles.size() < MAX_BAD_FILES) {
-            badFiles.add(nameOf(file.toString()));
+            badFiles.putIfAbsent(nameOf(file.toString()), Defect.BAD_SECTOR);
         }
         readFailed(file.toString(), cause);
     }
 
     /** Notes a log file in which the header of an entry is corrupt, so that the file is rewritten. */
     public synchronized void corruptFraming(Path file) {
-        if (misframedFiles.size() < MAX_BAD_FILES && misframedFiles.add(nameOf(file.toString()))) {
+        if (badFiles.size() < MAX_BAD_FILES
+                && badFiles.put(nameOf(file.toString()), Defect.CORRUPT_FRAMING) != Defect.CORRUPT_FRAMING) {
             LOG.error(
                     "Store {}: the header of an entry in {} is corrupt, so the file is rewritten; check the disk",
                     store,
@@ -74,14 +82,14 @@ public final class StoreFaults {
         }
     }
 
-    /** Returns the names of the log files that wait to be rewritten because the header of an entry is corrupt. */
-    public synchronized Set<String> misframedFiles() {
-        return new TreeSet<>(misframedFiles);
+    /** Returns whether a log file waits to be rewritten because the header of an entry is corrupt. */
+    public synchronized boolean hasCorruptFraming() {
+        return badFiles.containsValue(Defect.CORRUPT_FRAMING);
     }
 
-    /** Notes that the store no longer has such a file. */
-    public synchronized void misframedFileGone(String name) {
-        misframedFiles.remove(name);
+    /** Forgets the corrupt framing of a file that left the store without being retired, as when a checkpoint is installed. */
+    public synchronized void forgetFraming(String name) {
+        badFiles.remove(name, Defect.CORRUPT_FRAMING);
     }
 
     /** Notes a file that could not be opened if the disk is the cause, unlike the limit of open files, and returns whether it is. */
@@ -129,13 +137,13 @@ public final class StoreFaults {
         }
     }
 
-    /** Returns the names of the files with bad sectors, without their directories. */
+    /** Returns the names of the files that must be rewritten, without their directories. */
     public synchronized Set<String> badFiles() {
-        return new TreeSet<>(badFiles);
+        return new TreeSet<>(badFiles.keySet());
     }
 
-    public synchronized boolean hasBadSector(Path file) {
-        return badFiles.contains(nameOf(file.toString()));
+    public synchronized boolean isBad(Path file) {
+        return badFiles.containsKey(nameOf(file.toString()));
     }
 
     synchronized void deleted(Path file) {

@@ -275,23 +275,25 @@ public final class EntryFiles {
     }
 
     /**
-     * Has a file rewritten if a scan no longer finds its entries where they are known to lie. This replica still reads them, but a
-     * checkpoint, which lacks the positions, would not.
+     * Returns the indexes of the entries that a scan no longer finds where they are known to lie. This replica still reads them, but a
+     * checkpoint, which lacks the positions, would not. A file that is lost or cannot be opened has none.
      */
-    public void verifyFraming(Kept file) {
-        EntryFile known = indexes.get(file.path(), path -> entriesOf(file));
+    public List<Long> misframedEntries(Kept file) {
         try {
-            EntryFile scanned = EntryFile.scan(file.path(), disk.sectors());
-            if (known != null
-                    && LongStream.rangeClosed(file.first(), file.last())
-                            .filter(known::has)
-                            .anyMatch(index -> !scanned.has(index)
-                                    || scanned.position(index) != known.position(index)
-                                    || scanned.length(index) != known.length(index))) {
-                disk.faults().corruptFraming(file.path());
+            EntryFile known = indexes.get(file.path(), path -> entriesOf(file));
+            if (known == null) {
+                return List.of();
             }
-        } catch (IOException reportedByTheReadsOfItsBlocks) {
-            // The file is lost or unreadable.
+            EntryFile scanned = EntryFile.scan(file.path(), disk.sectors());
+            return LongStream.rangeClosed(file.first(), file.last())
+                    .filter(known::has)
+                    .filter(index -> !scanned.has(index)
+                            || scanned.position(index) != known.position(index)
+                            || scanned.length(index) != known.length(index))
+                    .boxed()
+                    .toList();
+        } catch (IOException | UncheckedIOException reportedByTheReadsOfItsBlocks) {
+            return List.of();
         }
     }
 

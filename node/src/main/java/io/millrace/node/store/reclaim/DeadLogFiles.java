@@ -59,7 +59,6 @@ final class DeadLogFiles implements Survey {
 
     private final Deque<JobInput> ready = new ArrayDeque<>();
     private final DyingFiles dying = new DyingFiles();
-    private Set<String> misframed = Set.of();
     private long lastPassNanos;
     private long seen = -1;
     private long fruitlessParts;
@@ -98,15 +97,7 @@ final class DeadLogFiles implements Survey {
             examineAll();
         }
         lowestPressure = Math.min(lowestPressure, pressure);
-        for (String name : context.db().disk().faults().badFiles()) {
-            EntryFiles.Kept.named(Path.of(name), 0)
-                    .flatMap(named -> context.db().entries().from(named.first()))
-                    .ifPresent(file -> {
-                        context.db().entries().scanAgain(file);
-                        pending.add(file.first());
-                    });
-        }
-        examineMisframed();
+        examineBadFiles();
         pending.addAll(postponed);
         postponed.clear();
         ready.clear();
@@ -114,14 +105,18 @@ final class DeadLogFiles implements Survey {
         obstacle = Optional.empty();
     }
 
-    private void examineMisframed() {
+    private void examineBadFiles() {
         StoreFaults faults = context.db().disk().faults();
-        misframed = faults.misframedFiles();
-        for (String name : misframed) {
+        for (String name : faults.badFiles()) {
             EntryFiles.Kept.named(Path.of(name), 0)
                     .flatMap(named -> context.db().entries().from(named.first()))
                     .filter(file -> file.path().endsWith(name))
-                    .ifPresentOrElse(this::examine, () -> faults.misframedFileGone(name));
+                    .ifPresentOrElse(
+                            file -> {
+                                context.db().entries().scanAgain(file);
+                                examine(file);
+                            },
+                            () -> faults.forgetFraming(name));
         }
     }
 
@@ -238,8 +233,7 @@ final class DeadLogFiles implements Survey {
         deadBytes.compute(file.first(), (first, before) -> usage.deadBytes() > 0 ? usage.deadBytes() : null);
         return Planner.empties(usage, pressure)
                 || (contents.isFinal() && Planner.emptiesFinal(usage, pressure))
-                || context.db().disk().faults().hasBadSector(file.path())
-                || misframed.contains(String.valueOf(file.path().getFileName()));
+                || context.db().disk().faults().isBad(file.path());
     }
 
     private LogUsage usage(EntryFiles.Kept file, FileContents contents) {

@@ -111,6 +111,11 @@ public final class SpaceReclaimer implements AutoCloseable {
         filesAdded();
     }
 
+    /** Begins a round without waiting for the interval. */
+    public void beginNow() {
+        reclaiming.submit(() -> inBackground(db -> stepsOf(db).begin()));
+    }
+
     private Duration sinceLastFile() {
         OptionalLong closed = lastFileNanos;
         return closed.isPresent() ? Duration.ofNanos(nanos() - closed.getAsLong()) : ChronoUnit.FOREVER.getDuration();
