@@ -88,7 +88,8 @@ class OnlyReplicaIT {
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining(what)
                     .hasMessageContaining("There is no other replica to copy it from")
-                    .hasMessageContaining("keep the files of this server, and restore the last backup");
+                    .hasMessageContaining("keep the files of this server, and restore the last backup")
+                    .hasMessageContaining("--from-data-dir");
             assertThat(files()).isEqualTo(before);
             cluster.crash(only);
         }

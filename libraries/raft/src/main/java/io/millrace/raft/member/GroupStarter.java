@@ -208,7 +208,8 @@ public final class GroupStarter {
             throw new IOException(
                     group.group() + ": " + damage + ". There is no other replica to copy it from. Nothing was moved"
                             + " or deleted. A restore loses what was written after its backup, so keep the files of this server, and"
-                            + " restore the last backup into another directory (`millrace cluster restore`)");
+                            + " restore the last backup into another directory (`millrace cluster restore`). To lose less, first"
+                            + " make a backup of what is intact here (`millrace cluster backup --from-data-dir`)");
         }
     }
 
