@@ -94,6 +94,7 @@ class ProcessUpgradeIT {
                             "MILLRACE_RETENTION_RECLAIM_INTERVAL=2s"));
             cluster.start(cluster.nodes(), RELEASE);
             BulkRecords bulk = new BulkRecords(client);
+            boolean releaseKnowsPacks = client.admin().clusterStatus().featureLevel() >= FeatureLevels.PACKS;
             DoubleSupplier fill = () -> Math.max(first.used(), Math.max(second.used(), third.used()));
             bulk.write(100_000_000);
             // The blocks of a moved partition are in RocksDB instead of in log files.
@@ -110,9 +111,11 @@ class ProcessUpgradeIT {
                         version.equals(RELEASE) ? "back to the release" : "upgrade",
                         () -> roll(cluster, client, version, () -> bulk.write(diskMib * 3000L))));
                 bulk.assertIntactOn(cluster.nodes().get(0));
-                assertThat(cluster.nodes())
-                        .allSatisfy(server -> assertThat(server.metric("millrace_store_packs"))
-                                .isZero());
+                if (!releaseKnowsPacks) {
+                    assertThat(cluster.nodes())
+                            .allSatisfy(server -> assertThat(server.metric("millrace_store_packs"))
+                                    .isZero());
+                }
             }
             bulk.writeDuring(() -> {
                 assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
