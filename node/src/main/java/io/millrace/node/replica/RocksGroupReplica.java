@@ -1,9 +1,6 @@
 package io.millrace.node.replica;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -37,6 +34,7 @@ import io.millrace.node.store.index.ApplyLock;
 import io.millrace.node.store.index.ShareRows;
 import io.millrace.node.store.index.StoreBatch;
 import io.millrace.node.store.log.AppendLayout;
+import io.millrace.node.store.log.LogCommands;
 import io.millrace.node.store.reclaim.SpaceReclaimer;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.storage.v1.GroupCommand;
@@ -378,7 +376,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     /** Returns null if the bytes are not a valid command. */
     private static @Nullable GroupCommand parse(ByteBuffer command) {
         try {
-            return GroupCommand.parseFrom(input(command));
+            return LogCommands.parse(command);
         } catch (InvalidProtocolBufferException e) {
             return null;
         } catch (IOException e) {
@@ -394,14 +392,6 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         return entries != null && parsed.getFeatureLevel() >= FeatureLevels.BLOCKS_IN_THE_LOG
                 ? new Changes.PlacedEntry(position.index(), AppendLayout.of(command))
                 : null;
-    }
-
-    /** Blocks alias the log's buffer. They are copied once, after the decision to store them. */
-    private static CodedInputStream input(ByteBuffer command) {
-        ByteString bytes = UnsafeByteOperations.unsafeWrap(command);
-        CodedInputStream input = bytes.newCodedInput();
-        input.enableAliasing(true);
-        return input;
     }
 
     private void reclaim(Changes changes) {

@@ -1,14 +1,13 @@
 package io.millrace.node.job.erase;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.StoredBlock;
+import io.millrace.node.store.log.LogCommands;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.ReplaceBlocks;
 import io.millrace.proto.storage.v1.ShardBackfill;
@@ -37,9 +36,7 @@ final class UnwantedEntries implements Predicate<ByteBuffer> {
     @Override
     public boolean test(ByteBuffer entry) {
         try {
-            CodedInputStream input = UnsafeByteOperations.unsafeWrap(entry).newCodedInput();
-            input.enableAliasing(true);
-            GroupCommand command = GroupCommand.parseFrom(input);
+            GroupCommand command = LogCommands.parse(entry);
             ReplaceBlocks replacement = command.getReplaceBlocks();
             ShardBackfill backfill = command.getMoveShards().getBackfill();
             return command.getAppend().getBlocksList().stream()

@@ -1,12 +1,10 @@
 package io.millrace.node.store.index;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.node.store.files.UnreadableStoreException;
 import io.millrace.node.store.log.AppendLayout;
 import io.millrace.node.store.log.BlockCounts;
 import io.millrace.node.store.log.EntryFiles;
-import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.node.store.log.LogCommands;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -167,10 +165,7 @@ public record FileContents(long last, List<Part> parts, boolean reliable, int bl
         BlockCounts counts = new BlockCounts();
         for (ByteBuffer command : commands) {
             try {
-                CodedInputStream input =
-                        UnsafeByteOperations.unsafeWrap(command).newCodedInput();
-                input.enableAliasing(true);
-                counts.add(GroupCommand.parseFrom(input));
+                counts.add(LogCommands.parse(command));
             } catch (IOException unreadable) {
                 AppendLayout.of(command).forEach(span -> counts.add(span.shardUid(), span.length()));
                 counts.addUnreadable();
