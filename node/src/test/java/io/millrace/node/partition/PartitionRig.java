@@ -114,7 +114,10 @@ final class PartitionRig implements AutoCloseable {
         });
     }
 
-    /** Small appends do not linger, because the clock stands still. */
+    /**
+     * Small appends do not linger, because the clock stands still. Retention is never due, because it asks the controllers on a
+     * thread of its own, at a moment that the test does not control.
+     */
     static DataPlaneSettings settings(BatcherSettings batcher) {
         DataPlaneSettings d = DataPlaneSettings.DEFAULTS;
         return new DataPlaneSettings(
@@ -124,7 +127,7 @@ final class PartitionRig implements AutoCloseable {
                 d.waitingPolls(),
                 d.queues(),
                 d.eventBytes(),
-                d.retentionInterval(),
+                Duration.ofDays(365),
                 d.audits(),
                 d.watermarks(),
                 d.cleaner());
