@@ -314,7 +314,8 @@ public final class DeliveryEngine implements AutoCloseable {
         ReportDeliveryRequest.Builder report = ReportDeliveryRequest.newBuilder()
                 .setName(delivery.getName())
                 .setId(delivery.getId())
-                .setVersion(delivery.getVersion());
+                .setVersion(delivery.getVersion())
+                .setFromCheck(true);
         Optional<String> defaultMessage = Optional.empty();
         try {
             DeliveryDecodings.Preparation prepared = decodings.prepare(delivery, this::targetWithoutDecoding);

@@ -114,6 +114,7 @@ class DeliveryEngineTest {
                         .setId("id-of-good")
                         .setVersion(3)
                         .setStatus(DeliveryStatus.DELIVERY_ACTIVE)
+                        .setFromCheck(true)
                         .build());
         assertThat(reports.get("changed").getStatus()).isEqualTo(DeliveryStatus.DELIVERY_ACTIVE);
         assertThat(reports.get("unmounted").getStatus()).isEqualTo(DeliveryStatus.DELIVERY_FAILED);

@@ -253,7 +253,8 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
                 DeliveryServiceGrpc.getReportDeliveryMethod(),
                 request,
                 caller,
-                it -> MetadataCommands.moveDefinition(DeliveryRequests.report(it)));
+                it -> MetadataCommands.moveDefinition(
+                        DeliveryRequests.report(it, backend.image().cluster())));
     }
 
     /** The server may not know yet that the delivery is gone. */

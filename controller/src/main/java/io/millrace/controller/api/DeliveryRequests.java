@@ -231,7 +231,7 @@ final class DeliveryRequests {
                 .build();
     }
 
-    static MoveDefinitionCommand report(ReportDeliveryRequest request) {
+    static MoveDefinitionCommand report(ReportDeliveryRequest request, ClusterInfo cluster) {
         if (request.getStatus() != DeliveryStatus.DELIVERY_ACTIVE
                 && request.getStatus() != DeliveryStatus.DELIVERY_FAILED) {
             throw invalid("status", request.getStatus(), "be DELIVERY_ACTIVE or DELIVERY_FAILED");
@@ -250,6 +250,7 @@ final class DeliveryRequests {
                 .setId(request.getId())
                 .setVersion(request.getVersion())
                 .setReason(request.getReason())
+                .setUnlessActive(!active && request.getFromCheck() && cluster.allows(FeatureLevels.LATE_CHECKS))
                 .build();
     }
 

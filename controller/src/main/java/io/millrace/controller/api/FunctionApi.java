@@ -290,6 +290,8 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
                                     ? DefinitionStage.DEFINITION_STAGE_ACTIVE
                                     : DefinitionStage.DEFINITION_STAGE_FAILED)
                     .setReason(QuotedText.shortened(report.getCheckFailure(), Functions.MAX_REASON))
+                    .setUnlessActive(!report.getCheckFailure().isEmpty()
+                            && backend.image().cluster().allows(FeatureLevels.LATE_CHECKS))
                     .build()));
         }
         if (exists && report.hasCounts()) {

@@ -197,10 +197,14 @@ final class DefinitionHandlers {
         };
     }
 
-    /** Users come first: what they have stopped is not begun again by a worker that has not heard of it. */
+    /**
+     * Users come first: what they have stopped is not begun again by a worker that has not heard of it. Every server checks a new
+     * definition, so a check can fail after another has passed. Nothing would start the workers again if that stopped them.
+     */
     private static Outcome report(DefinitionState present, MoveDefinitionCommand command) {
         return switch (present.getStage()) {
             case DEFINITION_STAGE_PAUSED, DEFINITION_STAGE_DELETING -> unchanged(present);
+            case DEFINITION_STAGE_ACTIVE -> command.getUnlessActive() ? unchanged(present) : to(present, command);
             default -> to(present, command);
         };
     }

@@ -392,7 +392,7 @@ public final class MetadataCommands {
 
     /** Moves a definition to another stage. */
     public static MetadataEntry moveDefinition(MoveDefinitionCommand move) {
-        return entry().setFeatureLevel(FeatureLevels.DEFINITIONS)
+        return entry().setFeatureLevel(move.getUnlessActive() ? FeatureLevels.LATE_CHECKS : FeatureLevels.DEFINITIONS)
                 .setMoveDefinition(move)
                 .build();
     }

@@ -263,6 +263,9 @@ public final class FeatureLevels {
     /** The metadata records the last successful backup, and since when backups are expected. */
     public static final int LAST_BACKUP = 9;
 
+    /** A check that fails after another has passed does not stop a delivery or a function. */
+    public static final int LATE_CHECKS = 9;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 9;
 
