@@ -10,8 +10,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -74,8 +76,8 @@ class NightlyIT {
     private void runOnOneCluster(Deque<RunPlan> left, DoneRuns done, long end) {
         RunPlan plan = left.remove();
         Path directory = HistoryDirectory.emptied("cluster-" + plan.name());
-        try (ContainerCluster cluster = ContainerCluster.start(
-                directory, plan.layout(), plan.scenario().needsShim(), CoverageWatch.SERVER_SETTINGS)) {
+        try (ContainerCluster cluster =
+                ContainerCluster.start(directory, plan.layout(), plan.scenario().needsShim(), serverSettings())) {
             while (isGood(plan, cluster, done) && !left.isEmpty() && System.nanoTime() < end) {
                 plan = left.remove();
             }
@@ -104,6 +106,13 @@ class NightlyIT {
         failure.printStackTrace();
         done.addBrokenOff(plan, failure);
         bad.add(plan.name() + " broke off: " + failure.getMessage());
+    }
+
+    /** Without this number, a machine with fewer than four cores would test only one replica group. */
+    private static Map<String, String> serverSettings() {
+        Map<String, String> settings = new HashMap<>(CoverageWatch.SERVER_SETTINGS);
+        settings.put("MILLRACE_CLUSTER_GROUPS_PER_THREE_NODES", System.getProperty("chaos.groups", "3"));
+        return settings;
     }
 
     private static List<FaultSet> faultSets() {

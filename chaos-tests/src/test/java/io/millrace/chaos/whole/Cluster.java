@@ -86,7 +86,8 @@ final class Cluster implements AutoCloseable {
         settings.put(
                 "cluster.controllers",
                 controllers.stream().map(Server::asController).collect(Collectors.joining("', '", "['", "']")));
-        settings.put("cluster.groups-per-three-nodes", "2");
+        // Three is the default of production servers. The light histories save time with the fewest that allow a move.
+        settings.put("cluster.groups-per-three-nodes", services.disks().isPresent() ? "3" : "2");
         if (!controllers.contains(server)) {
             settings.put("roles", "[node, gateway, delivery]");
         }
