@@ -36,6 +36,8 @@ if [ -n "$commit" ]; then
     exit
 fi
 image=${IMAGE:-millrace:latest}
+jar_tool=${JAVA_HOME:+$JAVA_HOME/bin/}jar
+command -v "$jar_tool" >/dev/null || die "there is no $jar_tool; install a JDK, for example with \"sudo apt install default-jdk-headless\""
 
 # The newest jar of the command line; its libraries, the server among them, lie beside it.
 newest_jar() {
@@ -46,19 +48,28 @@ newest_jar() {
 # RocksDB's jar has native libraries for 15 platforms. The image runs on two: Linux with glibc on x86-64 and on arm64.
 # The files keep their dates and are sorted, so the result is always the same and Docker can reuse the layer.
 copy_rocksdb() (
-    source=$1 target=$2/${1##*/} tool=${JAVA_HOME:+$JAVA_HOME/bin/}jar
-    command -v "$tool" >/dev/null || die "there is no $tool; install a JDK, for example with \"sudo apt install default-jdk-headless\""
+    source=$1 target=$2/${1##*/}
     unpacked=$(mktemp -d)
     trap 'rm -rf "$unpacked"' EXIT
     cd "$unpacked"
     native=(librocksdbjni-linux64.so librocksdbjni-linux-aarch64.so)
-    "$tool" xf "$source" META-INF org "${native[@]}"
+    "$jar_tool" xf "$source" META-INF org "${native[@]}"
     for file in "${native[@]}"; do
         [ -f "$file" ] || die "$source does not contain $file"
     done
     files=()
     while read -r file; do files+=("$file"); done < <(find . -type f | LC_ALL=C sort)
-    "$tool" cfM "$target" "${files[@]}"
+    "$jar_tool" cfM "$target" "${files[@]}"
+)
+
+# The libraries that the jar's manifest names. Its directory may also have other versions of them, from earlier builds.
+class_path_of() (
+    unpacked=$(mktemp -d)
+    trap 'rm -rf "$unpacked"' EXIT
+    cd "$unpacked"
+    "$jar_tool" xf "$1" META-INF/MANIFEST.MF
+    # A line that begins with a space continues the previous one.
+    tr -d '\r' <META-INF/MANIFEST.MF | awk '/^ / { printf "%s", substr($0, 2); next } { printf "\n%s", $0 }' | sed -n 's/^Class-Path: //p'
 )
 
 [ -n "$(newest_jar || true)" ] || (cd "$home" && ./mvnw -q -B -ntp -Dquick -pl cli -am package)
@@ -66,6 +77,11 @@ jar=$(newest_jar || true)
 [ -n "$jar" ] || die "the build left no jar in $home/cli/target"
 libraries=$(dirname "$jar")/lib
 [ -d "$libraries" ] || die "there is no $libraries; run \"./mvnw -Dquick -pl cli -am package\" first"
+used=()
+for entry in $(class_path_of "$jar"); do
+    used+=("$(dirname "$jar")/$entry")
+done
+[ ${#used[@]} -ne 0 ] || die "the manifest of $jar has no class path"
 
 context=$(mktemp -d)
 trap 'rm -rf "$context"' EXIT
@@ -75,7 +91,7 @@ cp "$here/millrace.sh" "$context/bin/millrace"
 cp "$jar" "$home/tools/support/src/main/resources/io/millrace/local/jvm.options" "$context/app/"
 # Huge pages speed up memory access. Only JVMs for Linux know the option.
 echo -XX:+UseTransparentHugePages >>"$context/app/jvm.options"
-for library in "$libraries"/*.jar; do
+for library in "${used[@]}"; do
     case ${library##*/} in
         millrace-*) cp "$library" "$context/app/" ;;
         rocksdbjni-*) copy_rocksdb "$library" "$context/lib" ;;
@@ -84,7 +100,7 @@ for library in "$libraries"/*.jar; do
 done
 cp "$home/LICENSE" "$home/NOTICE" "$context/licenses/"
 "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 "$home/deploy/licenses/ThirdParty.java" \
-    "$home" "$context/licenses/THIRD-PARTY.txt" "$libraries"/*.jar
+    "$home" "$context/licenses/THIRD-PARTY.txt" "${used[@]}"
 cp "$home/deploy/dist/classes.list" "$context/app/"
 # The class-data archive needs the jars in one order, and the order of a wildcard depends on the host's file system.
 class_path=$(cd "$context" && printf '/opt/millrace/%s:' app/*.jar lib/*.jar)

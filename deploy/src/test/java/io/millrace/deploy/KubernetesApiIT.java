@@ -78,7 +78,7 @@ class KubernetesApiIT {
         cluster.run("kubectl -n millrace scale statefulset millrace-node --replicas=3")
                 .success();
         awaitGuard("millrace");
-        edit(production.resolve("kustomization.yaml"), "newTag: 0.1.0", "newTag: 0.2.0");
+        edit(production.resolve("kustomization.yaml"), "newTag: ", "newTag: next # ");
         assertThat(cluster.run(apply).failure()).contains("from 3 to 0", "set the number of nodes to 3");
         assertThat(nodes("millrace")).isEqualTo(3);
 
@@ -86,7 +86,7 @@ class KubernetesApiIT {
         cluster.run(apply).success();
         assertThat(nodes("millrace")).isEqualTo(3);
         assertThat(get("millrace", "statefulset millrace-node", ".spec.template.spec.containers[0].image"))
-                .endsWith(":0.2.0");
+                .endsWith(":next");
 
         edit(production.resolve("nodes/roles.yaml"), "replicas: 3", "replicas: 1");
         assertThat(drain("millrace 1", 1).failure()).contains("millrace-node-1 is not drained");
