@@ -1,4 +1,5 @@
-# Publishes the archives, the image and the SDK of a tag. CONTRIBUTING.md has the release steps.
+# Publishes the images of a tag, and drafts its release. Nothing is pushed until every check and build has passed.
+# docs/internals/releasing.md has the steps.
 name: Release
 
 on:
@@ -9,76 +10,95 @@ permissions:
   contents: read
 
 jobs:
-  verify:
-    uses: ./.github/workflows/build.yml
-
-  # The image's class-data archive must be made on the processor that runs it.
-  arm64:
-    needs: verify
-    runs-on: ubuntu-24.04-arm
-    timeout-minutes: 30
-    permissions:
-      contents: read
-      packages: write
+  version:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      version: ${{ steps.check.outputs.version }}
+      repository: ${{ steps.check.outputs.repository }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - name: Check that the tag has the version of the sources
+        id: check
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          [[ $version != *-SNAPSHOT ]] || { echo "The tag $GITHUB_REF_NAME names a snapshot." >&2 && exit 1; }
+          .ci/set-version --check "$version"
+          printf '%s\n' "version=$version" "repository=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_OUTPUT"
+
+  verify:
+    needs: version
+    uses: ./.github/workflows/build.yml
+
+  # The class-data archive of the server's image must be made on the processor that runs it.
+  arm64:
+    needs: version
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 30
+    env:
+      SERVER: ${{ needs.version.outputs.repository }}:${{ needs.version.outputs.version }}-arm64
+      AGENT: ${{ needs.version.outputs.repository }}-agent:${{ needs.version.outputs.version }}-arm64
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17
-      - name: Build and try the image
+      - name: Build and try the images
         run: |
-          image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-arm64"
-          echo "IMAGE=$image" >>"$GITHUB_ENV"
-          IMAGE=$image deploy/docker/build-image.sh
-          MILLRACE_IMAGE=$image docker compose -f deploy/docker/dev/compose.yaml up --wait
-      - name: Publish the image
-        env:
-          GITHUB_TOKEN: ${{ github.token }}
-        run: |
-          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GITHUB_TOKEN"
-          docker push "$IMAGE"
+          IMAGE=$SERVER deploy/docker/build-image.sh
+          IMAGE=$AGENT deploy/agent/build-image.sh
+          MILLRACE_IMAGE=$SERVER docker compose -f deploy/docker/dev/compose.yaml up --wait
+          docker run --rm "$AGENT" --help
+          docker save --output arm64.tar "$SERVER" "$AGENT"
+      - uses: actions/upload-artifact@v7
+        with:
+          name: arm64
+          path: arm64.tar
+          retention-days: 7
 
   publish:
-    needs: arm64
+    needs: [version, verify, arm64]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:
       contents: write
       packages: write
+    env:
+      VERSION: ${{ needs.version.outputs.version }}
+      REPOSITORY: ${{ needs.version.outputs.repository }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      # This also defines the Maven server "github", which reads GITHUB_ACTOR and GITHUB_TOKEN.
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17
-      - name: Build the archives and the image
-        run: |
-          image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
-          echo "IMAGE=$image" >>"$GITHUB_ENV"
-          IMAGE=$image .ci/release "${GITHUB_REF_NAME#v}"
-      - name: Publish the image
+      - name: Build the archives and the images
+        run: IMAGE=$REPOSITORY:$VERSION .ci/release "$VERSION"
+      - uses: actions/download-artifact@v8
+        with:
+          name: arm64
+      - name: Publish the images
         env:
           GITHUB_TOKEN: ${{ github.token }}
         run: |
+          docker load --input arm64.tar
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GITHUB_TOKEN"
-          docker tag "$IMAGE" "$IMAGE-amd64"
-          docker push "$IMAGE-amd64"
-          docker buildx imagetools create --tag "$IMAGE" "$IMAGE-amd64" "$IMAGE-arm64"
-      - name: Publish the SDK
-        env:
-          GITHUB_TOKEN: ${{ github.token }}
-        run: >-
-          ./mvnw -B -ntp -Pdist -pl libraries/bom,client-sdk,tools/testcontainers -am deploy -DdeployAtEnd=true
-          "-DaltDeploymentRepository=github::https://maven.pkg.github.com/$GITHUB_REPOSITORY"
+          for image in "$REPOSITORY:$VERSION" "$REPOSITORY-agent:$VERSION"; do
+            docker tag "$image" "$image-amd64"
+            docker push "$image-amd64"
+            docker push "$image-arm64"
+            docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+          done
       - name: Draft the release
         env:
           GH_TOKEN: ${{ github.token }}
         run: >-
           gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --draft --verify-tag
-          --title "Millrace ${GITHUB_REF_NAME#v}" --notes-file target/release-notes.md target/release/*
+          --title "Millrace $VERSION" --notes-file target/release-notes.md target/release/*

@@ -1,5 +1,4 @@
-# The agent. Build it from the archive of "./mvnw -Pdist -pl connectors/agent -am package":
-#   docker build -t millrace-agent:latest -f deploy/agent/Dockerfile connectors/agent/target
+# The agent. deploy/agent/build-image.sh builds this image. The build context is a directory with the agent's archive.
 # The base has to have a Java 17 runtime or newer. No step runs a command inside it.
 ARG BASE_IMAGE=eclipse-temurin:17-jre
 FROM ${BASE_IMAGE}

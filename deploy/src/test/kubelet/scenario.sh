@@ -4,7 +4,7 @@
 set -eEuo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../../.."
 
-readonly CHART=deploy/k8s/helm/millrace
+readonly CHART=${CHART:-deploy/k8s/helm/millrace}
 readonly SMALL=(--set "image.repository=$IMAGE,image.tag=old,storage.size=2Gi,envSecrets={jvm}"
     --set resources.requests.cpu=100m,resources.requests.memory=1Gi,resources.limits.memory=1Gi)
 readonly WAIT=(--wait --timeout 15m)
@@ -65,7 +65,7 @@ uninstall() {
 step_install() {
     create_namespace millrace
     create_claim backups
-    helm install millrace $CHART -n "$namespace" "${WAIT[@]}" "${SMALL[@]}" \
+    helm install millrace "$CHART" -n "$namespace" "${WAIT[@]}" "${SMALL[@]}" \
         --set backup.schedule=@yearly,backup.to=test,backup.existingClaim=backups
 }
 
@@ -88,7 +88,7 @@ step_mirror() {
         --from-literal="MILLRACE_FROM_ACCESS_KEY_ID=$(secret_value millrace-access-key access-key-id)" \
         --from-literal="MILLRACE_FROM_SECRET_ACCESS_KEY=$(secret_value millrace-access-key secret-access-key)"
     kube create secret generic vault --from-literal=token=dummy
-    helm install millrace $CHART -n "$namespace" "${WAIT[@]}" "${SMALL[@]}" --hide-notes -f - <<EOF
+    helm install millrace "$CHART" -n "$namespace" "${WAIT[@]}" "${SMALL[@]}" --hide-notes -f - <<EOF
 tier: {existingClaim: tier}
 quotas: {users: {reports: {write: 5MiB/s}}}
 mirrors: {dr: {from: ["millrace-0.millrace.millrace.svc.cluster.local:7400"], envSecret: source-key, caSecret: source-ca}}
@@ -131,7 +131,7 @@ EOF
 }
 
 step_grow() {
-    helm upgrade millrace $CHART -n "$namespace" "${WAIT[@]}" --reuse-values --set nodes.replicas=1 --hide-notes
+    helm upgrade millrace "$CHART" -n "$namespace" "${WAIT[@]}" --reuse-values --set nodes.replicas=1 --hide-notes
     expect "the zones of the servers and the extra node" \
         "$(millrace node list | awk '/^millrace-/ {print ($1 ~ /node/ ? "node-" : "") $2}' | sort | xargs)" "a b c node-a"
 }
@@ -142,7 +142,7 @@ step_upgrade() {
     for pod in millrace-{0,1,2,node-0}; do
         kube logs --follow "$pod" -c millrace >"$WORK/logs/$pod-old.log" &
     done
-    helm upgrade millrace $CHART -n "$namespace" "${WAIT[@]}" --reuse-values --set image.tag=new --hide-notes
+    helm upgrade millrace "$CHART" -n "$namespace" "${WAIT[@]}" --reuse-values --set image.tag=new --hide-notes
     expect "the image, readiness and restarts of the pods" "$(kube get pods -l app.kubernetes.io/name=millrace --no-headers \
         -o 'custom-columns=:spec.containers[0].image,:status.containerStatuses[0].ready,:status.containerStatuses[0].restartCount' |
         uniq -c | xargs)" "4 $IMAGE:new true 0"
@@ -151,7 +151,7 @@ step_upgrade() {
 
 step_shrink() {
     deploy/k8s/drain-nodes.sh "$namespace" 0 | tee "$WORK/logs/drain-nodes.log"
-    helm upgrade millrace $CHART -n "$namespace" "${WAIT[@]}" --reuse-values --set nodes.replicas=0 --hide-notes
+    helm upgrade millrace "$CHART" -n "$namespace" "${WAIT[@]}" --reuse-values --set nodes.replicas=0 --hide-notes
     kube wait --for=delete pod/millrace-node-0 --timeout=5m
     bash -ec "$(grep '^  kubectl' "$WORK/logs/drain-nodes.log")"
     expect "the nodes" "$(millrace node list | awk '/^millrace-/ {print $1}' | xargs)" "millrace-0 millrace-1 millrace-2"
@@ -172,7 +172,7 @@ step_restore() {
 
     create_namespace restored
     create_claim backups
-    helm install millrace $CHART -n "$namespace" "${WAIT[@]}" "${SMALL[@]}" --set restore.from=test,restore.existingClaim=backups --hide-notes
+    helm install millrace "$CHART" -n "$namespace" "${WAIT[@]}" "${SMALL[@]}" --set restore.from=test,restore.existingClaim=backups --hide-notes
     expect "the restored records" "$(millrace get grpc --output raw --quiet | sort | cksum)" "$before"
     uninstall
 }
@@ -180,7 +180,7 @@ step_restore() {
 # The first commands of the manual.
 step_dev() {
     create_namespace dev
-    helm install millrace $CHART -n "$namespace" "${WAIT[@]}" -f $CHART/values-dev.yaml "${SMALL[@]}" --hide-notes
+    helm install millrace "$CHART" -n "$namespace" "${WAIT[@]}" -f "$CHART/values-dev.yaml" "${SMALL[@]}" --hide-notes
     step_test
 }
 
