@@ -80,19 +80,19 @@
     <!-- Libraries. Armeria is the gateway's HTTP server; the Kafka port shares its Netty, and gRPC carries its own. -->
     <!-- aircompressor: LZ4 and Zstandard in plain Java, so clients carry no native code. 3.x needs Java 22. -->
     <aircompressor.version>2.0.3</aircompressor.version>
-    <armeria.version>1.40.0</armeria.version>
+    <armeria.version>1.41.1</armeria.version>
     <avro.version>1.12.2</avro.version>
-    <aws-sdk.version>2.57.13</aws-sdk.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <caffeine.version>3.3.1</caffeine.version>
     <commons-io.version>2.22.0</commons-io.version>
     <eventstream.version>1.0.1</eventstream.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <!-- For calls to hosts that users name: it lets the caller choose the addresses that it connects to. -->
-    <httpclient5.version>5.6.6</httpclient5.version>
+    <httpclient5.version>5.7</httpclient5.version>
     <iceberg.version>1.12.0</iceberg.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- 2 goes with Jackson 3. -->
     <jackson-jq.version>1.6.2</jackson-jq.version>
     <!-- The agent's MQTT client. It works with Netty 4.2 since 1.3.16. -->
@@ -105,7 +105,7 @@
     <logback.version>1.6.10</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <netty.version>4.2.22.Final</netty.version>
     <!-- From 12.36 on, the client of Azure Blob Storage also brings Apache Arrow. The other versions go with it. -->
     <azure-storage-blob.version>12.35.2</azure-storage-blob.version>
@@ -114,7 +114,7 @@
     <azure-identity.version>1.18.7</azure-identity.version>
     <azure-jdk-httpclient.version>1.1.7</azure-jdk-httpclient.version>
     <!-- nimbus-jose-jwt: tokens of identity providers, their keys and signatures. Has no dependencies of its own. -->
-    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
     <!-- Parquet's writer has methods with classes of Hadoop in them, which only the compiler needs to see. -->
     <hadoop.version>3.5.0</hadoop.version>
     <parquet.version>1.18.2</parquet.version>
@@ -123,13 +123,13 @@
     <!-- As old as the Spring Boot lines in use have it: an application's newer one fits. -->
     <prometheus-metrics.version>1.3.10</prometheus-metrics.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
     <!-- The generator. Its code runs with this version of protobuf-java and newer ones of the same major version, so the client goes with
          what an application has. It is the oldest without known holes. -->
     <protobuf-codegen.version>4.27.5</protobuf-codegen.version>
     <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- That of jackson-dataformat-yaml, which tests use. -->
     <snakeyaml.version>2.5</snakeyaml.version>
@@ -140,8 +140,8 @@
     <!-- Not ours: pinned so that every path of the dependency graph agrees. -->
     <animal-sniffer-annotations.version>1.27</animal-sniffer-annotations.version>
     <common-protos.version>2.64.1</common-protos.version>
-    <errorprone-annotations.version>2.52.0</errorprone-annotations.version>
-    <gson.version>2.14.0</gson.version>
+    <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
+    <gson.version>2.15.0</gson.version>
     <j2objc-annotations.version>3.1</j2objc-annotations.version>
 
     <!-- Tests: the aggregation libraries are of 2017; the client library's 1.15 gives them a protobuf of today. -->
@@ -153,10 +153,10 @@
     <kinesis-client-v1.version>1.15.3</kinesis-client-v1.version>
     <lambda-events.version>1.1.0</lambda-events.version>
     <!-- Tests. jqwik stays on 1.9: later releases print instructions into the test output. -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <!-- Generated from the Kubernetes API's description; for the test of deploy/k8s only. It refuses unknown fields, missing
          ones and bad quantities, fabric8's models do not. -->
-    <kubernetes-client.version>27.0.0</kubernetes-client.version>
+    <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.9.3</jqwik.version>
     <junit.version>5.14.4</junit.version>
@@ -180,17 +180,17 @@
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
     <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
-    <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
     <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
     <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
-    <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
+    <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
     <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
     <maven-wrapper-plugin.version>3.3.4</maven-wrapper-plugin.version>
     <moditect-maven-plugin.version>1.3.0.Final</moditect-maven-plugin.version>
-    <protobuf-maven-plugin.version>5.1.8</protobuf-maven-plugin.version>
+    <protobuf-maven-plugin.version>5.1.12</protobuf-maven-plugin.version>
     <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
 
     <!-- Test JVMs; override with -Dtest.jvm.memory=-Xmx2g. Those of integration tests hold whole clusters, whose leaders must not stand

@@ -14,7 +14,7 @@
   <description>Versions for the modules that use Apache Flink. No server module depends on them.</description>
 
   <properties>
-    <flink.version>2.3.0</flink.version>
+    <flink.version>2.3.1</flink.version>
     <!-- The version on which flink-statebackend-rocksdb depends. -->
     <frocksdb.version>8.10.0-ververica-1.0</frocksdb.version>
     <jline.version>3.30.17</jline.version>
@@ -42,7 +42,7 @@
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.12</version>
+        <version>1.1.10.13</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
