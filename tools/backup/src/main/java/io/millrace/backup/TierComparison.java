@@ -26,25 +26,58 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The differences between the rows of objects and a tier.
+ * The result of checking that a tier has the objects that a cluster or a backup needs.
+ *
+ * <p>With tiered storage, an object in the bucket is the only copy of its records. The replica group keeps just a
+ * <em>row</em> for it ({@link ObjectRow}), with its key, size and hash, and a backup saves those rows. A lost object
+ * may go unnoticed until somebody reads it. So {@code millrace tier check}, the verification of a backup and a restore
+ * compare the rows with a listing of the tier.
+ *
+ * <p>A backup can reference an object that was deleted for a good reason. An erasure writes a new object with the same
+ * offsets but without the erased keys, and then deletes the original. That new object is the original's
+ * <em>substitute</em> (see {@link Substitutes}). The comparison follows these rules:
+ *
+ * <ul>
+ *   <li>An object must exist if its row is in the state STORED, and no operator has skipped any of its records.
+ *   <li>It is a <em>fault</em> if such an object is missing or has the wrong size. If the objects are downloaded, a
+ *       wrong hash is a fault too.
+ *   <li>A missing object is no fault if the caller accepts a substitute for it, and the tier has one that is intact and
+ *       lacks only erased records. For a backup, the substitute must also be readable with the backup's data keys.
+ *   <li>An object below the cluster's own ID is <em>unused</em> if no row references it or another revision of it. That
+ *       is no fault. The objects that describe the tier, such as its marker and its catalog, never count as unused.
+ * </ul>
+ *
+ * <p>For example, a backup has rows for the objects X, Y and Z. An erasure later replaces Y with Y2, and someone
+ * deletes Z by mistake. The result has three objects, one of them substituted, and one fault. The key of Z is in
+ * {@code missing}.
+ *
+ * <p>A comparison only reads the tier, so it can be interrupted and repeated at any time.
  *
  * @param objects the number of objects that must exist
- * @param bytes their size
- * @param substituted the number of them that an erasure has replaced, and whose substitutes are there
- * @param faults a sentence for each one that is missing or corrupt
- * @param missing the keys of the missing ones
- * @param unused the keys under the cluster's own ID that no row names
+ * @param bytes the total size of those objects, according to their rows
+ * @param substituted the number of those objects that are absent and have a substitute
+ * @param faults one sentence for each fault, in the order of the objects' keys
+ * @param missing the keys of the objects that have a fault and are absent from the tier
+ * @param unused the keys of the unused objects
  */
 public record TierComparison(
         long objects, long bytes, long substituted, List<String> faults, Set<String> missing, List<String> unused) {
 
     /**
-     * Compares a cluster that may be running. Its rows are fetched before and after the listing, so that objects that come or
-     * go meanwhile are not reported.
+     * Compares the rows of a cluster or a backup with a tier. Blocks.
      *
-     * @param acceptsSubstitute selects the objects that another cluster may have replaced
-     * @param keys returns the number of data keys of a stream, if it must be checked that a substitute needs no later one
-     * @param read whether to download the objects and verify their hashes
+     * <p>A running cluster uploads and deletes objects meanwhile, so the rows are fetched both before and after the
+     * listing. A fault is reported only if the object had to exist both times, and an object is unused only if it had
+     * no row either time.
+     *
+     * @param owners names the clusters whose folders are listed and searched for substitutes
+     * @param clusterId the cluster that has the rows, or of which the backup was made
+     * @param rows returns the current rows of all replica groups; it is called twice
+     * @param acceptsSubstitute selects the objects for which a substitute may stand in, because an erasure that the
+     *     rows do not reflect may have replaced them
+     * @param keys returns, for the UID of a stream, how many data keys the backup has for it; empty to leave the data
+     *     keys of substitutes unchecked
+     * @param read whether to download the objects and verify their hashes, instead of only comparing their sizes
      */
     public static TierComparison of(
             ObjectStore store,
@@ -109,7 +142,10 @@ public record TierComparison(
                         .toList());
     }
 
-    /** Returns whether readers need an object. One whose loss an operator has accepted is no longer a fault. */
+    /**
+     * Returns whether the absence of an object is a fault. It is not if the object is only planned or already retired,
+     * or if an operator has accepted its loss by skipping its records.
+     */
     static boolean mustExist(ObjectRow row) {
         return row.getState() == ObjectState.OBJECT_STATE_STORED && row.getSkippedCount() == 0;
     }
@@ -120,6 +156,7 @@ public record TierComparison(
                 .collect(Collectors.toMap(ObjectNames::key, row -> row, (first, again) -> first));
     }
 
+    /** Returns false if a substitute is corrupt, or has placeholders for records that an operator has skipped. */
     private static boolean isComplete(Substitutes substitutes, ObjectRow substitute) {
         try {
             return !substitutes.lacksRecords(substitute);
@@ -149,7 +186,12 @@ public record TierComparison(
         }
     }
 
-    /** Earlier versions encrypted a substitute with the newest data key. */
+    /**
+     * Returns a fault if a substitute needs a data key that the backup lacks. An erasure keeps the data key of each
+     * block, but earlier versions encrypted the substitute with the newest key, which may be newer than the backup.
+     *
+     * @param keys the number of data keys that the backup has for the stream
+     */
     private static Optional<String> keyFault(ObjectStore store, ObjectRow substitute, int keys) {
         try {
             return ObjectReader.latestKey(store, substitute) <= keys

@@ -39,8 +39,43 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Turns what is left of a lost cluster into the source of an ordinary backup (ADR 0122). It only reads the remains, and works on copies
- * in a scratch directory. One use, on one thread.
+ * Turns what is left of a lost cluster into the source of an ordinary backup (ADR 0122). It implements
+ * {@code millrace cluster backup} with {@code --from-data-dir} or {@code --from-tier}.
+ *
+ * <p>A cluster that has lost the majority of its servers cannot make a backup, but its records may still exist. The
+ * <em>remains</em> are any mix of the data directories of stopped servers, an earlier backup (the <em>base</em>), and
+ * the tier with its catalog. Each of them ends at another moment, so the metadata can be older or newer than the
+ * records of any replica group. A salvage makes them agree, in these steps:
+ *
+ * <ol>
+ *   <li>It checks that all remains belong to one cluster. A directory that has diverged cannot be combined with other
+ *       directories.
+ *   <li>It copies each replica, applies its whole log, and keeps the copy with the highest term and index for the
+ *       metadata and for each replica group ({@link Replicas}). Entries that are not known to be committed are applied
+ *       too, because a follower learns of a commit later than the client. Records whose outcome was unknown may thus
+ *       appear.
+ *   <li>It updates the metadata with the streams that are newer in the tier's catalog ({@link TierMetadata}).
+ *   <li>It commits each unfinished transaction whose commit is found anywhere, and aborts the others
+ *       ({@link TransactionOutcomes}).
+ *   <li>It makes the metadata and the shards agree ({@link Reconciliation}), and adds the tiered objects to each shard
+ *       ({@link TierRecords}). The replica groups decide which records exist, and the metadata decides in which replica
+ *       group a shard belongs.
+ *   <li>It reports its {@link Findings}. A <em>doubt</em> is something that such remains can never rule out, and is
+ *       only printed. A <em>loss</em> is a known gap that other remains might fill, and fails the command unless the
+ *       operator accepts it.
+ * </ol>
+ *
+ * <p>For example, two of three servers are lost. The survivor has a replica of every replica group, but the other two
+ * may have acknowledged records without it. Each stream therefore gets the doubt that it may lack its last records, and
+ * the backup is made. If the cluster was larger and a replica group has no survivor, that is a loss. The operator can
+ * then add a base or the tier, or pass {@code --accept-missing-records}.
+ *
+ * <p>The remains may be the last copy, so they are only read, and all changes are made to copies in a scratch
+ * directory. A crash at any step leaves the remains as they were, and a scratch directory that the next command in the
+ * same place deletes. Nothing is resumed; the command is simply run again. The caller writes the backup from the result
+ * of {@link #run}, and must finish before it closes this object.
+ *
+ * <p>An instance is used once, on one thread.
  */
 public final class Salvage implements AutoCloseable {
     private final ServerConfig config;
@@ -59,8 +94,8 @@ public final class Salvage implements AutoCloseable {
      *
      * @param directories the data directories of stopped servers
      * @param base an earlier backup
-     * @param tier the place of its tier, if the catalog is to be read
-     * @param clusterId its ID, which is needed only to choose among the clusters of a tier
+     * @param tier the place of the cluster's tier, if records are to be recovered from there
+     * @param clusterId the cluster's ID, which is needed only if the tier has the catalogs of several clusters
      */
     public record Remains(
             List<Path> directories, Optional<Backup> base, Optional<Place> tier, Optional<String> clusterId) {}
@@ -74,9 +109,12 @@ public final class Salvage implements AutoCloseable {
     }
 
     /**
-     * Puts the remains together, and reports what they lack.
+     * Combines the remains, and prints what they lack. Blocks.
      *
-     * @throws CommandFailure if records are known to be missing, unless the operator accepts that
+     * @param acceptsLoss whether to continue although records are known to be missing
+     * @return a source that can be backed up until this object is closed
+     * @throws CommandFailure if the remains cannot be combined, have no readable metadata, or have a loss that is not
+     *     accepted
      */
     public BackupSource run(Remains remains, boolean acceptsLoss) throws IOException {
         Replicas replicas = collect(remains);
@@ -124,7 +162,8 @@ public final class Salvage implements AutoCloseable {
             replicas.assess(image, config.cluster().controllers().size(), findings);
         }
         Optional<TierRecords> objects = tier.map(store -> new TierRecords(store, image.cluster(), findings));
-        // The gaps of a restore must pass all numbers that were given out after the earliest of these times.
+        // A restore skips offsets in proportion to the age of the backup, so that it reuses none that the lost
+        // cluster gave out. The backup therefore gets the earliest time at which any of the remains may end.
         List<Instant> times = new ArrayList<>(
                 List.of(Instant.ofEpochMilli(narrator.environment().time().wallMillis())));
         remains.base().ifPresent(base -> times.add(Instant.parse(base.manifest().created())));
@@ -157,7 +196,12 @@ public final class Salvage implements AutoCloseable {
                 Collections.min(times));
     }
 
-    /** No erasure reaches a backup or stores its keys, so only the operator can remove them from the blocks that no object replaces. */
+    /**
+     * Warns if the shards of a stream come from the base. Such shards may lack later records, and their blocks may have
+     * records that were erased or deleted after the base was made. An erasure neither changes backups nor stores the
+     * erased keys, so only the operator can repeat it. The second warning is left out if all of those records are read
+     * from the tier instead, because erasures do reach its objects.
+     */
     private void reportAge(StreamInfo stream, Backup base, Replicas replicas, Reconciliation reconciliation) {
         List<ShardOffsets> old = stream.allShards().stream()
                 .filter(shard -> reconciliation.sources(shard).anyMatch(replicas::isFromBackup))
@@ -186,6 +230,7 @@ public final class Salvage implements AutoCloseable {
                 .toList();
     }
 
+    /** Opens the remains, checks that they can be combined, and copies the most advanced replicas. */
     private Replicas collect(Remains remains) throws IOException {
         remains.clusterId().ifPresent(id -> clusters.put("--cluster-id", id));
         remains.base()
@@ -219,6 +264,7 @@ public final class Salvage implements AutoCloseable {
         return replicas;
     }
 
+    /** Returns whether a server has stopped because it has committed entries that its leader lacked. */
     private static boolean hasDiverged(StoppedDirectory server) throws IOException {
         Path raft = server.path().resolve(RestoreJob.RAFT);
         try (Stream<Path> files = Files.isDirectory(raft) ? Files.list(raft) : Stream.empty()) {
