@@ -47,7 +47,7 @@ public enum ErrorCode {
     SESSION_EXPIRED("ABORTED", "InvalidArgumentException", Retry.REDIRECT, Blame.CALLER),
     /** The server cannot serve requests, for example because it is starting or stopping, or its disk has failed. */
     UNAVAILABLE("UNAVAILABLE", "InternalFailureException", Retry.BACKOFF, Blame.SERVICE),
-    /** The disks of a majority of replicas are full or have failed, so no new data can be stored. */
+    /** A disk that the write needs is nearly full, so writers are throttled or all writes are rejected. */
     STORAGE_FULL("RESOURCE_EXHAUSTED", "InternalFailureException", Retry.BACKOFF, Blame.CAPACITY),
     /** The request timed out, and its outcome is unknown. */
     TIMEOUT("DEADLINE_EXCEEDED", "InternalFailureException", Retry.BACKOFF, Blame.SERVICE),
