@@ -80,7 +80,7 @@ jobs:
           distribution: temurin
           java-version: 17
       - name: Build the archives and the images
-        run: IMAGE=$REPOSITORY:$VERSION .ci/release "$VERSION"
+        run: IMAGE=$REPOSITORY:$VERSION SOURCE_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME .ci/release "$VERSION"
       - uses: actions/download-artifact@v8
         with:
           name: arm64
