@@ -9,7 +9,7 @@
 
   <artifactId>millrace-client-sdk</artifactId>
   <name>Millrace :: Client SDK</name>
-  <description>The Java client: producer, consumer and administration.</description>
+  <description>The Millrace SDK for Java: producer, consumer and administration.</description>
 
   <properties>
     <!-- These tests wait for timers, and most modules wait for this one. -->

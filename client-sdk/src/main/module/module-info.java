@@ -1,5 +1,5 @@
 /**
- * The Java client for Millrace.
+ * The Millrace SDK for Java.
  *
  * <p>This descriptor is kept apart from the sources and added to the jar, because gRPC and Protocol Buffers are
  * automatic modules and the build itself therefore uses the class path. A modular application must put

@@ -45,7 +45,7 @@ final class MetricsPage {
             ## The Java SDK
 
             `MillraceClient.builder().metrics(…)` exports these metrics to Micrometer or Prometheus (see
-            [Java client](../build/client-sdk.md#metrics)). Prometheus appends `_total` to the names of counters.
+            [Millrace SDK](../build/client-sdk.md#metrics)). Prometheus appends `_total` to the names of counters.
 
             | Metric | Type | Labels | Description |
             |---|---|---|---|

@@ -143,7 +143,12 @@ class ManualTest {
             classes.add(file.getFileName().toString().replace(".java", ""));
         }
         List<String> missing = new ArrayList<>();
-        for (String page : List.of("CONTRIBUTING.md", "docs/internals/architecture.md", "docs/internals/testing.md")) {
+        for (String page : List.of(
+                "CONTRIBUTING.md",
+                "docs/internals/architecture.md",
+                "docs/internals/releasing.md",
+                "docs/internals/testing.md",
+                "docs/start/guarantees.md")) {
             Matcher named = CLASS.matcher(Files.readString(ROOT.resolve(page)));
             while (named.find()) {
                 if (!classes.contains(named.group(1))) {

@@ -34,7 +34,7 @@ import software.amazon.awssdk.services.kinesis.model.ShardIteratorType;
 /**
  * What the wire carries: PutRecords of 500 records of 1 KiB and GetRecords by the AWS SDK, in each of its ways, and the same
  * by our own client, on three servers in JVMs of their own. Prints its figures. {@code -Dthroughput.seconds=20
- * -Dthroughput.warmup=30} for figures that mean something (docs/operate/sizing.md); a build makes a few calls of each.
+ * -Dthroughput.warmup=30} for figures that mean something; a build makes a few calls of each.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
