@@ -14,7 +14,7 @@
   <description>Versions for the modules that use Apache Flink. No server module depends on them.</description>
 
   <properties>
-    <flink.version>2.3.1</flink.version>
+    <flink.version>2.3.0</flink.version>
     <!-- The version on which flink-statebackend-rocksdb depends. -->
     <frocksdb.version>8.10.0-ververica-1.0</frocksdb.version>
     <jline.version>3.30.17</jline.version>
