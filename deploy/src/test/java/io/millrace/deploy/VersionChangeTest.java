@@ -29,7 +29,8 @@ class VersionChangeTest {
                   printf '%s\\n' .ci/set-version CHANGELOG.md docs/start deploy/k8s millrace deploy/dist/class-archive.sh
                 } | tar -cf - -T - | tar -xf - -C "$ROOT"
                 """);
-        current = run("sed -n 's,^  <version>\\(.*\\)</version>$,\\1,p' pom.xml").strip();
+        current =
+                run("sed -n 's,^  <version>\\(.*\\)</version>$,\\1,p' pom.xml").strip();
     }
 
     @Test
@@ -112,7 +113,11 @@ class VersionChangeTest {
 
     private String run(String script) throws IOException {
         return Command.run(
-                Map.of("ROOT", root.toString(), "SOURCE", Path.of("..").toAbsolutePath().toString()),
+                Map.of(
+                        "ROOT",
+                        root.toString(),
+                        "SOURCE",
+                        Path.of("..").toAbsolutePath().toString()),
                 List.of("sh", "-euc", "exec 2>&1; cd \"$ROOT\"\n" + script));
     }
 }
