@@ -55,7 +55,7 @@ final class StreamCreateCommand implements Callable<Integer> {
     @Option(
             names = {"-s", "--shards"},
             paramLabel = "N",
-            description = "Initial number of shards. Each accepts 1 MB/s and 1000 records/s (default: 1, or 4 in "
+            description = "Initial number of shards. Each accepts 1 MiB/s and 1000 records/s (default: 1, or 4 in "
                     + "on-demand mode).")
     private @Nullable Integer shards;
 

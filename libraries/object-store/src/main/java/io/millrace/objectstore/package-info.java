@@ -1,4 +1,4 @@
-/** Stores objects in S3 or in a directory, for deliveries and backups. */
+/** Stores objects in S3, Azure Blob Storage or a directory, for tiers, deliveries and backups. */
 @NullMarked
 package io.millrace.objectstore;
 

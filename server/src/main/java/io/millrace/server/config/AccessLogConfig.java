@@ -13,7 +13,8 @@ public record AccessLogConfig(
 
         @Setting(
                 doc = "If `true`, the log also contains a line, with the number of requests, for each minute in"
-                        + " which a caller wrote to or read from a stream.",
+                        + " which a caller wrote or read records. Not every line can name the stream; see"
+                        + " [Security](../operate/security.md#the-access-log).",
                 fallback = "false")
         boolean data,
 

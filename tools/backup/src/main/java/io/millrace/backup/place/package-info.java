@@ -1,4 +1,4 @@
-/** Where backups are kept: a directory, or a bucket of a store that speaks the protocol of Amazon S3 (ADR 0033). */
+/** Where backups are kept: a directory, Azure Blob Storage, or a store with the protocol of Amazon S3 (ADR 0033). */
 @NullMarked
 package io.millrace.backup.place;
 
