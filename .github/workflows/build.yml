@@ -32,6 +32,8 @@ jobs:
             chaos-tests/target/histories
 
   other-machines:
+    # No release claims these platforms, so they do not hold one up.
+    if: github.ref_type != 'tag'
     strategy:
       fail-fast: false
       matrix:

@@ -95,10 +95,12 @@ jobs:
             docker push "$image-amd64"
             docker push "$image-arm64"
             docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+            platforms=$(docker buildx imagetools inspect "$image")
+            [[ $platforms == *linux/amd64* && $platforms == *linux/arm64* ]] || { echo "$image lacks a platform: $platforms" >&2 && exit 1; }
           done
       - name: Draft the release
         env:
           GH_TOKEN: ${{ github.token }}
         run: >-
-          gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --draft --verify-tag
+          gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --draft --verify-tag --prerelease=${{ contains(env.VERSION, '-') }}
           --title "Millrace $VERSION" --notes-file target/release-notes.md target/release/*

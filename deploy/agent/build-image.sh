@@ -23,5 +23,7 @@ base=${BASE_IMAGE:-}
 if [ -z "$base" ] && docker image inspect millrace-base:17 >/dev/null 2>&1; then
     base=millrace-base:17
 fi
-DOCKER_BUILDKIT=0 docker build -q -t "$image" ${base:+--build-arg BASE_IMAGE="$base"} "$context" >/dev/null
+# Without the plug-in for BuildKit, Docker has only its older builder.
+docker buildx version >/dev/null 2>&1 || export DOCKER_BUILDKIT=0
+docker build -q -t "$image" ${base:+--build-arg BASE_IMAGE="$base"} "$context" >/dev/null
 echo "built $image on ${base:-the public base}"

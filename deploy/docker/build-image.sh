@@ -117,6 +117,7 @@ gc_options=(-XX:+UnlockDiagnosticVMOptions -XX:GCLockerRetryAllocationCount=100)
 if [ -z "${BASE_IMAGE:-}" ] || docker run --rm --network none --entrypoint java "$base" "${gc_options[@]}" -version >/dev/null 2>&1; then
     printf '%s\n' "${gc_options[@]}" >>"$context/app/jvm.options"
 fi
-# The plain builder is in every Docker; the Dockerfile needs nothing newer.
-DOCKER_BUILDKIT=0 docker build -q -t "$image" ${base:+--build-arg BASE_IMAGE="$base"} "$context" >/dev/null
+# Without the plug-in for BuildKit, Docker has only its older builder. The Dockerfile works with both.
+docker buildx version >/dev/null 2>&1 || export DOCKER_BUILDKIT=0
+docker build -q -t "$image" ${base:+--build-arg BASE_IMAGE="$base"} "$context" >/dev/null
 echo "built $image on ${base:-the public base}"

@@ -57,6 +57,31 @@ class VersionChangeTest {
     }
 
     @Test
+    void aReleaseTakesTheNotesOfItsCandidates() throws IOException {
+        run("echo '## 1.0.0' >CHANGELOG.md");
+        setVersion("7.8.9-SNAPSHOT");
+        setVersion("7.8.9-rc.1");
+        assertThat(setVersion("--check 7.8.9-rc.1")).contains("is empty", FAILED);
+        Path notes = root.resolve("CHANGELOG.md");
+        Files.writeString(notes, Files.readString(notes).replace("## 7.8.9-rc.1\n", "## 7.8.9-rc.1\nA note.\n"));
+
+        setVersion("7.8.9-rc.2");
+        setVersion("7.8.9-SNAPSHOT");
+        setVersion("7.8.9");
+
+        assertThat(notes).content().contains("## 7.8.9\nA note.\n").doesNotContain("7.8.9-", "## Unreleased");
+        assertThat(setVersion("--check 7.8.9")).doesNotContain(FAILED);
+    }
+
+    @Test
+    void aPomWhoseVersionIsNotFoundIsAnError() throws IOException {
+        Path pom = root.resolve("node/pom.xml");
+        Files.writeString(pom, Files.readString(pom).replace("<version>" + current, "\n<version>" + current));
+
+        assertThat(setVersion("7.8.9-SNAPSHOT")).contains("node/pom.xml has no version", FAILED);
+    }
+
+    @Test
     void theCheckNamesAFileThatDiffersAndLeavesIt() throws IOException {
         Path pom = root.resolve("node/pom.xml");
         String wrong = Files.readString(pom).replace(">" + current + "<", ">7.8.9<");
@@ -73,7 +98,7 @@ class VersionChangeTest {
         List<String> files = filesWith("7.8.9");
 
         assertThat(setVersion("v7.9.0")).contains("\"v7.9.0\" is not a version", FAILED);
-        assertThat(setVersion("7.9.0")).contains("needs a section \"## Unreleased\"", FAILED);
+        assertThat(setVersion("7.9.0")).contains("in a new section \"## Unreleased\"", FAILED);
         assertThat(filesWith("7.8.9")).isEqualTo(files);
     }
 

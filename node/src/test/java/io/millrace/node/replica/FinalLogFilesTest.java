@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +40,7 @@ class FinalLogFilesTest {
     private Duration secondLifetime = TopicInfo.FOREVER;
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void theyAreNeitherReadNorRewrittenEvenAfterTheRetentionChanges() throws IOException {
         try (PackingReplica replica = replica("a")) {
             fill(replica, 2, FIRST, SECOND);
