@@ -16,7 +16,7 @@ export MILLRACE_CLASS_ARCHIVE=off MILLRACE_ENDPOINT=127.0.0.1:$port
 export JAVA_TOOL_OPTIONS=-XX:DumpLoadedClassList=$work/%p.list
 
 "$millrace" demo --seconds 10
-"$millrace" dev --replicas 1 --port "$port" --kinesis-port $((port + 7)) >"$work/dev.log" &
+"$millrace" dev --replicas 1 --port "$port" --kinesis-port $((port + 20)) >"$work/dev.log" &
 dev=$!
 until grep -q 'is ready' "$work/dev.log"; do
     kill -0 "$dev"
