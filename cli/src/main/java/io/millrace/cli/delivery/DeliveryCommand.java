@@ -124,7 +124,8 @@ public final class DeliveryCommand {
                 names = "--error-prefix",
                 paramLabel = "PREFIX",
                 defaultValue = "",
-                description = "Prefix for records that cannot be delivered (default for files: kinesis-channel-errors/NAME).")
+                description =
+                        "Prefix for records that cannot be delivered (default for files: kinesis-channel-errors/NAME).")
         private String errorPrefix = "";
 
         @Option(names = "--envelope", paramLabel = "KIND", description = ENVELOPE + " (default: auto).")
