@@ -8,10 +8,18 @@ import static io.millrace.proto.storage.v1.MessageState.MESSAGE_RETRY;
 import io.millrace.node.queuestate.MessageTable.Message;
 import io.millrace.proto.storage.v1.MessageState;
 import io.millrace.proto.storage.v1.TakeStep;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 
-/** Chooses and hides the messages of one take. */
+/**
+ * Chooses and hides the messages of one take.
+ *
+ * <p>The messages of a group are scattered over the stream, with those of all other groups between them. A thousand messages
+ * of one group may therefore lie in a thousand blocks, each of which must be read. If the groups take turns, the same number
+ * of messages comes from the few oldest blocks.
+ */
 final class Taking {
 
     private final MessageTable messages;
@@ -19,7 +27,15 @@ final class Taking {
     private final TakeStep step;
     private final long now;
     private final int wanted;
-    private final List<Message> taken = new ArrayList<>();
+    private final int perTurn;
+
+    /** The messages taken, in one list for each group or message without a group. */
+    private final List<List<Message>> runs = new ArrayList<>();
+
+    /** The runs whose groups may have more to give in another turn. */
+    private final Deque<List<Message>> unfinished = new ArrayDeque<>();
+
+    private int taken;
     private long bytes;
     private int died;
     private int passed;
@@ -31,6 +47,7 @@ final class Taking {
         this.step = step;
         this.now = now;
         this.wanted = wanted;
+        perTurn = step.getMessagesPerTurn() == 0 ? Integer.MAX_VALUE : step.getMessagesPerTurn();
     }
 
     StepResult.Taken run() {
@@ -45,14 +62,18 @@ final class Taking {
                 }
             }
         }
-        return new StepResult.Taken(taken.stream().map(Message::snapshot).toList(), died, false);
+        while (hasRoom() && !unfinished.isEmpty()) {
+            takeSuccessors(unfinished.removeFirst(), perTurn);
+        }
+        return new StepResult.Taken(
+                runs.stream().flatMap(List::stream).map(Message::snapshot).toList(), died, false);
     }
 
     private List<Long> candidates() {
         MessageState state = step.getDeadLetters()
                 ? MESSAGE_DEAD
                 : messages.count(MESSAGE_RETRY) > 0 ? MESSAGE_RETRY : MESSAGE_READY;
-        return messages.first(state, Long.MAX_VALUE, wanted - taken.size());
+        return messages.first(state, Long.MAX_VALUE, wanted - taken);
     }
 
     private void consider(Message message) {
@@ -65,25 +86,31 @@ final class Taking {
             died++;
         } else {
             boolean alone = step.getRetryAlone() && message.row.getReceiveCount() > 0;
-            take(message);
+            List<Message> run = new ArrayList<>();
+            runs.add(run);
+            take(message, run);
             if (!alone) {
-                takeSuccessors(message);
+                takeSuccessors(run, perTurn - 1);
             }
         }
     }
 
-    private void takeSuccessors(Message head) {
-        Message last = head;
-        while (hasRoom() && last.row.getNext() != 0) {
+    private void takeSuccessors(List<Message> run, int limit) {
+        Message last = run.get(run.size() - 1);
+        for (int left = limit; hasRoom() && last.row.getNext() != 0; left--) {
+            if (left == 0) {
+                unfinished.addLast(run);
+                return;
+            }
             last = messages.get(last.row.getNext());
             if (last.state() != MESSAGE_BLOCKED || isExpired(last) || isExhausted(last)) {
                 return;
             }
-            take(last);
+            take(last, run);
         }
     }
 
-    private void take(Message message) {
+    private void take(Message message, List<Message> run) {
         flow.hide(message, now + step.getHideMillis());
         message.row.setReceipt(Math.max(now, message.row.getReceipt() + 1)).setChanged(false);
         if (!step.getUncounted()) {
@@ -93,11 +120,12 @@ final class Taking {
             }
         }
         bytes += message.row.getSize();
-        taken.add(message);
+        taken++;
+        run.add(message);
     }
 
     private boolean hasRoom() {
-        return taken.size() < wanted && bytes < step.getMaxBytes();
+        return taken < wanted && bytes < step.getMaxBytes();
     }
 
     private boolean isExpired(Message message) {

@@ -266,6 +266,9 @@ public final class FeatureLevels {
     /** A check that fails after another has passed does not stop a delivery or a function. */
     public static final int LATE_CHECKS = 9;
 
+    /** The message groups of an ordered queue take turns in a large receive. */
+    public static final int GROUPS_TAKE_TURNS = 9;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 9;
 

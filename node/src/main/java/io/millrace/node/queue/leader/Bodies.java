@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the records of messages. A record that cannot be read holds up only its own group. Thread-safe. */
@@ -24,6 +25,9 @@ final class Bodies {
     private static final Comparator<StoredMessage> BY_PLACE = Comparator.<StoredMessage>comparingLong(
                     message -> message.row().getShardUid())
             .thenComparingLong(message -> message.row().getOffset());
+
+    /** This many reads are made however long they take, so that the ten messages of an SQS receive always arrive together. */
+    private static final int MIN_READS = 10;
 
     private final QueueHost host;
     private final Problems problems;
@@ -35,7 +39,16 @@ final class Bodies {
 
     /** The future never fails. */
     CompletableFuture<Loaded> load(List<StoredMessage> messages) {
-        Reading reading = new Reading(messages);
+        return load(messages, () -> false);
+    }
+
+    /**
+     * Leaves the remaining messages unread once the time is up and some message can be delivered. The future never fails.
+     *
+     * @param overdue tells whether the time is up
+     */
+    CompletableFuture<Loaded> load(List<StoredMessage> messages, BooleanSupplier overdue) {
+        Reading reading = new Reading(messages, overdue);
         reading.next();
         return reading.done;
     }
@@ -49,15 +62,17 @@ final class Bodies {
      * @param messages those that can be delivered, in the order given
      * @param gone those whose records have expired or were skipped
      * @param unreadable those that cannot be read now, and their successors in their groups
-     * @param failure why they cannot be read, or null
+     * @param unread those for which there was no time, and their successors in their groups
+     * @param failure why messages cannot be read, or null
      */
     record Loaded(
             List<Message> messages,
             List<StoredMessage> gone,
             List<StoredMessage> unreadable,
+            List<StoredMessage> unread,
             @Nullable Throwable failure) {
 
-        static final Loaded NOTHING = new Loaded(List.of(), List.of(), List.of(), null);
+        static final Loaded NOTHING = new Loaded(List.of(), List.of(), List.of(), List.of(), null);
     }
 
     /** Reads in the order of shards and offsets, so that each block is read once. One thread at a time. */
@@ -69,17 +84,30 @@ final class Bodies {
         private final List<StoredMessage> sorted;
         private final Map<Long, QueueEnvelope> found = new HashMap<>();
         private final List<StoredMessage> gone = new ArrayList<>();
+        private final BooleanSupplier overdue;
+
+        /** The first message of each group, and those without a group. */
+        private final List<StoredMessage> heads;
+
         private int position;
+        private int reads;
         private @Nullable Throwable failure;
 
-        Reading(List<StoredMessage> messages) {
+        Reading(List<StoredMessage> messages, BooleanSupplier overdue) {
             this.messages = messages;
+            this.overdue = overdue;
+            Set<Long> groups = new HashSet<>();
+            heads = messages.stream()
+                    .filter(it ->
+                            it.row().getGroup() == 0 || groups.add(it.row().getGroup()))
+                    .toList();
             sorted = messages.stream().sorted(BY_PLACE).toList();
         }
 
         /** Local reads complete at once. They continue in this loop, because a thousand nested calls would fill the stack. */
         void next() {
-            while (position < sorted.size()) {
+            while (position < sorted.size() && !hasEnough()) {
+                reads++;
                 MessageRow row = sorted.get(position).row();
                 CompletableFuture<?> read = host.read(row.getShardUid(), row.getOffset(), consecutive())
                         .thenAccept(this::use)
@@ -94,6 +122,12 @@ final class Bodies {
                 }
             }
             done.complete(result());
+        }
+
+        private boolean hasEnough() {
+            return reads >= MIN_READS
+                    && overdue.getAsBoolean()
+                    && heads.stream().anyMatch(head -> found.containsKey(head.sequence()));
         }
 
         private int consecutive() {
@@ -150,16 +184,22 @@ final class Bodies {
         private Loaded result() {
             List<Message> loaded = new ArrayList<>(found.size());
             List<StoredMessage> unreadable = new ArrayList<>();
-            Set<Long> brokenGroups = new HashSet<>();
+            List<StoredMessage> unread = new ArrayList<>();
+            Set<Long> notReached = new HashSet<>();
+            sorted.subList(position, sorted.size()).forEach(message -> notReached.add(message.sequence()));
+            // A group ends at its first missing message, and its successors share that message's fate.
+            Map<Long, List<StoredMessage>> brokenGroups = new HashMap<>();
             for (StoredMessage message : messages) {
                 QueueEnvelope envelope = found.get(message.sequence());
                 long group = message.row().getGroup();
-                if (envelope != null && !brokenGroups.contains(group)) {
+                if (envelope != null && !brokenGroups.containsKey(group)) {
                     loaded.add(new Message(message, envelope));
                 } else if (!gone.contains(message)) {
-                    unreadable.add(message);
+                    List<StoredMessage> missing = brokenGroups.getOrDefault(
+                            group, notReached.contains(message.sequence()) ? unread : unreadable);
+                    missing.add(message);
                     if (group != 0) {
-                        brokenGroups.add(group);
+                        brokenGroups.put(group, missing);
                     }
                 }
             }
@@ -168,7 +208,7 @@ final class Bodies {
             } else if (!messages.isEmpty()) {
                 problems.clear(Problems.Work.READING_BODIES);
             }
-            return new Loaded(loaded, gone, unreadable, failure);
+            return new Loaded(loaded, gone, unreadable, unread, failure);
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,10 +70,11 @@ final class Handovers {
      * Ends a handover once the messages that the caller did not get are released.
      *
      * @param unwanted messages whose caller has gone
-     * @param loaded names the messages that could not be read
+     * @param loaded names the messages that were not read
      */
     void end(Handover handover, List<StoredMessage> unwanted, Bodies.Loaded loaded) {
-        SettleStep.Builder step = Steps.settling(unwanted, Settlement.Action.RELEASE);
+        SettleStep.Builder step = Steps.settling(
+                Stream.concat(unwanted.stream(), loaded.unread().stream()).toList(), Settlement.Action.RELEASE);
         if (parts.host().allows(FeatureLevels.RELEASED_MESSAGES)) {
             Steps.settling(loaded.unreadable(), Settlement.Action.RELEASE)
                     .getSettlementsBuilderList()

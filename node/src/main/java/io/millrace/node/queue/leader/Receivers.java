@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.node.queue.leader.Handovers.Handover;
 import io.millrace.node.queuestate.QueueView;
@@ -39,6 +40,15 @@ final class Receivers {
     private static final int LOW_WATER = 500;
 
     private static final int MAX_COUNTED = 1000;
+
+    /** An SQS receive has at most this many messages, so it still gets all of them from one group if it can. */
+    private static final int MESSAGES_PER_TURN = 10;
+
+    /**
+     * After this time, a receive is answered with the messages that have been read. Its caller would otherwise give up and ask
+     * for the same messages again, forever.
+     */
+    private static final Duration MAX_READ_TIME = Duration.ofSeconds(1);
 
     private final Parts parts;
     private final boolean deadLetters;
@@ -186,6 +196,9 @@ final class Receivers {
                 parts.host().definition().expiredBefore(parts.env().time().clusterTime());
         QueueStep.Builder step =
                 QueueStep.newBuilder().setTake(receiver.take.toBuilder().setExpiredBeforeMillis(expiredBefore));
+        if (parts.host().allows(FeatureLevels.GROUPS_TAKE_TURNS)) {
+            step.getTakeBuilder().setMessagesPerTurn(MESSAGES_PER_TURN);
+        }
         var unused = parts.steps()
                 .commit(step, StepResult.Taken.class)
                 .whenCompleteAsync((taken, failure) -> taken(receiver, handover, taken, failure), parts.serial());
@@ -211,9 +224,14 @@ final class Receivers {
             handovers.end(handover, taken.messages(), Bodies.Loaded.NOTHING);
             receiver.answer.complete(List.of());
         } else {
+            // A repeated attempt must get the same messages, so none of them can be released.
+            boolean divisible =
+                    receiver.take.getAttempt().isEmpty() && parts.host().allows(FeatureLevels.RELEASED_MESSAGES);
+            long end = nanos() + MAX_READ_TIME.toNanos();
             parts.readers().execute(() -> {
-                var unused =
-                        parts.bodies().load(taken.messages()).thenAccept(loaded -> answer(receiver, handover, loaded));
+                var unused = parts.bodies()
+                        .load(taken.messages(), () -> divisible && nanos() - end > 0)
+                        .thenAccept(loaded -> answer(receiver, handover, loaded));
             });
         }
         if (taken.died() > 0) {

@@ -85,6 +85,7 @@ final class SimulatedQueue {
     private int oldestKey = 1;
     private int plainBlocks;
     private int rejectedSettlements;
+    private Duration readDelay = Duration.ZERO;
     private boolean keysAvailable = true;
     private boolean losesCalls = true;
     private boolean shardsRespond = true;
@@ -133,6 +134,11 @@ final class SimulatedQueue {
 
     void loseNoCalls() {
         losesCalls = false;
+    }
+
+    /** Makes every read of records slower, as a distant bucket does. */
+    void delayReads(Duration delay) {
+        readDelay = delay;
     }
 
     void setShardsRespond(boolean respond) {
@@ -369,8 +375,12 @@ final class SimulatedQueue {
 
     /** Answers after a network delay, or sometimes fails. */
     private <T> CompletableFuture<T> remotely(Supplier<T> answer) {
+        return remotely(Duration.ZERO, answer);
+    }
+
+    private <T> CompletableFuture<T> remotely(Duration extraDelay, Supplier<T> answer) {
         CompletableFuture<T> future = new CompletableFuture<>();
-        env.timers().after(delay(8), () -> {
+        env.timers().after(delay(8).plus(extraDelay), () -> {
             if (random.nextInt(50) == 0 && losesCalls) {
                 future.completeExceptionally(new MillraceException(ErrorCode.UNAVAILABLE, "a call was lost"));
             } else {
@@ -503,9 +513,11 @@ final class SimulatedQueue {
                 return remotely(SimulatedQueue::noKey).thenCompose(CompletableFuture::failedFuture);
             }
             NavigableMap<Long, QueueHost.Records> blocks = shard(shardUid).blocks;
-            return remotely(() -> blocks.tailMap(blocks.floorKey(offset)).values().stream()
-                    .limit(1 + random.nextInt(8))
-                    .toList());
+            return remotely(
+                    readDelay,
+                    () -> blocks.tailMap(blocks.floorKey(offset)).values().stream()
+                            .limit(1 + random.nextInt(8))
+                            .toList());
         }
 
         @Override
