@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the records of messages. A record that cannot be read holds up only its own group. Thread-safe. */
@@ -26,8 +27,11 @@ final class Bodies {
                     message -> message.row().getShardUid())
             .thenComparingLong(message -> message.row().getOffset());
 
-    /** This many reads are made however long they take, so that the ten messages of an SQS receive always arrive together. */
-    private static final int MIN_READS = 10;
+    /**
+     * The first messages are read however long that takes. They have waited longest, so no group or shard starves. The ten
+     * messages of an SQS receive also arrive together.
+     */
+    private static final int ALWAYS_READ = 10;
 
     private final QueueHost host;
     private final Problems problems;
@@ -43,7 +47,7 @@ final class Bodies {
     }
 
     /**
-     * Leaves the remaining messages unread once the time is up and some message can be delivered. The future never fails.
+     * Leaves the remaining messages unread once the time is up. The future never fails.
      *
      * @param overdue tells whether the time is up
      */
@@ -62,7 +66,8 @@ final class Bodies {
      * @param messages those that can be delivered, in the order given
      * @param gone those whose records have expired or were skipped
      * @param unreadable those that cannot be read now, and their successors in their groups
-     * @param unread those for which there was no time, and their successors in their groups
+     * @param unread those for which there was no time, and their successors in their groups. Groups that got nothing
+     *     come first, so that they are the first in the next take.
      * @param failure why messages cannot be read, or null
      */
     record Loaded(
@@ -75,7 +80,10 @@ final class Bodies {
         static final Loaded NOTHING = new Loaded(List.of(), List.of(), List.of(), List.of(), null);
     }
 
-    /** Reads in the order of shards and offsets, so that each block is read once. One thread at a time. */
+    /**
+     * Reads the first messages, and then the others. Each part is read in the order of shards and offsets, so that it reads each
+     * block once. One thread at a time.
+     */
     private final class Reading {
 
         private final CompletableFuture<Loaded> done = new CompletableFuture<>();
@@ -85,29 +93,23 @@ final class Bodies {
         private final Map<Long, QueueEnvelope> found = new HashMap<>();
         private final List<StoredMessage> gone = new ArrayList<>();
         private final BooleanSupplier overdue;
-
-        /** The first message of each group, and those without a group. */
-        private final List<StoredMessage> heads;
-
+        private final int front;
         private int position;
-        private int reads;
         private @Nullable Throwable failure;
 
         Reading(List<StoredMessage> messages, BooleanSupplier overdue) {
             this.messages = messages;
             this.overdue = overdue;
-            Set<Long> groups = new HashSet<>();
-            heads = messages.stream()
-                    .filter(it ->
-                            it.row().getGroup() == 0 || groups.add(it.row().getGroup()))
+            front = Math.min(ALWAYS_READ, messages.size());
+            sorted = Stream.concat(
+                            messages.stream().limit(front).sorted(BY_PLACE),
+                            messages.stream().skip(front).sorted(BY_PLACE))
                     .toList();
-            sorted = messages.stream().sorted(BY_PLACE).toList();
         }
 
         /** Local reads complete at once. They continue in this loop, because a thousand nested calls would fill the stack. */
         void next() {
-            while (position < sorted.size() && !hasEnough()) {
-                reads++;
+            while (position < sorted.size() && (position < front || !overdue.getAsBoolean())) {
                 MessageRow row = sorted.get(position).row();
                 CompletableFuture<?> read = host.read(row.getShardUid(), row.getOffset(), consecutive())
                         .thenAccept(this::use)
@@ -124,16 +126,15 @@ final class Bodies {
             done.complete(result());
         }
 
-        private boolean hasEnough() {
-            return reads >= MIN_READS
-                    && overdue.getAsBoolean()
-                    && heads.stream().anyMatch(head -> found.containsKey(head.sequence()));
+        /** Returns the end of the sorted part that has the current position. */
+        private int endOfPart() {
+            return position < front ? front : sorted.size();
         }
 
         private int consecutive() {
             MessageRow first = sorted.get(position).row();
             int count = 1;
-            while (position + count < sorted.size()
+            while (position + count < endOfPart()
                     && sorted.get(position + count).row().getShardUid() == first.getShardUid()
                     && sorted.get(position + count).row().getOffset() == first.getOffset() + count) {
                 count++;
@@ -143,11 +144,13 @@ final class Bodies {
 
         private void use(List<QueueHost.Records> blocks) {
             long shardUid = sorted.get(position).row().getShardUid();
+            // The next part may begin at a lower offset, whose messages would look as if they had expired.
+            int end = endOfPart();
             if (blocks.isEmpty()) {
                 gone.add(sorted.get(position++));
             }
             for (QueueHost.Records block : blocks) {
-                while (position < sorted.size()
+                while (position < end
                         && sorted.get(position).row().getShardUid() == shardUid
                         && sorted.get(position).row().getOffset() < block.endOffset()) {
                     StoredMessage message = sorted.get(position);
@@ -203,6 +206,10 @@ final class Bodies {
                     }
                 }
             }
+            Set<Long> served = new HashSet<>();
+            loaded.forEach(message -> served.add(message.stored().row().getGroup()));
+            unread.sort(Comparator.comparing(
+                    message -> served.contains(message.row().getGroup())));
             if (failure != null) {
                 problems.report(Problems.Work.READING_BODIES, "A message cannot be read", failure);
             } else if (!messages.isEmpty()) {

@@ -61,7 +61,7 @@ final class Receivers {
 
     private Timers.@Nullable Timer timer;
     private long timerAt;
-    private @Nullable MillraceException closed;
+    private volatile @Nullable MillraceException closed;
 
     /**
      * What the receivers need of their queue.
@@ -224,13 +224,14 @@ final class Receivers {
             handovers.end(handover, taken.messages(), Bodies.Loaded.NOTHING);
             receiver.answer.complete(List.of());
         } else {
-            // A repeated attempt must get the same messages, so none of them can be released.
+            // A repeated attempt must get the same messages, so none of them can be released. Neither can a
+            // former leader release any.
             boolean divisible =
                     receiver.take.getAttempt().isEmpty() && parts.host().allows(FeatureLevels.RELEASED_MESSAGES);
             long end = nanos() + MAX_READ_TIME.toNanos();
             parts.readers().execute(() -> {
                 var unused = parts.bodies()
-                        .load(taken.messages(), () -> divisible && nanos() - end > 0)
+                        .load(taken.messages(), () -> divisible && closed == null && nanos() - end > 0)
                         .thenAccept(loaded -> answer(receiver, handover, loaded));
             });
         }

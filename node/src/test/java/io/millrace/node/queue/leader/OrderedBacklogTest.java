@@ -76,6 +76,55 @@ class OrderedBacklogTest {
         }
     }
 
+    /** Reading one shard's part of a receive takes up all the time. */
+    @Test
+    void slowReadsStarveNoShard() {
+        SimulatedQueue overStream =
+                calls.create("over-stream", standard().setOrdered(true).setStreamName("stream"));
+        overStream.reshard();
+        for (int i = 0; i < 2000; i++) {
+            overStream.put("a", "a" + i);
+            overStream.put("b", "b" + i);
+        }
+        // The receives that wait for these two have the whole backlog admitted.
+        List<QueueMessage> held = new ArrayList<>(calls.receive(overStream, upTo(1).setWaitMillis(20_000)));
+        held.addAll(calls.receive(overStream, upTo(1).setWaitMillis(20_000)));
+        assertThat(calls.receive(overStream, upTo(1).setWaitMillis(20_000))).isEmpty();
+        calls.delete(overStream, held);
+        overStream.delayReads(Duration.ofMillis(100));
+
+        List<String> received = new ArrayList<>();
+        for (int round = 0; round < 3; round++) {
+            List<QueueMessage> batch = calls.receive(overStream, upTo(1000));
+            assertThat(batch).hasSizeLessThan(500);
+            received.addAll(bodies(batch));
+            calls.delete(overStream, batch);
+        }
+
+        assertThat(received).contains("a1", "b1");
+    }
+
+    /** The first ten messages of the last receive lie behind others of it, which must not count as expired. */
+    @Test
+    void olderMessagesBehindTheFirstTenAreDelivered() {
+        List<QueueMessage> ahead = calls.receive(queue, upTo(50));
+        calls.delete(queue, ahead);
+        List<String> received = new ArrayList<>(bodies(ahead));
+        List<QueueMessage> first = calls.receive(queue, upTo(10));
+        calls.delete(queue, first);
+        received.addAll(bodies(first));
+        for (int group = 1; group < GROUPS.length(); group++) {
+            List<QueueMessage> one = calls.receive(queue, upTo(1));
+            calls.delete(queue, one);
+            received.addAll(bodies(one));
+        }
+        List<String> rest = bodies(calls.receive(queue, upTo(1000)));
+        received.addAll(rest);
+
+        assertThat(rest).startsWith("a20").contains("b11");
+        assertThat(received).doesNotHaveDuplicates().hasSize(GROUPS.length() * DEPTH);
+    }
+
     @Test
     void aReceiveWithAnAttemptIdIsNeverDivided() {
         queue.delayReads(Duration.ofMillis(100));
