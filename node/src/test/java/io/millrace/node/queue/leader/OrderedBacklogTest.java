@@ -22,7 +22,7 @@ class OrderedBacklogTest {
     private static final int DEPTH = 60;
 
     /** A client with the default timeout gives up its first attempt after about this long. */
-    private static final Duration PATIENCE = Duration.ofMillis(2500);
+    private static final Duration CALLER_TIMEOUT = Duration.ofMillis(2500);
 
     private final QueueCalls calls = new QueueCalls(1, PlantedBug.NONE);
     private final SimulatedQueue queue = backlog();
@@ -57,7 +57,7 @@ class OrderedBacklogTest {
         queue.delayReads(Duration.ofMillis(100));
         List<QueueMessage> received = new ArrayList<>();
         while (received.size() < GROUPS.length() * DEPTH) {
-            long end = calls.env.time().monotonicNanos() + PATIENCE.toNanos();
+            long end = calls.env.time().monotonicNanos() + CALLER_TIMEOUT.toNanos();
             List<QueueMessage> batch = calls.await(queue.leader()
                             .receive(
                                     upTo(1000).setWaitMillis(1000).build(),
