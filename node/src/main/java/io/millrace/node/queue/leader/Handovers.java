@@ -1,6 +1,7 @@
 package io.millrace.node.queue.leader;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
@@ -89,7 +90,10 @@ final class Handovers {
         }
     }
 
-    /** The log rejects steps under the same load that makes callers give up. If all tries fail, the receive counts. */
+    /**
+     * The log rejects steps under the same load that makes callers give up, so the release waits for an overload to end. If all
+     * tries fail for other reasons, such as a change of leader, the receive counts.
+     */
     private void release(Handover handover, SettleStep.Builder step, int retries) {
         var unused = parts.steps()
                 .settle(step)
@@ -98,12 +102,12 @@ final class Handovers {
                             if (failure == null || retries == 0) {
                                 end(handover);
                             } else {
+                                int left = isOverload(failure) ? retries : retries - 1;
                                 parts.env()
                                         .timers()
                                         .after(
                                                 RETRY_PAUSE,
-                                                () -> parts.serial()
-                                                        .execute(() -> release(handover, step, retries - 1)));
+                                                () -> parts.serial().execute(() -> release(handover, step, left)));
                             }
                         },
                         parts.serial());
@@ -138,6 +142,10 @@ final class Handovers {
             withoutKey = null;
             parts.changed().run();
         }
+    }
+
+    private static boolean isOverload(Throwable failure) {
+        return GrpcErrors.unwrap(failure) instanceof MillraceException known && known.code() == ErrorCode.OVERLOADED;
     }
 
     private static boolean lacksKey(Bodies.Loaded loaded) {

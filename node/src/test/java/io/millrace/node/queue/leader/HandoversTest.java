@@ -80,6 +80,16 @@ class HandoversTest {
     }
 
     @Test
+    void aReleaseOutlastsALongOverload() {
+        SimulatedQueue queue = calls.create("work", standard().setMaxReceiveCount(1));
+        calls.send(queue, "m");
+        queue.rejectSettlements(200);
+        abandon(queue, upTo(1), 1);
+        calls.env.runFor(Duration.ofMinutes(1));
+        assertThat(counts(calls.receive(queue, upTo(1)))).containsExactly(1);
+    }
+
+    @Test
     void anAbandonedRepetitionLeavesTheMessagesWithTheirFirstReceiver() {
         SimulatedQueue queue = calls.create("work", standard().setOrdered(true));
         calls.sendOrdered(queue, "a1");
