@@ -143,6 +143,7 @@ public final class QueueApi extends QueueServiceGrpc.QueueServiceImplBase {
 
     @Override
     public void peekMessages(PeekMessagesRequest request, StreamObserver<ReceiveMessagesResponse> observer) {
+        Context context = Context.current();
         answer(
                 observer,
                 call(
@@ -150,7 +151,7 @@ public final class QueueApi extends QueueServiceGrpc.QueueServiceImplBase {
                         QueueServiceGrpc.getPeekMessagesMethod(),
                         request,
                         REPEATABLE,
-                        LedQueue::peek));
+                        (queue, it) -> queue.peek(it, context::isCancelled)));
     }
 
     @Override

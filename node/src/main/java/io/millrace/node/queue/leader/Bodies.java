@@ -208,6 +208,8 @@ final class Bodies {
             }
             Set<Long> served = new HashSet<>();
             loaded.forEach(message -> served.add(message.stored().row().getGroup()));
+            // Messages without a group are independent, so delivering one does not serve the others.
+            served.remove(0L);
             unread.sort(Comparator.comparing(
                     message -> served.contains(message.row().getGroup())));
             if (failure != null) {

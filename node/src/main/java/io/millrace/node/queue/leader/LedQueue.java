@@ -173,8 +173,12 @@ public final class LedQueue {
                         pool);
     }
 
-    /** Returns available messages without changing them. */
-    public CompletableFuture<ReceiveMessagesResponse> peek(PeekMessagesRequest request) {
+    /**
+     * Returns available messages without changing them.
+     *
+     * @param canceled tells whether the call has ended, so that the remaining messages need not be read
+     */
+    public CompletableFuture<ReceiveMessagesResponse> peek(PeekMessagesRequest request, BooleanSupplier canceled) {
         int limit = maxMessages(request.getMaxMessages());
         Function<QueueView, List<StoredMessage>> first = view -> view.peek(request.getDeadLetters(), now(), limit);
         boolean canAdmit = !request.getDeadLetters() && !host.definition().standalone();
@@ -184,7 +188,7 @@ public final class LedQueue {
                                 ? feed.nextRound().thenApply(ended -> host.ask(first))
                                 : CompletableFuture.completedFuture(found),
                         serial)
-                .thenComposeAsync(found -> bodies.load(withinResponseSize(found)), pool)
+                .thenComposeAsync(found -> bodies.load(withinResponseSize(found), canceled), pool)
                 .thenApply(loaded -> Responses.messages(loaded.messages(), message -> ""));
     }
 

@@ -6,6 +6,7 @@ import static io.millrace.node.queue.leader.QueueCalls.upTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.proto.api.v1.PeekMessagesRequest;
 import io.millrace.proto.api.v1.QueueMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,6 +131,35 @@ class OrderedBacklogTest {
         queue.delayReads(Duration.ofMillis(100));
 
         assertThat(calls.receive(queue, upTo(1000).setAttemptId("attempt"))).hasSize(GROUPS.length() * DEPTH);
+    }
+
+    @Test
+    void unreadMessagesWithoutAKeyKeepTheirPlace() {
+        SimulatedQueue overStream =
+                calls.create("over-stream", standard().setOrdered(true).setStreamName("stream"));
+        first('n', 20).forEach(body -> overStream.put("", body));
+        first('k', 20).forEach(body -> overStream.put(body, body));
+        // Each peek has at least one more record admitted.
+        IntStream.range(0, 40).forEach(i -> calls.peek(overStream));
+        assertThat(calls.peek(overStream)).hasSize(40);
+        overStream.delayReads(Duration.ofSeconds(2));
+
+        List<String> received = new ArrayList<>(bodies(calls.receive(overStream, upTo(1000))));
+        calls.env.runFor(Duration.ofSeconds(1));
+        received.addAll(bodies(calls.receive(overStream, upTo(1000))));
+
+        assertThat(received).isEqualTo(first('n', 20));
+    }
+
+    @Test
+    void aPeekReadsEverythingUnlessItsCallerHasGone() {
+        queue.delayReads(Duration.ofMillis(100));
+        PeekMessagesRequest request =
+                PeekMessagesRequest.newBuilder().setMaxMessages(1000).build();
+
+        assertThat(calls.peek(queue)).hasSize(GROUPS.length() * DEPTH);
+        assertThat(calls.await(queue.leader().peek(request, () -> true)).getMessagesList())
+                .hasSize(10);
     }
 
     private SimulatedQueue backlog() {

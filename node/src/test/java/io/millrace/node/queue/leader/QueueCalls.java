@@ -64,7 +64,7 @@ final class QueueCalls {
     List<String> peek(SimulatedQueue queue) {
         PeekMessagesRequest request =
                 PeekMessagesRequest.newBuilder().setMaxMessages(1000).build();
-        return bodies(await(queue.leader().peek(request)).getMessagesList());
+        return bodies(await(queue.leader().peek(request, () -> false)).getMessagesList());
     }
 
     void delete(SimulatedQueue queue, List<QueueMessage> messages) {
