@@ -28,7 +28,7 @@ final class DemoReport {
         shards(outcome);
         writing(outcome);
         reading(outcome);
-        loss(outcome.loss());
+        loss(outcome.loss(), outcome.shards().size());
         disks(outcome.disks());
         protocols(outcome.protocols());
         verification(outcome);
@@ -106,12 +106,14 @@ final class DemoReport {
                 Human.count(summary.count()));
     }
 
-    private void loss(DemoOutcome.Loss loss) {
+    private void loss(DemoOutcome.Loss loss, int shards) {
         title("Losing a server: kill -9 of " + loss.server() + ", which led " + Human.count(loss.ledShards(), "shard"));
         Table table = Table.of("", "");
         table.row("killed", Human.latency(loss.killedAt()) + " after the first line");
         table.row("longest write pause", Human.latency(loss.pauseOfItsShards()) + " on the shards that it led");
-        table.row("", Human.latency(loss.pauseOfOthers()) + " on the others");
+        if (loss.ledShards() < shards) {
+            table.row("", Human.latency(loss.pauseOfOthers()) + " on the others");
+        }
         table.row("started again", Human.latency(loss.restartedAt()) + " after the first line");
         String readyIn = loss.readyIn().map(Human::latency).orElse("not");
         table.row("ready again", readyIn + " after its start");

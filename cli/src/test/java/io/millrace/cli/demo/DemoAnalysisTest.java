@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** A made-up run: a line each 10 ms in turn to two shards; the leader of shard 0 is lost for 300 ms. */
 class DemoAnalysisTest {
     private UnaryOperator<List<KafkaCopy.Line>> kafkaLines = UnaryOperator.identity();
+    private String leaderOfSecond = "server-2";
 
     private static final long MS = 1_000_000;
     private static final long KILLED = 505 * MS;
@@ -61,6 +62,13 @@ class DemoAnalysisTest {
         assertThat(report.lines())
                 .hasSizeLessThan(80)
                 .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(100));
+    }
+
+    @Test
+    void reportsAPauseOfOtherShardsOnlyIfThereAreAny() {
+        assertThat(report(outcome())).contains("ms on the others");
+        leaderOfSecond = "server-1";
+        assertThat(report(outcomeOfCopy())).contains("which led 2 shards").doesNotContain("on the others");
     }
 
     @Test
@@ -164,11 +172,11 @@ class DemoAnalysisTest {
                 2_000 * MS);
     }
 
-    private static List<ShardDescription> shards(String leaderOfFirst) {
+    private List<ShardDescription> shards(String leaderOfFirst) {
         List<ShardDescription> shards = new ArrayList<>();
         for (HashKeyRange range : HashKeyRange.even(2)) {
             int number = shards.size();
-            String leader = number == 0 ? leaderOfFirst : "server-2";
+            String leader = number == 0 ? leaderOfFirst : leaderOfSecond;
             shards.add(new ShardDescription(
                     "shardId-00000000000" + number,
                     number,
