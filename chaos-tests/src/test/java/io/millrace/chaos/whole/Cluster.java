@@ -16,14 +16,16 @@ import java.util.stream.Collectors;
 /** Three controllers, and the servers that join and leave them. One thread changes the members. */
 final class Cluster implements AutoCloseable {
     private final Services services;
+    private final int replicaGroups;
     private final Waits waits;
     private final List<Server> controllers;
     private final List<Server> known = new ArrayList<>();
     private final List<Server> members = new CopyOnWriteArrayList<>();
     private volatile MillraceClient client;
 
-    Cluster(Services services, Waits waits) {
+    Cluster(Services services, int replicaGroups, Waits waits) {
         this.services = services;
+        this.replicaGroups = replicaGroups;
         this.waits = waits;
         controllers = List.of(add(), add(), add());
         client = connect();
@@ -86,8 +88,7 @@ final class Cluster implements AutoCloseable {
         settings.put(
                 "cluster.controllers",
                 controllers.stream().map(Server::asController).collect(Collectors.joining("', '", "['", "']")));
-        // Three is the default of production servers. The light histories save time with the fewest that allow a move.
-        settings.put("cluster.groups-per-three-nodes", services.disks().isPresent() ? "3" : "2");
+        settings.put("cluster.groups-per-three-nodes", String.valueOf(replicaGroups));
         if (!controllers.contains(server)) {
             settings.put("roles", "[node, gateway, delivery]");
         }

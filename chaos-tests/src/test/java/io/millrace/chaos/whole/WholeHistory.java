@@ -65,7 +65,7 @@ final class WholeHistory {
         random = new SplittableRandom(plan.seed());
         Services services = Services.start(directory, plan.volume(), owner);
         disks = services.disks();
-        cluster = owner.own(new Cluster(services, waits));
+        cluster = owner.own(new Cluster(services, plan.volume().replicaGroups, waits));
         mirror = owner.own(new MirrorSite(services, journal, waits));
         destinations = owner.own(new Destinations(services, cluster, journal, waits));
         deletions = new Deletions(cluster, journal);
