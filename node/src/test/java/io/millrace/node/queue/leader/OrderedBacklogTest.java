@@ -5,6 +5,8 @@ import static io.millrace.node.queue.leader.QueueCalls.standard;
 import static io.millrace.node.queue.leader.QueueCalls.upTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.PeekMessagesRequest;
 import io.millrace.proto.api.v1.QueueMessage;
@@ -131,6 +133,19 @@ class OrderedBacklogTest {
         queue.delayReads(Duration.ofMillis(100));
 
         assertThat(calls.receive(queue, upTo(1000).setAttemptId("attempt"))).hasSize(GROUPS.length() * DEPTH);
+    }
+
+    /** A former leader could not release the messages that it leaves unread. */
+    @Test
+    void aFormerLeaderDoesNotDivideItsReceive() {
+        queue.delayReads(Duration.ofMillis(100));
+        var receive = queue.leader().receive(upTo(1000).build(), () -> false);
+        calls.env.runFor(Duration.ofMillis(500));
+        assertThat(receive).isNotDone();
+
+        queue.leader().close(new MillraceException(ErrorCode.NOT_LEADER, "deposed"));
+
+        assertThat(calls.await(receive).getMessagesList()).hasSize(GROUPS.length() * DEPTH);
     }
 
     @Test
