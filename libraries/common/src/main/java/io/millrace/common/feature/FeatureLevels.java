@@ -269,8 +269,11 @@ public final class FeatureLevels {
     /** The message groups of an ordered queue take turns in a large receive. */
     public static final int GROUPS_TAKE_TURNS = 9;
 
+    /** A shard knows which Kafka producers it may have forgotten, and the others must begin at sequence 0. */
+    public static final int FIRST_SEQUENCES = 10;
+
     /** Highest level that this version decides. */
-    public static final int KNOWN = 9;
+    public static final int KNOWN = 10;
 
     /** Up to here every version that may run beside this one knows the rules, and nobody waits for an operator. */
     public static final int UNGATED = RETURNED_LEASES;
