@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One append call. It takes the next request only when the previous one is in the batchers' queues, so requests enter the log in
- * order, and it responds in the same order. It takes none while the queues are full, a shard's rate is exceeded, or the caller does
+ * order, and it responds in the same order. It takes none while the queues are full, a shard's rate is exceeded, a disk is nearly full, or the caller does
  * not read its responses. Thread-safe.
  */
 final class AppendCall implements StreamObserver<AppendBatchesRequest> {
@@ -39,7 +40,7 @@ final class AppendCall implements StreamObserver<AppendBatchesRequest> {
     private final ServingContext context;
     private final Lookups lookups;
     private final BatchWriter writer;
-    private final ResumingProducers resuming;
+    private final ResumingProducers resuming = new ResumingProducers();
     private final Executor retries;
     private final ServerCallStreamObserver<AppendBatchesResponse> call;
 
@@ -57,13 +58,11 @@ final class AppendCall implements StreamObserver<AppendBatchesRequest> {
             ServingContext context,
             Lookups lookups,
             BatchWriter writer,
-            ResumingProducers resuming,
             Executor retries,
             ServerCallStreamObserver<AppendBatchesResponse> call) {
         this.context = context;
         this.lookups = lookups;
         this.writer = writer;
-        this.resuming = resuming;
         this.retries = retries;
         this.call = call;
     }
@@ -91,12 +90,26 @@ final class AppendCall implements StreamObserver<AppendBatchesRequest> {
             unanswered.add(request);
         }
         var unused = find(batches)
-                .thenCompose(found -> request.check(message, found))
-                .thenRun(() -> submit(request))
-                .exceptionally(failure -> {
-                    fail(failure);
-                    return null;
-                });
+                .thenAccept(found -> check(request, message, found))
+                .exceptionally(this::failed);
+    }
+
+    private void check(AppendRequest request, AppendBatchesRequest message, List<Lookup> found) {
+        if (request.awaitsEarlierRequests(message, found) && !isFirst(request)) {
+            after(QUEUE_PAUSE, () -> check(request, message, found));
+        } else {
+            var unused = request.check(message, found).thenRun(() -> submit(request)).exceptionally(this::failed);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Requests have no other identity.
+    private synchronized boolean isFirst(AppendRequest request) {
+        return unanswered.peek() == request;
+    }
+
+    private @Nullable Void failed(Throwable failure) {
+        fail(failure);
+        return null;
     }
 
     private CompletableFuture<List<Lookup>> find(List<PartitionBatch> batches) {

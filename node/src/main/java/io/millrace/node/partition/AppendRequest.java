@@ -7,20 +7,22 @@ import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.node.partition.ResumingProducers.Attempt;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.AppendOutcome;
+import io.millrace.node.shard.KafkaSequences;
 import io.millrace.node.shard.MirrorState;
 import io.millrace.node.write.BatchWriter;
+import io.millrace.node.write.CheckedBatch;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.AppendBatchesResponse;
 import io.millrace.proto.api.v1.PartitionAppend;
 import io.millrace.proto.api.v1.PartitionBatch;
 import io.millrace.proto.api.v1.PartitionError;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /** One request of an append call, from its validation to its response. */
 final class AppendRequest {
@@ -66,21 +68,54 @@ final class AppendRequest {
         return batch.hasStreamUid() ? partition.ofStream(batch.getStreamUid()) : partition;
     }
 
+    /** Returns whether {@link #check} needs the outcomes of the call's earlier requests, which may introduce a producer. */
+    boolean awaitsEarlierRequests(AppendBatchesRequest message, List<Lookup> lookups) {
+        if (shardsCheckFirstSequences()) {
+            return false;
+        }
+        return IntStream.range(0, results.length).anyMatch(i -> lookups.get(i)
+                .found()
+                .filter(partition -> continuesUnknownProducer(partition, attempt(message.getBatches(i))))
+                .isPresent());
+    }
+
+    /** Until the upgrade is finalized, a shard with many producers accepts any sequence from one that it does not know. */
+    private boolean shardsCheckFirstSequences() {
+        return context.view().image().cluster().allows(FeatureLevels.FIRST_SEQUENCES);
+    }
+
+    private static boolean continuesUnknownProducer(LedPartition partition, Optional<Attempt> attempt) {
+        return attempt.filter(batch -> batch.sequence() != 0)
+                .filter(batch -> !partition
+                        .replica()
+                        .transactions()
+                        .remembers(
+                                partition.openShard().orElseThrow().uid(),
+                                KafkaSequences.producer(batch.sender().producerId())))
+                .isPresent();
+    }
+
+    private static Optional<Attempt> attempt(PartitionBatch batch) {
+        return Attempt.of(batch.getStreamName(), batch.getPartition(), ByteViews.of(batch.getData()));
+    }
+
     /** Validates the batches and finds their transactions. Those that are rejected have their result when the future completes. */
     CompletableFuture<Void> check(AppendBatchesRequest message, List<Lookup> lookups) {
         BatchChecks checks = new BatchChecks(message, context.env().time().wallMillis());
         for (int i = 0; i < results.length; i++) {
             int index = i;
             PartitionBatch batch = message.getBatches(i);
-            ByteBuffer data = ByteViews.of(batch.getData());
-            Optional<Attempt> attempt = Attempt.of(batch.getStreamName(), batch.getPartition(), data);
-            boolean resumes = attempt.isPresent() && resuming.arrived(attempt.get());
+            Optional<Attempt> attempt = attempt(batch);
+            boolean resumes = attempt.isPresent() && resuming.arrived(attempt.get(), lookups.get(i));
             try {
                 LedPartition partition = lookups.get(i).get();
                 checkNotMirror(partition);
-                appends.add(
-                        checks.check(partition, data, resumes ? resumeBeforeMillis() : 0),
-                        outcome -> set(index, result(partition, attempt, outcome)));
+                CheckedBatch checked =
+                        checks.check(partition, ByteViews.of(batch.getData()), resumes ? resumeBeforeMillis() : 0);
+                if (!resumes && !shardsCheckFirstSequences() && continuesUnknownProducer(partition, attempt)) {
+                    throw retryFromOldest("The producer is unknown to " + partition);
+                }
+                appends.add(checked, outcome -> set(index, result(partition, attempt, outcome)));
             } catch (RuntimeException e) {
                 set(i, failed(PartitionException.of(e)));
             }
@@ -147,13 +182,16 @@ final class AppendRequest {
         }
         if (outcome instanceof AppendOutcome.OutOfOrder unexpected) {
             return failed(
-                    unexpected.lastArrivalMillis() < resumeBeforeMillis() && resuming.unexpected(attempt.orElseThrow())
-                            ? PartitionException.retry(unexpected.message()
-                                    + "; if the topic was created again or restored, a retry continues there")
+                    unexpected.lastArrivalMillis() < resumeBeforeMillis()
+                            ? retryFromOldest(unexpected.message())
                             : PartitionException.of(ErrorCode.OUT_OF_ORDER_SEQUENCE, unexpected.message()));
         }
         AppendOutcome.Refused refused = (AppendOutcome.Refused) outcome;
         return failed(PartitionException.of(refused.code(), refused.message()));
+    }
+
+    private static PartitionException retryFromOldest(String cause) {
+        return PartitionException.retry(cause + "; retry from the oldest unacknowledged batch");
     }
 
     /** Producers may resume in a shard that does not know them, or knows them only from the backup that it was restored from. */

@@ -30,7 +30,6 @@ import java.util.concurrent.Executor;
 public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImplBase {
     private final ServingContext context;
     private final BatchWriter writer;
-    private final ResumingProducers resuming = new ResumingProducers();
     private final Executor retries;
     private final Lookups appendLookups;
     private final Lookups lookups;
@@ -70,7 +69,7 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
 
     @Override
     public StreamObserver<AppendBatchesRequest> appendBatches(StreamObserver<AppendBatchesResponse> observer) {
-        return new AppendCall(context, appendLookups, writer, resuming, retries, (ServerCallStreamObserver<
+        return new AppendCall(context, appendLookups, writer, retries, (ServerCallStreamObserver<
                                 AppendBatchesResponse>)
                         observer)
                 .start();

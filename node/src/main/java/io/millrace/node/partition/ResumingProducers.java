@@ -1,27 +1,28 @@
 package io.millrace.node.partition;
 
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.batch.InvalidBatchException;
 import io.millrace.common.batch.RecordBatch;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides when a Kafka producer may continue at a sequence that a shard does not expect, because the topic was created again
- * or the cluster was restored (ADR 0085). Such a batch looks like one that has overtaken a failed batch, so its producer is
- * first told to retry. Producers retry from their oldest unacknowledged batch: if the same batch comes again and no earlier
- * one has, nothing is missing before it. Thread-safe.
+ * Decides when a Kafka producer may continue at a sequence that a shard does not expect, because the shard has forgotten it, the
+ * topic was created again, or the cluster was restored (ADR 0085).
+ *
+ * <p>Such a batch looks like one that has overtaken a rejected or delayed batch, so its producer is first told to retry. A
+ * producer retries from its oldest unacknowledged batch, and a connection keeps the order of requests. So if a connection goes
+ * back to its earliest unstored batch, or to one before it, nothing is missing before that batch. This holds only within a
+ * connection, so each has its own instance. Thread-safe.
  */
 final class ResumingProducers {
-    /** A producer whose entry is evicted is told to retry once more. */
+    /** As many as one request may have. A producer whose entry is dropped is told to retry once more. */
     private static final int MAX_ENTRIES = 10_000;
 
-    /** The earliest sequence that each producer has sent since it was told to retry. Guarded by this. */
-    private final Map<Sender, Integer> earliest = new LinkedHashMap<>();
-
-    /** Spares the lock in the usual case. */
-    private volatile boolean empty = true;
+    /** For each sender, the earliest batch that has arrived since one was last stored. */
+    private final Map<Sender, Arrival> earliest = new HashMap<>();
 
     /** One epoch of a producer on one partition. */
     record Sender(String stream, int partition, long producerId, short epoch) {}
@@ -43,38 +44,39 @@ final class ResumingProducers {
         }
     }
 
-    /** Notes a batch, even one that is about to fail, and returns whether its producer may resume with it. */
-    boolean arrived(Attempt attempt) {
-        if (empty) {
-            return false;
-        }
-        synchronized (this) {
-            Integer known = earliest.get(attempt.sender());
-            if (known != null && precedes(attempt.sequence(), known)) {
-                earliest.put(attempt.sender(), attempt.sequence());
-            }
-            return known != null && known == attempt.sequence();
+    /**
+     * An arrival counts only while the stream and the term are the same. Otherwise, batches may have gone to another leader in
+     * between, or the Kafka port may have rejected some that never came here.
+     */
+    private record Arrival(int sequence, StreamInfo stream, long term) {
+        @SuppressWarnings("ReferenceEquality") // Each change makes a new instance, even one that is undone later.
+        boolean countsFor(LedPartition partition) {
+            return stream == partition.stream() && term == partition.term();
         }
     }
 
-    /** Notes that a shard did not expect a batch. Returns false if an earlier batch is known to be missing. */
-    synchronized boolean unexpected(Attempt attempt) {
-        int first = earliest.merge(attempt.sender(), attempt.sequence(), (a, b) -> precedes(b, a) ? b : a);
-        if (earliest.size() > MAX_ENTRIES) {
-            earliest.remove(earliest.keySet().iterator().next());
+    /** Notes a batch before anything can reject it, and returns whether its producer may resume with it. */
+    synchronized boolean arrived(Attempt attempt, Lookup lookup) {
+        LedPartition partition = lookup.found().orElse(null);
+        if (partition == null) {
+            earliest.remove(attempt.sender());
+            return false;
         }
-        empty = false;
-        return first == attempt.sequence();
+        Arrival known = earliest.get(attempt.sender());
+        boolean counts = known != null && known.countsFor(partition);
+        if (known != null && counts && precedes(known.sequence(), attempt.sequence())) {
+            return false;
+        }
+        if (known == null && earliest.size() >= MAX_ENTRIES) {
+            earliest.clear();
+        }
+        earliest.put(attempt.sender(), new Arrival(attempt.sequence(), partition.stream(), partition.term()));
+        return counts;
     }
 
     /** Forgets a producer, because its shard knows it now. */
-    void stored(Attempt attempt) {
-        if (!empty) {
-            synchronized (this) {
-                earliest.remove(attempt.sender());
-                empty = earliest.isEmpty();
-            }
-        }
+    synchronized void stored(Attempt attempt) {
+        earliest.remove(attempt.sender());
     }
 
     /** Sequences wrap at 2^31. */

@@ -76,6 +76,11 @@ final class StateQueries implements ReplicaQueues, ReplicaTransactions {
     }
 
     @Override
+    public boolean remembers(long shardUid, ProducerId producer) {
+        return published.find(shardUid).filter(shard -> shard.remembers(producer)).isPresent();
+    }
+
+    @Override
     public Map<ProducerId, ProducerMemory> producers(long shardUid) {
         return applying.call(() -> {
             return state.get().shard(shardUid).map(Shard::producerMemories).orElse(Map.of());

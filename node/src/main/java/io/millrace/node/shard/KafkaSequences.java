@@ -32,14 +32,14 @@ public final class KafkaSequences {
     /**
      * Returns the outcome for a batch that is repeated or may not come next, or empty if it may be stored.
      *
-     * @param mayBeForgotten whether the shard may have known the producer, if it has no memory of it
+     * @param anyFirstSequence whether a producer that the shard has no memory of may begin anywhere
      */
     static Optional<AppendOutcome> check(
-            BlockOffer offer, @Nullable ProducerMemory memory, boolean mayBeForgotten, ShardSpec shard) {
+            BlockOffer offer, @Nullable ProducerMemory memory, boolean anyFirstSequence, ShardSpec shard) {
         int epoch = epoch(offer.sequence());
         int first = (int) offer.sequence();
         if (memory == null) {
-            return first == 0 || mayBeForgotten ? Optional.empty() : unlessResumed(offer, 0, 0);
+            return first == 0 || anyFirstSequence ? Optional.empty() : unlessResumed(offer, 0, 0);
         }
         ProducerBlock last = memory.recent().get(memory.recent().size() - 1);
         if (epoch < epoch(last.sequence())) {

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * log index, and of several in one entry the one with the lowest ID. That order does not depend on how the memory was built, so it
  * is the same on a replica that has restarted or was installed from a checkpoint.
  *
- * <p>The apply thread writes. Other threads answer for a sealed shard, whose producers can only be forgotten.
+ * <p>The apply thread writes. Other threads look up single producers, and answer for a sealed shard, whose producers can only be
+ * forgotten.
  */
 final class Producers {
 

@@ -1,6 +1,7 @@
 package io.millrace.node.shard;
 
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.SequenceNumber;
@@ -33,7 +34,7 @@ public final class Shard {
     private MirrorState mirror = MirrorState.NONE;
     private MoveState move = MoveState.NONE;
     private ShardTransactions transactions = ShardTransactions.NONE;
-    private @Nullable Producers producers;
+    private volatile @Nullable Producers producers;
     private @Nullable TimeIndex timeIndex;
 
     private Shard(ShardSpec spec) {
@@ -107,10 +108,18 @@ public final class Shard {
         return refused.orElseGet(() -> storeOnce(offer, leaderMillis, logIndex, changed));
     }
 
-    /** Like {@link #append}, for the batch of an idempotent Kafka producer. */
-    public AppendOutcome appendKafka(BlockOffer offer, long leaderMillis, long logIndex, Consumer<ProducerId> changed) {
-        Optional<AppendOutcome> known = KafkaSequences.check(
-                offer, producer(offer.producer()).orElse(null), producers != null && producers.isFull(), spec);
+    /**
+     * Like {@link #append}, for the batch of an idempotent Kafka producer.
+     *
+     * @param featureLevel that of the log entry
+     */
+    public AppendOutcome appendKafka(
+            BlockOffer offer, int featureLevel, long leaderMillis, long logIndex, Consumer<ProducerId> changed) {
+        // This rule lets a batch overtake a rejected one. Replicas must still agree with earlier versions, so until the
+        // upgrade is finalized, the leader keeps such batches out of the log.
+        boolean anyFirstSequence = featureLevel < FeatureLevels.FIRST_SEQUENCES && producers != null && producers.isFull();
+        Optional<AppendOutcome> known =
+                KafkaSequences.check(offer, producer(offer.producer()).orElse(null), anyFirstSequence, spec);
         if (rejectsProducers()) {
             // The batch may be in order for the shard that continues the partition.
             return known.filter(outcome -> !(outcome instanceof AppendOutcome.OutOfOrder))
@@ -379,7 +388,7 @@ public final class Shard {
         return new Progress(firstOffset, nextOffset, lastArrivalMillis, sealed, correction);
     }
 
-    /** Returns the state of a producer. */
+    /** Returns the state of a producer. Any thread may call this method. */
     public Optional<ProducerMemory> producer(ProducerId producer) {
         return producers == null ? Optional.empty() : Optional.ofNullable(producers.get(producer));
     }

@@ -45,24 +45,46 @@ public final class DiskGuard {
                 .allMatch(disk -> disk.fill() < watermarks.get().slowAt() - SPARE_MARGIN);
     }
 
+    /**
+     * Returns the pause after a write, for a writer that pipelines its writes, so that rejecting one could reorder them. It is
+     * as long as the rejections of {@link #refusal} hold up any other writer on average.
+     *
+     * @throws MillraceException STORAGE_FULL if the group accepts no writes at all
+     */
+    public Duration pause(GroupId group) {
+        List<ReplicaDisk> replicas = disks.apply(group);
+        double share = refusedShare(replicas);
+        if (share >= 1) {
+            throw full(group, replicas);
+        }
+        return Duration.ofNanos((long) (RETRY_SLOW.toNanos() * share / (1 - share)));
+    }
+
     /** The refusal of one write to a group; empty when it may go on. */
     public Optional<MillraceException> refusal(GroupId group) {
         List<ReplicaDisk> replicas = disks.apply(group);
-        double used = 0;
-        for (ReplicaDisk disk : replicas) {
-            used = Math.max(used, disk.fill() - disk.excess());
-        }
-        double share = watermarks.get().refusedShare(used);
+        double share = refusedShare(replicas);
         if (share == 0) {
             return Optional.empty();
         }
         if (share >= 1) {
-            return Optional.of(refusal(group, replicas, "writes are rejected until space is available")
-                    .withRetryAfter(RETRY_FULL));
+            return Optional.of(full(group, replicas));
         }
         return chance.nextInt(PRECISION) < share * PRECISION
                 ? Optional.of(refusal(group, replicas, "writes are throttled").withRetryAfter(RETRY_SLOW))
                 : Optional.empty();
+    }
+
+    private double refusedShare(List<ReplicaDisk> replicas) {
+        double used = 0;
+        for (ReplicaDisk disk : replicas) {
+            used = Math.max(used, disk.fill() - disk.excess());
+        }
+        return watermarks.get().refusedShare(used);
+    }
+
+    private MillraceException full(GroupId group, List<ReplicaDisk> replicas) {
+        return refusal(group, replicas, "writes are rejected until space is available").withRetryAfter(RETRY_FULL);
     }
 
     private MillraceException refusal(GroupId group, List<ReplicaDisk> replicas, String what) {

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 
 /**
  * Passes the batches of Kafka producers to the batchers of the groups that this node leads. Kafka's producers slow down instead of
- * being rejected, so a batch that exceeds the shard's rate is stored and leaves a debt, and a batch waits for room in a full queue.
- * Thread-safe.
+ * being rejected, so a batch that exceeds the shard's rate or meets a nearly full disk is stored and leaves a debt, and a batch
+ * waits for room in a full queue. Thread-safe.
  */
 public final class BatchWriter {
     private final ServingContext context;
@@ -55,21 +55,22 @@ public final class BatchWriter {
          */
         public void add(CheckedBatch batch, Consumer<AppendOutcome> callback) {
             ShardInfo shard = batch.shard();
-            Optional<MillraceException> full = disks.refusal(shard.group());
-            if (full.isPresent()) {
-                throw full.get();
-            }
+            owe(disks.pause(shard.group()));
             TrafficMetrics.ShardTraffic traffic = context.metrics().shard(batch.stream(), shard);
             Duration owed = batch.stream().topic().createdAsTopic()
                     ? Duration.ZERO
                     : context.throttles().chargeWrite(shard.uid(), batch.payloadBytes(), batch.records());
             if (!owed.isZero()) {
                 traffic.writeThrottled();
-                debt = owed.compareTo(debt) > 0 ? owed : debt;
+                owe(owed);
             }
             context.loads().accepted(batch.stream(), shard, batch.payloadBytes(), batch.records(), batch.samples());
             waiting.computeIfAbsent(shard.group(), group -> new ArrayList<>())
                     .add(new PendingAppend.OfBlock(batch.block(), callback::accept));
+        }
+
+        private void owe(Duration pause) {
+            debt = pause.compareTo(debt) > 0 ? pause : debt;
         }
 
         /**
@@ -84,7 +85,7 @@ public final class BatchWriter {
                     .toArray(CompletableFuture<?>[]::new));
         }
 
-        /** Returns how long it takes until the shards' rates have paid for the batches. */
+        /** Returns how long it takes until the shards' rates and the disks allow the next request. */
         public Duration debt() {
             return debt;
         }

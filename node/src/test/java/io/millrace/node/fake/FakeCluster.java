@@ -6,6 +6,7 @@ import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.throttle.ReplicaDisk;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ public final class FakeCluster implements ClusterView {
     private final Map<GroupId, GroupReplica> replicas = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile MetadataImage image = MetadataImage.EMPTY;
+    private volatile double diskFill;
 
     public FakeCluster(NodeId self) {
         this.self = self;
@@ -50,6 +52,16 @@ public final class FakeCluster implements ClusterView {
     /** The node loses its replica. */
     public void removeReplica(GroupId group) {
         replicas.remove(group);
+    }
+
+    /** Sets how full the disk of every group is, from 0 to 1. */
+    public void fillDisk(double share) {
+        diskFill = share;
+    }
+
+    @Override
+    public List<ReplicaDisk> disks(GroupId group) {
+        return List.of(new ReplicaDisk(self, diskFill, 0));
     }
 
     @Override

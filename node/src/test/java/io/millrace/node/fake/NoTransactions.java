@@ -23,6 +23,11 @@ public final class NoTransactions implements ReplicaTransactions {
     }
 
     @Override
+    public boolean remembers(long shardUid, ProducerId producer) {
+        return false;
+    }
+
+    @Override
     public Map<ProducerId, ProducerMemory> producers(long shardUid) {
         return Map.of();
     }

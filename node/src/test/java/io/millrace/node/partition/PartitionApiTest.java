@@ -11,6 +11,7 @@ import static io.millrace.proto.api.v1.PartitionError.PARTITION_ERROR_FENCED_LEA
 import static io.millrace.proto.api.v1.PartitionError.PARTITION_ERROR_INVALID_PRODUCER_EPOCH;
 import static io.millrace.proto.api.v1.PartitionError.PARTITION_ERROR_INVALID_RECORD;
 import static io.millrace.proto.api.v1.PartitionError.PARTITION_ERROR_INVALID_TIMESTAMP;
+import static io.millrace.proto.api.v1.PartitionError.PARTITION_ERROR_KAFKA_STORAGE_ERROR;
 import static io.millrace.proto.api.v1.PartitionError.PARTITION_ERROR_MESSAGE_TOO_LARGE;
 import static io.millrace.proto.api.v1.PartitionError.PARTITION_ERROR_NONE;
 import static io.millrace.proto.api.v1.PartitionError.PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER;
@@ -37,6 +38,7 @@ import io.millrace.common.metadata.TopicRecords;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.replica.Commands;
 import io.millrace.node.write.BatcherSettings;
+import io.millrace.proto.api.v1.AppendBatchesResponse;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
 import io.millrace.proto.api.v1.FetchBatchesResponse;
@@ -234,7 +236,7 @@ class PartitionApiTest {
     void aProducersBatchesAreStoredOnceAndInOrder() {
         assertThat(rig.append(idempotent(0, 0, 3, 2)).getError())
                 .as("the second batch overtakes the first")
-                .isEqualTo(PARTITION_ERROR_OUT_OF_ORDER_SEQUENCE_NUMBER);
+                .isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
         assertThat(rig.append(idempotent(0, 0, 0, 3)).getBaseOffset()).isZero();
         assertThat(rig.append(idempotent(0, 0, 3, 2)).getBaseOffset()).isEqualTo(3);
         rig.restart();
@@ -267,6 +269,8 @@ class PartitionApiTest {
                 .toArray(PartitionBatch.Builder[]::new));
         rig.response();
 
+        assertThat(rig.append(idempotent(2000, 3, Integer.MAX_VALUE - 1, 5)).getError())
+                .isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
         assertThat(rig.append(idempotent(2000, 3, Integer.MAX_VALUE - 1, 5)).getBaseOffset())
                 .isEqualTo(1000);
         assertThat(rig.append(idempotent(2000, 3, 0, 1)).getError())
@@ -491,6 +495,24 @@ class PartitionApiTest {
         assertThat(rig.offset(-1).getOffset()).isEqualTo(6000);
         rig.env.advance(Duration.ofSeconds(2));
         assertThat(rig.response().getResults(0).getBaseOffset()).isEqualTo(6000);
+    }
+
+    @Test
+    void aNearlyFullDiskDelaysBatchesAndOnlyAFullOneRejectsThem() {
+        rig.node.cluster.fillDisk(0.9199);
+        int timers = rig.env.timersWaiting();
+        rig.send(to(0, batch(1, 1)));
+        rig.send(to(0, batch(1, 1)));
+
+        AppendBatchesResponse slowed = rig.response();
+        assertThat(slowed.getResults(0).getBaseOffset()).isZero();
+        assertThat(slowed.getThrottleMillis()).isEqualTo(5000);
+        Await.until("the pause", () -> rig.env.timersWaiting() > timers);
+        assertThat(rig.hasResponse()).isFalse();
+
+        rig.node.cluster.fillDisk(0.92);
+        rig.env.advance(Duration.ofSeconds(5));
+        assertThat(rig.response().getResults(0).getError()).isEqualTo(PARTITION_ERROR_KAFKA_STORAGE_ERROR);
     }
 
     /** Timestamps go back and forth, in both block versions, in two shards, with deletions and a restart. */

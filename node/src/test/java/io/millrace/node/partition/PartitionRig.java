@@ -75,7 +75,7 @@ final class PartitionRig implements AutoCloseable {
     private final Server server;
     private final ManagedChannel channel;
     private final BlockingQueue<AppendBatchesResponse> responses = new LinkedBlockingQueue<>();
-    private final StreamObserver<AppendBatchesRequest> appends;
+    private StreamObserver<AppendBatchesRequest> appends;
     private ReplicaRig disk;
 
     PartitionRig(Path directory, DataPlaneSettings settings) throws IOException {
@@ -100,7 +100,16 @@ final class PartitionRig implements AutoCloseable {
         channel = InProcessChannelBuilder.forName(name).build();
         calls = PartitionServiceGrpc.newBlockingStub(channel);
         futures = PartitionServiceGrpc.newFutureStub(channel);
-        appends = PartitionServiceGrpc.newStub(channel).appendBatches(new StreamObserver<>() {
+        appends = connect();
+    }
+
+    /** Sends further batches through a new call, as a new Kafka connection does. */
+    void reconnect() {
+        appends = connect();
+    }
+
+    private StreamObserver<AppendBatchesRequest> connect() {
+        return PartitionServiceGrpc.newStub(channel).appendBatches(new StreamObserver<>() {
             @Override
             public void onNext(AppendBatchesResponse response) {
                 responses.add(response);

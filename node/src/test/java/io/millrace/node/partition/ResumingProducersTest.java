@@ -7,27 +7,42 @@ import static io.millrace.proto.api.v1.PartitionError.PARTITION_ERROR_NOT_LEADER
 import static io.millrace.proto.api.v1.PartitionError.PARTITION_ERROR_OUT_OF_ORDER_SEQUENCE_NUMBER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.RestoreInfo;
+import io.millrace.common.record.BatchBlocks;
 import io.millrace.node.DataPlaneSettings;
 import io.millrace.node.fake.Samples;
+import io.millrace.node.replica.state.GroupResult;
+import io.millrace.node.shard.AppendOutcome;
+import io.millrace.node.shard.KafkaSequences;
+import io.millrace.node.shard.ProducerRetention;
+import io.millrace.proto.api.v1.PartitionBatch;
 import io.millrace.proto.api.v1.PartitionError;
+import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.testkit.Await;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Idempotent Kafka producers whose earlier batches a shard does not have. */
 class ResumingProducersTest {
     private static final ClusterInfo CLUSTER =
             new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.RESUMED_PRODUCERS);
+
+    private static final int CROWD = ProducerRetention.maxPerShard(FeatureLevels.RESUMED_PRODUCERS) + 1;
 
     private PartitionRig rig;
 
@@ -58,8 +73,8 @@ class ResumingProducersTest {
     @Test
     void aLaterBatchInFlightDoesNotResumeFirst() {
         assertThat(send(7)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
-        assertThat(send(8)).isEqualTo(PARTITION_ERROR_OUT_OF_ORDER_SEQUENCE_NUMBER);
-        assertThat(send(8)).isEqualTo(PARTITION_ERROR_OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(send(8)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
+        assertThat(send(8)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
 
         assertThat(send(7)).isEqualTo(PARTITION_ERROR_NONE);
         assertThat(send(8)).isEqualTo(PARTITION_ERROR_NONE);
@@ -77,7 +92,7 @@ class ResumingProducersTest {
         rig.log.releaseAll();
         assertThat(rig.response().getResults(0).getBaseOffset()).isEqualTo(-1);
 
-        assertThat(send(1)).isEqualTo(PARTITION_ERROR_OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(send(1)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
         assertThat(rig.append(idempotent(1, 0, 0, 1)).getBaseOffset()).isZero();
         assertThat(rig.append(idempotent(1, 0, 1, 1)).getBaseOffset()).isEqualTo(1);
     }
@@ -99,8 +114,106 @@ class ResumingProducersTest {
     void noProducerResumesUntilTheUpgradeIsFinalized() {
         rig.node.cluster.learn(MetadataRecords.cluster(CLUSTER.withFeatureLevel(FeatureLevels.TOPICS)));
 
+        assertThat(send(7)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
         assertThat(send(7)).isEqualTo(PARTITION_ERROR_OUT_OF_ORDER_SEQUENCE_NUMBER);
-        assertThat(send(7)).isEqualTo(PARTITION_ERROR_OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.FIRST_SEQUENCES - 1, FeatureLevels.FIRST_SEQUENCES})
+    void aSecondBatchDoesNotOvertakeTheFirstInAPartitionWithManyProducers(int level) {
+        crowd(level);
+
+        for (int round = 0; round < 3; round++) {
+            rig.log.hold();
+            rig.send(to(0, idempotent(1, 0, 0, 1)));
+            Await.until("the entry", () -> rig.log.heldCount() == 1);
+            rig.log.failHeld(ErrorCode.NOT_LEADER);
+            rig.log.releaseAll();
+            assertThat(rig.response().getResults(0).getBaseOffset()).isEqualTo(-1);
+            assertThat(send(1)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
+        }
+
+        assertThat(rig.append(idempotent(1, 0, 0, 1)).getBaseOffset()).isEqualTo(CROWD);
+        assertThat(rig.append(idempotent(1, 0, 1, 1)).getBaseOffset()).isEqualTo(CROWD + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.FIRST_SEQUENCES - 1, FeatureLevels.FIRST_SEQUENCES})
+    void aForgottenProducerResumesWithItsRetry(int level) {
+        assertThat(send(0)).isEqualTo(PARTITION_ERROR_NONE);
+        // At this level, a shard remembers only its latest producers.
+        crowd(FeatureLevels.RESUMED_PRODUCERS);
+        rig.node.cluster.learn(MetadataRecords.cluster(CLUSTER.withFeatureLevel(level)));
+
+        assertThat(send(1)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
+        assertThat(send(2)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
+        assertThat(send(1)).isEqualTo(PARTITION_ERROR_NONE);
+        assertThat(send(2)).isEqualTo(PARTITION_ERROR_NONE);
+    }
+
+    @Test
+    void aNewProducerPipelinesItsFirstBatchesBeforeTheUpgradeIsFinalized() {
+        crowd(FeatureLevels.FIRST_SEQUENCES - 1);
+        rig.log.hold();
+        rig.send(to(0, idempotent(1, 0, 0, 1)));
+        Await.until("the entry", () -> rig.log.heldCount() == 1);
+        int timers = rig.env.timersWaiting();
+        rig.send(to(0, idempotent(1, 0, 1, 1)));
+        Await.until("the second request to wait", () -> rig.env.timersWaiting() > timers);
+        rig.log.releaseAll();
+        assertThat(rig.response().getResults(0).getBaseOffset()).isEqualTo(CROWD);
+
+        rig.env.advance(Duration.ofMillis(10));
+
+        assertThat(rig.response().getResults(0).getBaseOffset()).isEqualTo(CROWD + 1);
+    }
+
+    @Test
+    void aCopyOfABatchOnAnotherConnectionIsNoRetry() {
+        assertThat(send(1)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
+        rig.reconnect();
+
+        assertThat(send(1)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
+    }
+
+    @Test
+    void aRetryDoesNotCountIfTheStreamHasChangedInBetween() {
+        assertThat(send(1)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
+        rig.configure(Map.of("retention.bytes", "1000000000"));
+
+        assertThat(send(1)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
+        assertThat(send(1)).isEqualTo(PARTITION_ERROR_NONE);
+    }
+
+    /** Entries of earlier versions must be decided as they were, or replicas would diverge during an upgrade. */
+    @Test
+    void replicasFollowTheLevelOfTheEntry() {
+        crowd(FeatureLevels.FIRST_SEQUENCES - 1);
+
+        assertThat(applyLaterBatch(FeatureLevels.FIRST_SEQUENCES)).isInstanceOf(AppendOutcome.OutOfOrder.class);
+        assertThat(applyLaterBatch(FeatureLevels.FIRST_SEQUENCES - 1)).isInstanceOf(AppendOutcome.Stored.class);
+    }
+
+    private AppendOutcome applyLaterBatch(int level) {
+        ByteBuffer batch = idempotent(1, 0, 5, 1);
+        GroupCommand.Builder entry = GroupCommand.newBuilder().setFeatureLevel(level);
+        entry.getAppendBuilder()
+                .addBlocksBuilder()
+                .setShardUid(PartitionRig.FIRST.uid())
+                .setProducerHigh(KafkaSequences.producer(1).high())
+                .setProducerLow(1)
+                .setProducerSequence(5)
+                .setBlock(ByteString.copyFrom(BatchBlocks.finish(BatchBlocks.allocate(batch), batch.remaining())));
+        return ((GroupResult.Appended) rig.apply(entry.build())).blocks().get(0);
+    }
+
+    /** Lets so many other producers write that the partition may forget some. */
+    private void crowd(int level) {
+        rig.node.cluster.learn(MetadataRecords.cluster(CLUSTER.withFeatureLevel(level)));
+        rig.send(IntStream.range(0, CROWD)
+                .mapToObj(i -> to(0, idempotent(100 + i, 0, 0, 1)))
+                .toArray(PartitionBatch.Builder[]::new));
+        assertThat(rig.response().getResultsList()).allMatch(result -> result.getError() == PARTITION_ERROR_NONE);
     }
 
     private PartitionError send(int sequence) {

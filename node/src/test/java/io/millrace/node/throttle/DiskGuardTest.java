@@ -49,6 +49,12 @@ class DiskGuardTest {
     }
 
     @Test
+    void aWriterThatIsNotRejectedPausesAsLongAsTheOthersOnAverage() {
+        assertThat(guard.pause(EMPTY)).isZero();
+        assertThat(guard.pause(FILLING)).isBetween(Duration.ofMillis(199), Duration.ofMillis(201));
+    }
+
+    @Test
     void aboveTheSecondMarkEveryWriteIsRefusedWithTheFigureAndTheFix() {
         for (int i = 0; i < 1000; i++) {
             MillraceException refusal = guard.refusal(FULL).orElseThrow();

@@ -269,7 +269,7 @@ public final class FeatureLevels {
     /** The message groups of an ordered queue take turns in a large receive. */
     public static final int GROUPS_TAKE_TURNS = 9;
 
-    /** A shard knows which Kafka producers it may have forgotten, and the others must begin at sequence 0. */
+    /** A shard rejects a later batch of an unknown Kafka producer, even if it may have forgotten that producer. */
     public static final int FIRST_SEQUENCES = 10;
 
     /** Highest level that this version decides. */

@@ -1,5 +1,6 @@
 package io.millrace.node.replica.read;
 
+import io.millrace.common.id.ProducerId;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.CleanState;
 import io.millrace.node.shard.Shard;
@@ -21,6 +22,9 @@ public final class PublishedShard {
     /** Records: whoever is no further from the end than this reads the newest, and so many more are kept for the next reader. */
     private static final int NEWEST = 1 << 16;
 
+    /** The apply thread owns it, so only its thread-safe methods may be called. */
+    private volatile Shard shard;
+
     private volatile ShardView view;
     private volatile Shard.Correction correction;
     private volatile @Nullable TimeIndex timeIndex;
@@ -29,7 +33,6 @@ public final class PublishedShard {
     private volatile ShardTransactions transactions = ShardTransactions.NONE;
     private volatile long storedGeneration;
     private volatile boolean retired;
-    private volatile @Nullable Shard sealed;
 
     /** Blocks that begin below are kept in memory. Readers move it on. */
     private volatile long keptBelow;
@@ -40,6 +43,7 @@ public final class PublishedShard {
     private int size;
 
     PublishedShard(Shard shard) {
+        this.shard = shard;
         view = ShardView.of(shard);
         correction = shard.progress().correction();
         layout = shard.layout();
@@ -74,13 +78,10 @@ public final class PublishedShard {
         layout = shard.layout();
         cleanState = shard.cleanState();
         storedGeneration = layout.generation();
-        ShardView changed = ShardView.of(shard);
-        view = changed;
+        this.shard = shard;
+        view = ShardView.of(shard);
         // Whoever no longer sees a transaction as open must also see the records that it held back.
         transactions = shard.transactions();
-        if (changed.sealed()) {
-            sealed = shard;
-        }
     }
 
     /** Announces that the store is about to get the blocks of another generation. */
@@ -100,7 +101,11 @@ public final class PublishedShard {
 
     /** The shard once it is sealed. */
     public Optional<Shard> sealed() {
-        return Optional.ofNullable(sealed);
+        return view.sealed() ? Optional.of(shard) : Optional.empty();
+    }
+
+    public boolean remembers(ProducerId producer) {
+        return shard.producer(producer).isPresent();
     }
 
     /** The shard was dropped, or its replica has got another store: what a reader misses here is not lost. */

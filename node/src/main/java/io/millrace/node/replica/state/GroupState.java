@@ -218,7 +218,7 @@ public final class GroupState {
                 ProducerRetention.maxPerShard(featureLevel));
         Consumer<ProducerId> changed = id -> changes.producer(shard, id);
         AppendOutcome outcome = header.isBatch() && KafkaSequences.isKafka(producer)
-                ? shard.appendKafka(offer, entry.getArrivalMillis(), logIndex, changed)
+                ? shard.appendKafka(offer, featureLevel, entry.getArrivalMillis(), logIndex, changed)
                 : shard.append(offer, entry.getArrivalMillis(), logIndex, changed);
         if (outcome instanceof AppendOutcome.Stored stored && !stored.duplicate()) {
             NewBlock.Source source = new NewBlock.Source(block.getBlock(), number, stored.arrivalMillis());
