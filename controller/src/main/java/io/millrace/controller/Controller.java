@@ -291,7 +291,7 @@ public final class Controller implements AutoCloseable {
         Forwarding forwarding = new Forwarding(channels);
         AdminCalls calls = new AdminCalls(face, forwarding);
         Stream<BindableService> handlers = Stream.of(
-                new AdminApi(face, forwarding, env.time(), config.limits(), report),
+                new AdminApi(face, forwarding, env, config.limits(), report),
                 new AccessApi(face, forwarding, config.sealing(), env.random("identities")),
                 new AccountApi(face, forwarding, env, config.sealing()),
                 new DeliveryApi(

@@ -1,6 +1,7 @@
 package io.millrace.controller.api;
 
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
@@ -72,6 +73,7 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
 
     private final AdminBackend backend;
     private final AdminCalls calls;
+    private final StreamDeletions deletions;
     private final TimeSource time;
     private final Supplier<Limits> limits;
     private final ClusterReport status;
@@ -79,12 +81,13 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
     public AdminApi(
             AdminBackend backend,
             Forwarding forwarding,
-            TimeSource time,
+            Environment env,
             Supplier<Limits> limits,
             ClusterReport status) {
         this.backend = backend;
         this.calls = new AdminCalls(backend, forwarding);
-        this.time = time;
+        this.time = env.time();
+        deletions = new StreamDeletions(backend, env.timers());
         this.limits = limits;
         this.status = status;
     }
@@ -100,11 +103,11 @@ public final class AdminApi extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void deleteStream(DeleteStreamRequest request, StreamObserver<DeleteStreamResponse> caller) {
-        calls.write(
+        calls.later(
                 AdminServiceGrpc.getDeleteStreamMethod(),
                 request,
                 caller,
-                new Change<>(AdminCommands::deleteStream, response -> DeleteStreamResponse.getDefaultInstance()));
+                it -> deletions.delete(it).thenApply(deleted -> DeleteStreamResponse.getDefaultInstance()));
     }
 
     @Override

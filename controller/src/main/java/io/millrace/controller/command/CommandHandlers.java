@@ -42,6 +42,7 @@ public final class CommandHandlers {
             case DELETE_STREAM -> DeleteStreamHandler.handle(image, stamp, entry.getDeleteStream());
             case UNDELETE_STREAM -> UndeleteCommands.handleUndelete(image, stamp, entry.getUndeleteStream());
             case PURGE_STREAM -> UndeleteCommands.handlePurge(image, stamp, entry.getPurgeStream());
+            case STREAM_FENCED -> UndeleteCommands.handleFenced(image, entry.getStreamFenced());
             case STREAM_DROPPED -> StreamDroppedHandler.handle(image, entry.getStreamDropped());
             case SPLIT_SHARD -> SplitShardHandler.handle(image, stamp, entry.getSplitShard());
             case MERGE_SHARDS -> MergeShardsHandler.handle(image, stamp, entry.getMergeShards());

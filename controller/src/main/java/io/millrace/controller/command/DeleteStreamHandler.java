@@ -1,5 +1,6 @@
 package io.millrace.controller.command;
 
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -19,7 +20,7 @@ final class DeleteStreamHandler {
 
     static Outcome handle(MetadataImage image, Stamp stamp, DeleteStreamCommand command) {
         StreamInfo stream = image.stream(command.getName()).orElse(null);
-        if (stream == null) {
+        if (stream == null || (command.getStreamUid() != 0 && command.getStreamUid() != stream.uid())) {
             return CommandRefusals.streamNotFound(command.getName());
         }
         return switch (stream.status()) {
@@ -51,9 +52,17 @@ final class DeleteStreamHandler {
                     + " is read by " + DefinitionHandlers.called(readers.get(0))
                     + (readers.size() == 1 ? "; delete it first." : " and others; delete them first."));
         }
-        return command.getKeep()
-                ? Outcome.done(StreamHeads.withName(stream, DeletedStreams.reservedName(stream, stamp.nowMillis())))
-                : begin(image, stamp, List.of(stream));
+        return command.getKeep() ? keep(image, stamp, stream) : begin(image, stamp, List.of(stream));
+    }
+
+    private static Outcome keep(MetadataImage image, Stamp stamp, StreamInfo stream) {
+        MetadataRecord renamed = StreamHeads.withName(stream, DeletedStreams.reservedName(stream, stamp.nowMillis()));
+        if (!image.cluster().allows(FeatureLevels.FENCED_DELETIONS)) {
+            return Outcome.done(renamed);
+        }
+        Uids uids = new Uids(image);
+        ProcessInfo fencing = new ProcessInfo.Fencing(uids.next(), stream.uid(), stamp.nowMillis());
+        return Outcome.done(uids.record(), renamed, MetadataRecords.process(fencing));
     }
 
     /** Begins to drop the shards of streams. */

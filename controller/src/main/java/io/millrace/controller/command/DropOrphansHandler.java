@@ -77,6 +77,11 @@ public final class DropOrphansHandler {
             }
 
             @Override
+            public List<Long> fencing(ProcessInfo.Fencing it) {
+                return List.of();
+            }
+
+            @Override
             public List<Long> resharding(ProcessInfo.Resharding it) {
                 return it.steps().stream()
                         .flatMap(step -> step.children().stream())

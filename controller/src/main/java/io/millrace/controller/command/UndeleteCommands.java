@@ -5,6 +5,8 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.InternalTopics;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.MetadataRecords;
+import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamMode;
 import io.millrace.proto.storage.v1.DeletedStreamCommand;
@@ -19,7 +21,7 @@ public final class UndeleteCommands {
     /** Returns a deletion that keeps the stream. */
     public static MetadataEntry keeping(MetadataEntry deletion) {
         return deletion.toBuilder()
-                .setFeatureLevel(FeatureLevels.UNDELETE)
+                .setFeatureLevel(Math.max(deletion.getFeatureLevel(), FeatureLevels.UNDELETE))
                 .setDeleteStream(deletion.getDeleteStream().toBuilder().setKeep(true))
                 .build();
     }
@@ -43,6 +45,20 @@ public final class UndeleteCommands {
                 .build();
     }
 
+    /** Returns the command that ends a {@link ProcessInfo.Fencing}. */
+    public static MetadataEntry fenced(long processId) {
+        return MetadataEntry.newBuilder()
+                .setFeatureLevel(FeatureLevels.FENCED_DELETIONS)
+                .setStreamFenced(processId)
+                .build();
+    }
+
+    static Outcome handleFenced(MetadataImage image, long processId) {
+        return image.processes().get(processId) instanceof ProcessInfo.Fencing
+                ? Outcome.done(MetadataRecords.processGone(processId))
+                : Outcome.UNCHANGED;
+    }
+
     static Outcome handlePurge(MetadataImage image, Stamp stamp, DeletedStreamCommand command) {
         List<StreamInfo> streams = matching(image, command);
         return streams.isEmpty() ? notFound(command) : DeleteStreamHandler.begin(image, stamp, streams);
@@ -62,6 +78,14 @@ public final class UndeleteCommands {
         if (image.stream(name).isPresent()) {
             return CommandRefusals.inUse(
                     "Stream " + name + " exists. Choose another name for the deleted one with --as.");
+        }
+        // A server with late metadata would take the name for that stream.
+        Optional<StreamInfo> unfenced = DeletedStreams.beingFenced(image).stream()
+                .filter(other -> (other.uid() == stream.uid()) != DeletedStreams.publicName(other).equals(name))
+                .findFirst();
+        if (unfenced.isPresent()) {
+            return CommandRefusals.inUse("The deletion of stream " + DeletedStreams.publicName(unfenced.get())
+                    + " has not reached all its replica groups yet. Try again.");
         }
         Optional<Outcome.Refused> refusal = (name.equals(command.getName())
                         ? Optional.<Outcome.Refused>empty()

@@ -71,7 +71,7 @@ public sealed interface DataGroupCommand {
         }
     }
 
-    /** Decides whether shards accept imports or the records of producers. */
+    /** Decides whether shards accept imports or the records of producers, and which metadata a server needs to serve them. */
     record Fence(List<Long> shardUids, ShardFence fence) implements DataGroupCommand {
         public Fence {
             shardUids = List.copyOf(shardUids);

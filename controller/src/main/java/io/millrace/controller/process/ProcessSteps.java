@@ -3,6 +3,7 @@ package io.millrace.controller.process;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MirrorStreams;
@@ -13,6 +14,7 @@ import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.PartitionChains;
+import io.millrace.controller.command.UndeleteCommands;
 import io.millrace.controller.process.PhaseWork.Call;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.ShardFence;
@@ -41,9 +43,23 @@ public final class ProcessSteps {
 
     private record Stepper(MetadataImage image) implements ProcessInfo.Visitor<PhaseWork> {
 
+        /** The deletion of the name's last stream may still be fencing it, and below feature level 10 it has not tried. */
         @Override
         public PhaseWork creating(ProcessInfo.Creating it) {
-            return new PhaseWork(opens(it.streamUid(), it.shards(), Map.of()), MetadataCommands.streamOpened(it.id()));
+            List<Call> calls = new ArrayList<>(opens(it.streamUid(), it.shards(), Map.of()));
+            image.stream(it.streamUid())
+                    .flatMap(stream -> DeletedStreams.lastNamed(image, stream.name()))
+                    .ifPresent(former -> calls.addAll(fences(former, it.id())));
+            return new PhaseWork(calls, MetadataCommands.streamOpened(it.id()));
+        }
+
+        @Override
+        public PhaseWork fencing(ProcessInfo.Fencing it) {
+            return new PhaseWork(
+                    image.stream(it.streamUid())
+                            .map(stream -> fences(stream, it.id()))
+                            .orElse(List.of()),
+                    UndeleteCommands.fenced(it.id()));
         }
 
         @Override
@@ -82,7 +98,7 @@ public final class ProcessSteps {
                 return new PhaseWork(List.of(), end);
             }
             if (it.steps().isEmpty()) {
-                return new PhaseWork(fences(stream), end);
+                return new PhaseWork(fences(stream, stream.mirror().getFenceEpoch()), end);
             }
             List<ReshardStep> across = it.steps().stream()
                     .filter(step -> step.onlyGroup(stream).isEmpty())
@@ -167,12 +183,13 @@ public final class ProcessSteps {
                     shards, ShardInfo::group, part -> new DataGroupCommand.Open(streamUid, part, predecessors, fence));
         }
 
-        private static List<Call> fences(StreamInfo stream) {
+        private static List<Call> fences(StreamInfo stream, long epoch) {
+            ShardFence fence = MirrorStreams.fence(stream).toBuilder().setEpoch(epoch).build();
             return calls(
                     stream.allShards(),
                     ShardInfo::group,
                     part -> new DataGroupCommand.Fence(
-                            part.stream().map(ShardInfo::uid).toList(), MirrorStreams.fence(stream)));
+                            part.stream().map(ShardInfo::uid).toList(), fence));
         }
 
         private static List<Call> drops(Collection<DroppedShard> shards) {

@@ -54,12 +54,15 @@ public final class StreamCatalog {
     /**
      * A shard by what the caller calls it.
      *
-     * @throws MillraceException RESOURCE_NOT_FOUND when stream or shard are unknown
+     * @throws MillraceException RESOURCE_NOT_FOUND when stream or shard are unknown, or as in {@link NameFences}
      */
     public ShardInfo shard(String streamName, String shardId) {
-        StreamInfo stream =
-                view.image().stream(streamName).orElseThrow(() -> Refusals.shardNotFound(streamName, shardId));
-        return stream.shard(parse(streamName, shardId)).orElseThrow(() -> Refusals.shardNotFound(streamName, shardId));
+        MetadataImage image = view.image();
+        ShardInfo shard = image.stream(streamName)
+                .flatMap(stream -> stream.shard(parse(streamName, shardId)))
+                .orElseThrow(() -> Refusals.shardNotFound(streamName, shardId));
+        NameFences.check(view, image, shard);
+        return shard;
     }
 
     /**

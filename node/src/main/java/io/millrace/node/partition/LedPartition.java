@@ -9,6 +9,7 @@ import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
+import io.millrace.node.catalog.NameFences;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
@@ -44,6 +45,7 @@ record LedPartition(
      * Looks up a partition in the latest metadata.
      *
      * @param orFollowed whether a follower will do, if it has a leader and keeps up with it
+     * @throws io.millrace.common.error.MillraceException as in {@link NameFences}
      */
     static LedPartition find(ClusterView view, String name, int number, int leaderEpoch, boolean orFollowed) {
         MetadataImage image = view.image();
@@ -83,6 +85,9 @@ record LedPartition(
             throw PartitionException.retry(
                     "partition " + number + " of stream " + name + " is moving to another replica group");
         }
+        info.lastLink()
+                .flatMap(link -> stream.shard(link.shard()))
+                .ifPresent(shard -> NameFences.check(view, image, shard));
         int epoch = image.leaderEpoch(stream.uid(), number, leadership.term());
         if (leaderEpoch >= 0 && leaderEpoch != epoch) {
             throw new PartitionException(

@@ -4,7 +4,7 @@ import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.StreamInfo;
 
 /**
- * What a shard remembers if it is or was part of a mirror stream.
+ * What a shard remembers if it is or was part of a mirror stream. The shard of a stream that was deleted has only the epoch.
  *
  * @param importsOnly true if it accepts imports and no other records, and false for the reverse
  * @param fenceEpoch the epoch of the fence that decided so

@@ -25,7 +25,7 @@ final class EntryDraft {
     private final int appends;
     private final long charged;
 
-    /** An append that stays out of the entry, because its data key is unavailable. */
+    /** An append that stays out of the entry, because its data key is unavailable or its stream was deleted. */
     private record Rejected(PendingAppend append, AppendOutcome.Refused reason) {}
 
     private EntryDraft(
@@ -60,8 +60,8 @@ final class EntryDraft {
                     }
                     block.add(plain);
                 }
-            } catch (MillraceException noKey) {
-                rejected.add(new Rejected(append, AppendOutcome.Refused.of(noKey)));
+            } catch (MillraceException refusal) {
+                rejected.add(new Rejected(append, AppendOutcome.Refused.of(refusal)));
             }
         }
         return new EntryDraft(blocks, steps, rejected, appends.size(), charged);

@@ -2,11 +2,16 @@ package io.millrace.node.write;
 
 import io.millrace.common.env.Environment;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.DeletedStreams;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.node.catalog.NameFences;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.state.ShardView;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -95,7 +100,7 @@ final class LedGroups implements AutoCloseable {
                 linger,
                 () -> view.image().cluster().featureLevel(),
                 shardUid -> replica.shard(shardUid)
-                        .flatMap(shard -> view.image().stream(shard.streamUid()))
+                        .flatMap(this::writableStream)
                         .map(stream -> keys.forWriting(stream, shardUid))
                         .orElse(null),
                 replies,
@@ -105,6 +110,17 @@ final class LedGroups implements AutoCloseable {
         thread.setDaemon(true);
         thread.start();
         return new Led(replica, replica.log().leadership().term(), batcher);
+    }
+
+    /** Every append passes this check in the term in which it is proposed, however long ago it was routed. */
+    private Optional<StreamInfo> writableStream(ShardView shard) {
+        MetadataImage image = view.image();
+        NameFences.check(image, shard);
+        Optional<StreamInfo> stream = image.stream(shard.streamUid());
+        if (stream.filter(StreamInfo::isDeleted).isPresent()) {
+            throw Refusals.streamNotFound(DeletedStreams.publicName(stream.get()));
+        }
+        return stream;
     }
 
     /**

@@ -12,7 +12,8 @@ interface ShardCiphers {
     /**
      * Returns the cipher for new blocks of a shard, or null if they are stored as they are.
      *
-     * @throws io.millrace.common.error.MillraceException if they must be encrypted, and the key is unavailable
+     * @throws io.millrace.common.error.MillraceException if the shard may not get new blocks, because its key is unavailable
+     *     or its stream was deleted
      */
     @Nullable BlockCipher of(long shardUid);
 }

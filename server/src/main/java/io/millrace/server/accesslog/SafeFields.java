@@ -42,7 +42,7 @@ final class SafeFields {
             DeletePolicyRequest name
             DeleteQueueRequest name
             DeleteSchemaRequest name
-            DeleteStreamRequest stream_name enforce_consumer_deletion
+            DeleteStreamRequest stream_name enforce_consumer_deletion stream_uid
             DeleteSubjectRequest subject version permanent
             DeleteTableRequest table_name
             DeliverySpec stream_name format schema_name role_arn

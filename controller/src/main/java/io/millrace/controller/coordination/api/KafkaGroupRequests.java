@@ -222,6 +222,7 @@ final class KafkaGroupRequests {
                 .map(offset -> KafkaOffsetState.newBuilder()
                         .setStreamUid(image.stream(offset.getTopicName())
                                 .map(StreamInfo::uid)
+                                .filter(uid -> !offset.hasStreamUid() || uid == offset.getStreamUid())
                                 .orElse(0L))
                         .setPartition(offset.getPartition())
                         .setOffset(offset.getOffset())

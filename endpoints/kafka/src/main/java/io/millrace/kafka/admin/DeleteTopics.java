@@ -79,6 +79,7 @@ final class DeleteTopics {
                         AdminServiceGrpc.getDeleteStreamMethod(),
                         DeleteStreamRequest.newBuilder()
                                 .setStreamName(topic.getName())
+                                .setStreamUid(topic.getStreamUid())
                                 .build()))
                 .thenCompose(begun -> request.finished(
                         "The deletion of topic " + topic.getName(),

@@ -11,6 +11,7 @@ import io.millrace.proto.api.v1.DescribeTopicsRequest;
 import io.millrace.proto.api.v1.KafkaGroupError;
 import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaMemberId;
+import io.millrace.proto.api.v1.KafkaOffset;
 import io.millrace.proto.api.v1.TopicServiceGrpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -92,6 +93,13 @@ public final class GroupCalls {
                 .setMemberId(memberId)
                 .setInstanceId(orEmpty(instanceId))
                 .build();
+    }
+
+    /** Returns an offset of a topic. With the topic's ID, the controller does not take another topic of its name for it. */
+    public static KafkaOffset.Builder offsetOf(TopicRef topic) {
+        KafkaOffset.Builder offset = KafkaOffset.newBuilder().setTopicName(topic.name());
+        topic.streamUid().ifPresent(offset::setStreamUid);
+        return offset;
     }
 
     static String orEmpty(@Nullable String text) {

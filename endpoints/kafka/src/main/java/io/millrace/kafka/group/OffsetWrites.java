@@ -54,12 +54,11 @@ final class OffsetWrites {
                 results.partitions().add(result);
                 if (error == Errors.NONE) {
                     sent.add(result);
-                    commit.addOffsetsBuilder()
-                            .setTopicName(named.name())
+                    commit.addOffsets(GroupCalls.offsetOf(named)
                             .setPartition(partition.partitionIndex())
                             .setOffset(partition.committedOffset())
                             .setLeaderEpoch(partition.committedLeaderEpoch())
-                            .setMetadata(GroupCalls.orEmpty(partition.committedMetadata()));
+                            .setMetadata(GroupCalls.orEmpty(partition.committedMetadata())));
                 }
             }
         }

@@ -82,12 +82,11 @@ final class TransactionOffsets {
                 results.partitions().add(result);
                 if (error == Errors.NONE) {
                     sent.add(result);
-                    commit.addOffsetsBuilder()
-                            .setTopicName(named.name())
+                    commit.addOffsets(GroupCalls.offsetOf(named)
                             .setPartition(partition.partitionIndex())
                             .setOffset(partition.committedOffset())
                             .setLeaderEpoch(partition.committedLeaderEpoch())
-                            .setMetadata(Objects.requireNonNullElse(partition.committedMetadata(), ""));
+                            .setMetadata(Objects.requireNonNullElse(partition.committedMetadata(), "")));
                 }
             }
         }

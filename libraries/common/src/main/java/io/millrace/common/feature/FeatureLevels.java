@@ -272,6 +272,12 @@ public final class FeatureLevels {
     /** A shard rejects a later batch of an unknown Kafka producer, even if it may have forgotten that producer. */
     public static final int FIRST_SEQUENCES = 10;
 
+    /** A deletion fences the shards of a stream that is kept, and can name the stream's UID. */
+    public static final int FENCED_DELETIONS = 10;
+
+    /** A transaction lists the partitions and groups that its producer has added, and remembers an abort in its epoch. */
+    public static final int TRANSACTION_SCOPES = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 

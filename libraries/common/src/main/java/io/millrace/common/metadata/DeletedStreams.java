@@ -2,6 +2,7 @@ package io.millrace.common.metadata;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The streams that users have deleted, and whose records are still kept (ADR 0124). Each has the reserved name
@@ -36,7 +37,22 @@ public final class DeletedStreams {
                 .toList();
     }
 
-    /** Returns those of them that had a name. */
+    /** Returns the last one that had a name, even if it is being purged. */
+    public static Optional<StreamInfo> lastNamed(MetadataImage image, String name) {
+        return image.streams().tailMap(MARK).values().stream()
+                .filter(stream -> publicName(stream).equals(name))
+                .reduce((earlier, later) -> later);
+    }
+
+    /** Returns those whose shards are not all fenced yet. */
+    public static List<StreamInfo> beingFenced(MetadataImage image) {
+        return image.processes().values().stream()
+                .filter(ProcessInfo.Fencing.class::isInstance)
+                .flatMap(process -> image.stream(process.streamUid()).stream())
+                .toList();
+    }
+
+    /** Returns the kept ones that had a name. */
     public static List<StreamInfo> named(MetadataImage image, String name) {
         return kept(image).stream()
                 .filter(stream -> publicName(stream).equals(name))

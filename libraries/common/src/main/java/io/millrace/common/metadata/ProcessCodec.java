@@ -9,6 +9,7 @@ import io.millrace.common.metadata.ProcessInfo.ReshardPhase;
 import io.millrace.proto.storage.v1.CreatingProcess;
 import io.millrace.proto.storage.v1.DeletingProcess;
 import io.millrace.proto.storage.v1.DroppingProcess;
+import io.millrace.proto.storage.v1.FencingProcess;
 import io.millrace.proto.storage.v1.MovingProcess;
 import io.millrace.proto.storage.v1.ProcessState;
 import io.millrace.proto.storage.v1.ReshardStep;
@@ -40,6 +41,7 @@ final class ProcessCodec {
                 new ProcessInfo.Creating(
                         id, stream, started, shards(state.getCreating().getShardsList()));
             case DELETING -> new ProcessInfo.Deleting(id, stream, started);
+            case FENCING -> new ProcessInfo.Fencing(id, stream, started);
             case RESHARDING -> resharding(state, state.getResharding());
             case DROPPING ->
                 new ProcessInfo.Dropping(
@@ -99,6 +101,11 @@ final class ProcessCodec {
         @Override
         public ProcessState.Builder deleting(ProcessInfo.Deleting it) {
             return ProcessState.newBuilder().setDeleting(DeletingProcess.getDefaultInstance());
+        }
+
+        @Override
+        public ProcessState.Builder fencing(ProcessInfo.Fencing it) {
+            return ProcessState.newBuilder().setFencing(FencingProcess.getDefaultInstance());
         }
 
         @Override

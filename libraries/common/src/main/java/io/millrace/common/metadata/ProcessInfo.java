@@ -48,6 +48,14 @@ public sealed interface ProcessInfo {
         }
     }
 
+    /** Fences the shards of a deleted stream that is kept, so that no server with late metadata serves them under its name. */
+    record Fencing(long id, long streamUid, long startedMillis) implements ProcessInfo {
+        @Override
+        public <T> T accept(Visitor<T> visitor) {
+            return visitor.fencing(this);
+        }
+    }
+
     /**
      * Seals shards and opens their children, in rounds. A step whose parents and children are all in one group is one
      * log entry there; else all parents are sealed first, then the children are opened (INV-5). The image changes at
@@ -186,6 +194,8 @@ public sealed interface ProcessInfo {
         T creating(Creating it);
 
         T deleting(Deleting it);
+
+        T fencing(Fencing it);
 
         T resharding(Resharding it);
 

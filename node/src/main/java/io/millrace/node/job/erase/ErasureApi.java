@@ -13,6 +13,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
+import io.millrace.node.catalog.NameFences;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.peer.Origin;
@@ -76,9 +77,14 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
         ClusterView view = context.view();
         view.image().cluster().require(FeatureLevels.COMPACTION, "erasures");
         var unused = new ErasedKeys(request.getKeysList());
+        MetadataImage image = view.image();
         NavigableMap<Long, StreamInfo> streams = streams(request.getStreamName());
         if (streams.isEmpty()) {
             throw Refusals.streamNotFound(request.getStreamName());
+        }
+        if (request.getContinuation().isEmpty()) {
+            // Later steps go on only with older streams, so this one must be the newest of its name.
+            streams.lastEntry().getValue().allShards().forEach(shard -> NameFences.check(view, image, shard));
         }
         ErasureState state = state(request, streams.navigableKeySet());
         StreamInfo stream = Objects.requireNonNull(streams.get(state.getStreamUid()));

@@ -114,6 +114,11 @@ public record ShardCorrections(List<Long> drop, List<Long> reopen, List<Missing>
         }
 
         @Override
+        public Processes fencing(ProcessInfo.Fencing it) {
+            return this;
+        }
+
+        @Override
         public Processes resharding(ProcessInfo.Resharding it) {
             for (ProcessInfo.ReshardStep step : it.steps()) {
                 step.children()
