@@ -3,12 +3,16 @@ package io.millrace.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.proto.api.v1.AbortTransactionRequest;
 import io.millrace.proto.api.v1.AddPartitionsToTransactionRequest;
 import io.millrace.proto.api.v1.CommitOffsetsInTransactionRequest;
+import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
+import io.millrace.proto.api.v1.DeleteStreamRequest;
 import io.millrace.proto.api.v1.EndTransactionRequest;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
 import io.millrace.proto.api.v1.FetchOffsetsResponse;
@@ -16,11 +20,16 @@ import io.millrace.proto.api.v1.InitTransactionsRequest;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.KafkaOffset;
 import io.millrace.proto.api.v1.ListTransactionsRequest;
+import io.millrace.proto.api.v1.RequestOrder;
 import io.millrace.proto.api.v1.TransactionDescription;
 import io.millrace.proto.api.v1.TransactionPartition;
 import io.millrace.proto.api.v1.TransactionResponse;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
 import io.millrace.proto.api.v1.TransactionalProducer;
+import io.millrace.proto.internal.v1.JoinTransactionRequest;
+import io.millrace.proto.internal.v1.JoinTransactionResponse;
+import io.millrace.proto.storage.v1.RequestPosition;
+import io.millrace.proto.storage.v1.TransactionState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,6 +90,87 @@ class TransactionApiTest {
     }
 
     @Test
+    void lateWritesAreRecognizedBeforeTheUpgradeIsFinalizedAndNothingNewIsStored() throws IOException {
+        cluster.madeAtLevel(FeatureLevels.TRANSACTION_SCOPES - 1).ready();
+        createStream();
+        TransactionalProducer producer = TransactionalProducer.newBuilder()
+                .setTransactionalId("app")
+                .setProducerId(init("app", Duration.ofHours(1)).getProducerId())
+                .setOrder(RequestOrder.newBuilder().setConnectionMicros(2).setSequence(1))
+                .build();
+        add(producer);
+        assertThat(join(producer, 1).getUnconfirmedAbort()).isZero();
+        assertThat(transactions()
+                        .endTransaction(EndTransactionRequest.newBuilder().setProducer(producer).build())
+                        .hasError())
+                .isFalse();
+        add(producer);
+
+        assertThat(join(producer, 1).getUnconfirmedAbort()).as("another connection").isPositive();
+        assertThat(join(producer, 2).getUnconfirmedAbort()).as("that of the abort").isZero();
+        TransactionState stored = cluster.controllers
+                .get(0)
+                .stateMachine()
+                .coordination()
+                .transactions()
+                .find("app")
+                .orElseThrow();
+        assertThat(stored.hasScope()).isFalse();
+        assertThat(stored.getLastAbort()).isZero();
+    }
+
+    @Test
+    void aUidKeepsAnOffsetAndADeletionFromAnotherStreamOfTheName() throws IOException {
+        cluster.madeAtLevel(FeatureLevels.FENCED_DELETIONS - 1).ready();
+        createStream();
+        long former = cluster.controllers.get(0).image().stream("s").orElseThrow().uid() - 1;
+
+        assertThat(KafkaGroupServiceGrpc.newBlockingStub(cluster.channel(cluster.endpoint("c1")))
+                        .commitOffsets(CommitOffsetsRequest.newBuilder()
+                                .setGroupName("g")
+                                .setGeneration(-1)
+                                .addOffsets(KafkaOffset.newBuilder().setTopicName("s").setStreamUid(former))
+                                .addOffsets(KafkaOffset.newBuilder().setTopicName("s").setStreamUid(former + 1))
+                                .build())
+                        .getResultsList())
+                .containsExactly("UNKNOWN_TOPIC_OR_PARTITION", "NONE");
+        DeleteStreamRequest late =
+                DeleteStreamRequest.newBuilder().setStreamName("s").setStreamUid(former).build();
+        assertThat(GrpcErrors.fromStatus(catchThrowable(() -> cluster.admin(1).deleteStream(late))))
+                .hasMessageContaining("not found");
+    }
+
+    private void createStream() {
+        var unused = cluster.admin(1)
+                .createStream(CreateStreamRequest.newBuilder()
+                        .setStreamName("s")
+                        .setShardCount(1)
+                        .build());
+    }
+
+    private void add(TransactionalProducer producer) {
+        assertThat(transactions()
+                        .addPartitionsToTransaction(AddPartitionsToTransactionRequest.newBuilder()
+                                .setProducer(producer)
+                                .addPartitions(TransactionPartition.newBuilder().setTopicName("s"))
+                                .build())
+                        .getResultsList())
+                .containsExactly("NONE");
+    }
+
+    /** Asks as the leader of the partition does, for a write on a connection. */
+    private JoinTransactionResponse join(TransactionalProducer producer, long connection) {
+        StreamInfo stream = cluster.controllers.get(0).image().stream("s").orElseThrow();
+        return cluster.internal(1)
+                .joinTransaction(JoinTransactionRequest.newBuilder()
+                        .setTransactionalId(producer.getTransactionalId())
+                        .setProducerId(producer.getProducerId())
+                        .setGroup(stream.allShards().iterator().next().group().value())
+                        .setPosition(RequestPosition.newBuilder().setConnectionMicros(connection).setSequence(1))
+                        .build());
+    }
+
+    @Test
     void invalidIdsAndTimeoutsAreRejected() throws IOException {
         cluster.ready();
         for (String id : List.of("", "two\nlines", "x".repeat(256), "millrace.group/g/s/0")) {
@@ -92,11 +182,7 @@ class TransactionApiTest {
     @Test
     void anOpenTransactionIsListedAndMeasuredUntilAnOperatorAbortsIt() throws IOException {
         cluster.ready();
-        var unused = cluster.admin(1)
-                .createStream(CreateStreamRequest.newBuilder()
-                        .setStreamName("s")
-                        .setShardCount(1)
-                        .build());
+        createStream();
         TransactionalProducer producer = TransactionalProducer.newBuilder()
                 .setTransactionalId("app")
                 .setProducerId(init("app", Duration.ofHours(1)).getProducerId())
@@ -111,13 +197,7 @@ class TransactionApiTest {
                                 .build())
                         .getResultsList())
                 .containsExactly("NONE");
-        assertThat(transactions()
-                        .addPartitionsToTransaction(AddPartitionsToTransactionRequest.newBuilder()
-                                .setProducer(producer)
-                                .addPartitions(TransactionPartition.newBuilder().setTopicName("s"))
-                                .build())
-                        .getResultsList())
-                .containsExactly("NONE");
+        add(producer);
         cluster.env.runFor(Duration.ofSeconds(2));
 
         assertThat(stableOffsets().getUnstableCount()).isOne();

@@ -25,11 +25,8 @@ public final class ControllerTransactions implements TransactionCoordinator {
     }
 
     @Override
-    public CompletableFuture<Long> join(JoinTransactionRequest request) {
-        return controllers
-                .<JoinTransactionResponse>call(
-                        (channel, observer) -> stub(channel).joinTransaction(request, observer), TIMEOUT)
-                .thenApply(JoinTransactionResponse::getNumber);
+    public CompletableFuture<JoinTransactionResponse> join(JoinTransactionRequest request) {
+        return controllers.call((channel, observer) -> stub(channel).joinTransaction(request, observer), TIMEOUT);
     }
 
     @Override

@@ -39,7 +39,7 @@ final class AppendCall implements StreamObserver<AppendBatchesRequest> {
 
     private final ServingContext context;
     private final Lookups lookups;
-    private final BatchWriter writer;
+    private final BatchWriter.Connection writer;
     private final ResumingProducers resuming = new ResumingProducers();
     private final Executor retries;
     private final ServerCallStreamObserver<AppendBatchesResponse> call;
@@ -62,7 +62,7 @@ final class AppendCall implements StreamObserver<AppendBatchesRequest> {
             ServerCallStreamObserver<AppendBatchesResponse> call) {
         this.context = context;
         this.lookups = lookups;
-        this.writer = writer;
+        this.writer = writer.connect();
         this.retries = retries;
         this.call = call;
     }

@@ -42,7 +42,7 @@ final class AppendRequest {
 
     /** @param onDone runs once, on any thread, when every batch has its result */
     AppendRequest(
-            ServingContext context, BatchWriter writer, ResumingProducers resuming, int batches, Runnable onDone) {
+            ServingContext context, BatchWriter.Connection writer, ResumingProducers resuming, int batches, Runnable onDone) {
         this.context = context;
         this.resuming = resuming;
         this.onDone = onDone;
@@ -122,7 +122,7 @@ final class AppendRequest {
         }
         throttle = appends.debt().compareTo(MAX_THROTTLE) > 0 ? MAX_THROTTLE : appends.debt();
         countDown();
-        return appends.joinTransactions();
+        return appends.joinTransactions(message.hasOrder() ? Optional.of(message.getOrder()) : Optional.empty());
     }
 
     /** Producers retry after this error, so they can be switched to a mirror stream before it is promoted. */

@@ -83,6 +83,7 @@ final class BatchChecks {
         int count = batch.count();
         return new CheckedBatch(
                 partition.stream(),
+                partition.info().number(),
                 shard,
                 batch.isTransactional() ? encoded.claiming(claim(batch)) : encoded,
                 count,

@@ -1,16 +1,20 @@
 package io.millrace.node.write;
 
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.AppendOutcome;
+import io.millrace.node.shard.TransactionId;
 import io.millrace.node.throttle.DiskGuard;
+import io.millrace.proto.api.v1.RequestOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,17 +39,40 @@ public final class BatchWriter {
         this.disks = disks;
     }
 
-    /** Begins the appends of one request. */
-    public Appends begin() {
-        return new Appends();
+    /** Begins the appends of one connection. */
+    public Connection connect() {
+        return new Connection();
     }
+
+    /** The requests of one client connection, in order. */
+    public final class Connection {
+        private final VerifiedJoins verified = new VerifiedJoins(transactions);
+
+        private Connection() {}
+
+        /** Begins the appends of one request. */
+        public Appends begin() {
+            return new Appends(verified);
+        }
+    }
+
+    private record Claimant(GroupId group, TransactionClaim claim) {}
+
+    private record Unverified(CheckedBatch batch, Consumer<AppendOutcome> callback) {}
 
     /** The appends of one request that have not been queued yet. One thread at a time. */
     public final class Appends {
         private final Map<GroupId, List<PendingAppend>> waiting = new HashMap<>();
+
+        /** The batches whose transactions must have added their partitions. */
+        private final Map<Claimant, List<Unverified>> unverified = new LinkedHashMap<>(0);
+
+        private final VerifiedJoins verified;
         private Duration debt = Duration.ZERO;
 
-        private Appends() {}
+        private Appends(VerifiedJoins verified) {
+            this.verified = verified;
+        }
 
         /**
          * Adds a batch and charges it to its shard.
@@ -65,8 +92,18 @@ public final class BatchWriter {
                 owe(owed);
             }
             context.loads().accepted(batch.stream(), shard, batch.payloadBytes(), batch.records(), batch.samples());
-            waiting.computeIfAbsent(shard.group(), group -> new ArrayList<>())
-                    .add(new PendingAppend.OfBlock(batch.block(), callback::accept));
+            TransactionClaim claim = batch.block().claim();
+            if (claim == null || claim.mayAdd()) {
+                enqueue(shard.group(), batch.block(), callback);
+            } else {
+                unverified
+                        .computeIfAbsent(new Claimant(shard.group(), claim), key -> new ArrayList<>())
+                        .add(new Unverified(batch, callback));
+            }
+        }
+
+        private void enqueue(GroupId group, EncodedBlock block, Consumer<AppendOutcome> callback) {
+            waiting.computeIfAbsent(group, any -> new ArrayList<>()).add(new PendingAppend.OfBlock(block, callback::accept));
         }
 
         private void owe(Duration pause) {
@@ -76,13 +113,32 @@ public final class BatchWriter {
         /**
          * Finds the transactions of the batches, which must be complete before {@link #submit}. The future never fails, and is
          * already complete unless the coordinator has to be asked.
+         *
+         * @param order that of the connection's last transaction request, if the caller has stated it
          */
-        public CompletableFuture<Void> joinTransactions() {
-            return CompletableFuture.allOf(waiting.entrySet().stream()
+        public CompletableFuture<Void> joinTransactions(Optional<RequestOrder> order) {
+            CompletableFuture<Void> joined = CompletableFuture.allOf(waiting.entrySet().stream()
                     .map(group -> transactions
                             .resolve(group.getKey(), group.getValue())
                             .thenAccept(group::setValue))
                     .toArray(CompletableFuture<?>[]::new));
+            for (Map.Entry<Claimant, List<Unverified>> claimed : unverified.entrySet()) {
+                GroupId group = claimed.getKey().group();
+                List<Unverified> batches = claimed.getValue();
+                List<CompletableFuture<TransactionId>> ids = verified.join(
+                        group, claimed.getKey().claim(), batches.stream().map(Unverified::batch).toList(), order);
+                for (int i = 0; i < ids.size(); i++) {
+                    Unverified next = batches.get(i);
+                    CompletableFuture<TransactionId> id = ids.get(i);
+                    joined = joined.thenCompose(earlier -> id.thenAccept(
+                                    found -> enqueue(group, next.batch().block().in(found), next.callback()))
+                            .exceptionally(failure -> {
+                                next.callback().accept(AppendOutcome.Refused.of(GrpcErrors.fromStatus(failure)));
+                                return null;
+                            }));
+                }
+            }
+            return joined;
         }
 
         /** Returns how long it takes until the shards' rates and the disks allow the next request. */

@@ -12,6 +12,7 @@ import io.millrace.node.load.LoadSample;
  */
 public record CheckedBatch(
         StreamInfo stream,
+        int partition,
         ShardInfo shard,
         EncodedBlock block,
         int records,

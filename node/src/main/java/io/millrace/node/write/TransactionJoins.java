@@ -11,6 +11,7 @@ import io.millrace.node.cluster.TransactionCoordinator;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.TransactionId;
 import io.millrace.proto.internal.v1.JoinTransactionRequest;
+import io.millrace.proto.internal.v1.JoinTransactionResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -75,37 +76,40 @@ final class TransactionJoins {
         return accepted;
     }
 
-    /**
-     * Returns the transaction, at once if it is open in the group. The future fails with the coordinator's rejection, or with
-     * CONCURRENT_TRANSACTIONS if a retry may succeed.
-     */
+    /** Returns the transaction, at once if it is open in the group. The future fails as that of {@link #ask} does. */
     private CompletableFuture<TransactionId> join(GroupId group, TransactionClaim claim) {
-        Optional<TransactionId> open = view.replica(group)
+        return open(group, claim)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> ask(request(group, claim).build()).thenApply(found -> claim.numbered(found.getNumber())));
+    }
+
+    /** Returns the transaction of the claim's epoch that is open in a group. */
+    Optional<TransactionId> open(GroupId group, TransactionClaim claim) {
+        return view.replica(group)
                 .flatMap(replica -> replica.transactions().of(claim.producerId()))
                 .filter(id -> id.epoch() == claim.epoch());
-        if (open.isPresent()) {
-            return CompletableFuture.completedFuture(open.get());
-        }
+    }
+
+    static JoinTransactionRequest.Builder request(GroupId group, TransactionClaim claim) {
+        return JoinTransactionRequest.newBuilder()
+                .setTransactionalId(claim.transactionalId())
+                .setProducerId(claim.producerId())
+                .setEpoch(claim.epoch())
+                .setGroup(group.value())
+                .setMayAdd(claim.mayAdd());
+    }
+
+    /** Asks the coordinator. The future fails with its rejection, or with CONCURRENT_TRANSACTIONS if a retry may succeed. */
+    CompletableFuture<JoinTransactionResponse> ask(JoinTransactionRequest request) {
         if (!view.image().cluster().allows(FeatureLevels.TRANSACTIONS)) {
             return CompletableFuture.failedFuture(new MillraceException(
                     ErrorCode.UNSUPPORTED,
                     "Transactions need feature level " + FeatureLevels.TRANSACTIONS
                             + ". Upgrade all servers, then run 'millrace cluster finalize-upgrade'."));
         }
-        return coordinator
-                .join(JoinTransactionRequest.newBuilder()
-                        .setTransactionalId(claim.transactionalId())
-                        .setProducerId(claim.producerId())
-                        .setEpoch(claim.epoch())
-                        .setGroup(group.value())
-                        .setMayAdd(claim.mayAdd())
-                        .build())
-                .handle((number, failure) -> {
-                    if (failure != null) {
-                        throw rejection(GrpcErrors.fromStatus(failure));
-                    }
-                    return new TransactionId(number, claim.producerId(), claim.epoch());
-                });
+        return coordinator.join(request).exceptionally(failure -> {
+            throw rejection(GrpcErrors.fromStatus(failure));
+        });
     }
 
     /** The coordinator's own errors, such as NOT_LEADER, would tell the producer something wrong about the shard. */

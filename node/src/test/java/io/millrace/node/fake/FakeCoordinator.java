@@ -2,6 +2,7 @@ package io.millrace.node.fake;
 
 import io.millrace.node.cluster.TransactionCoordinator;
 import io.millrace.proto.internal.v1.JoinTransactionRequest;
+import io.millrace.proto.internal.v1.JoinTransactionResponse;
 import io.millrace.proto.internal.v1.ReportTransactionsRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,13 +12,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class FakeCoordinator implements TransactionCoordinator {
 
     /** A call that waits for its response. */
-    public record Join(JoinTransactionRequest request, CompletableFuture<Long> response) {}
+    public record Join(JoinTransactionRequest request, CompletableFuture<JoinTransactionResponse> response) {}
 
     public final List<Join> joins = new CopyOnWriteArrayList<>();
     public final List<ReportTransactionsRequest> reports = new CopyOnWriteArrayList<>();
 
     @Override
-    public CompletableFuture<Long> join(JoinTransactionRequest request) {
+    public CompletableFuture<JoinTransactionResponse> join(JoinTransactionRequest request) {
         Join join = new Join(request, new CompletableFuture<>());
         joins.add(join);
         return join.response();

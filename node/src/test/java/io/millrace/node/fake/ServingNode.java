@@ -37,6 +37,7 @@ public final class ServingNode implements AutoCloseable {
     public final FakeCluster cluster;
     public final CollectorRegistry registry = new CollectorRegistry();
     public final List<Long> drained = new CopyOnWriteArrayList<>();
+    public final FakeCoordinator coordinator = new FakeCoordinator();
     public final LateNews news;
     public final DataPlane plane;
     private final Server server;
@@ -57,7 +58,7 @@ public final class ServingNode implements AutoCloseable {
                 toOthers,
                 news,
                 report -> drained.addAll(report.drained()),
-                new FakeCoordinator(),
+                coordinator,
                 MasterKeys.ofKeyring(() -> List.of("the passphrase of the tests"), env.random("keyring")),
                 RemoteBlocks.NONE,
                 registry);

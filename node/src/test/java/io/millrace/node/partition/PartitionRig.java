@@ -95,6 +95,7 @@ final class PartitionRig implements AutoCloseable {
         String name = InProcessServerBuilder.generateName();
         server = InProcessServerBuilder.forName(name)
                 .addService(node.plane.partitionService())
+                .addService(node.plane.erasureService())
                 .build()
                 .start();
         channel = InProcessChannelBuilder.forName(name).build();
@@ -217,10 +218,14 @@ final class PartitionRig implements AutoCloseable {
     }
 
     void send(PartitionBatch.Builder... batches) {
-        appends.onNext(AppendBatchesRequest.newBuilder()
+        send(AppendBatchesRequest.newBuilder()
                 .addAllBatches(
                         Stream.of(batches).map(PartitionBatch.Builder::build).toList())
                 .build());
+    }
+
+    void send(AppendBatchesRequest request) {
+        appends.onNext(request);
     }
 
     boolean hasResponse() {

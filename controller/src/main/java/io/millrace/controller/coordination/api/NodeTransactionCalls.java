@@ -3,14 +3,17 @@ package io.millrace.controller.coordination.api;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.controller.coordination.kafkastate.GroupException;
 import io.millrace.controller.coordination.transactionstate.TransactionRejections;
+import io.millrace.controller.coordination.transactionstate.TransactionScopes;
 import io.millrace.proto.internal.v1.JoinTransactionRequest;
 import io.millrace.proto.internal.v1.JoinTransactionResponse;
 import io.millrace.proto.internal.v1.ReportTransactionsRequest;
 import io.millrace.proto.internal.v1.ReportTransactionsResponse;
 import io.millrace.proto.storage.v1.TransactionAddition;
 import io.millrace.proto.storage.v1.TransactionCommand;
+import io.millrace.proto.storage.v1.TransactionState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 
 /** Serves the calls that the leaders of replica groups make to the transaction coordinator. Thread-safe. */
 public final class NodeTransactionCalls {
@@ -34,13 +37,25 @@ public final class NodeTransactionCalls {
                     TransactionApi.requireLevel(backend);
                     return coordinator.submit(command);
                 })
-                .thenApply(result -> JoinTransactionResponse.newBuilder()
-                        .setNumber(result.state().getNumber())
-                        .build())
+                .thenApply(result -> response(request, result.state()))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         GrpcErrors.unwrap(failure) instanceof GroupException rejection
                                 ? TransactionRejections.asError(rejection)
                                 : failure));
+    }
+
+    private static JoinTransactionResponse response(JoinTransactionRequest request, TransactionState open) {
+        JoinTransactionResponse.Builder response = JoinTransactionResponse.newBuilder().setNumber(open.getNumber());
+        BiPredicate<String, Integer> allowed = TransactionScopes.allowedPartitions(open);
+        for (int i = 0; i < request.getPartitionsCount(); i++) {
+            if (!allowed.test(request.getPartitions(i).getTopic(), request.getPartitions(i).getPartition())) {
+                response.addNotAdded(i);
+            }
+        }
+        if (request.hasPosition()) {
+            response.setUnconfirmedAbort(TransactionScopes.unconfirmedAbort(open, request.getPosition()));
+        }
+        return response.build();
     }
 
     /** Aborts those of the reported transactions that would otherwise stay open. */

@@ -10,6 +10,9 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
+import io.millrace.controller.coordination.transactionstate.TransactionRejections;
+import io.millrace.controller.coordination.transactionstate.TransactionResult;
+import io.millrace.controller.coordination.transactionstate.TransactionScopes;
 import io.millrace.controller.coordination.transactionstate.Transactions;
 import io.millrace.proto.api.v1.AbortTransactionRequest;
 import io.millrace.proto.api.v1.AddOffsetsToTransactionRequest;
@@ -72,7 +75,7 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
     private CompletableFuture<TransactionResponse> add(AddPartitionsToTransactionRequest request) {
         List<Optional<Integer>> groups = TransactionRequests.groups(request, backend.image());
         TransactionCommand command = TransactionRequests.add(
-                request.getProducer(), groups.stream().flatMap(Optional::stream).toList());
+                request, groups.stream().flatMap(Optional::stream).toList(), backend.image());
         if (groups.contains(Optional.<Integer>empty())) {
             TransactionResponse.Builder response = TransactionResponse.newBuilder();
             groups.forEach(group -> response.addResults(
@@ -93,7 +96,7 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
                 TransactionServiceGrpc.getAddOffsetsToTransactionMethod(),
                 request,
                 caller,
-                () -> submit(TransactionRequests.add(request.getProducer(), List.of())));
+                () -> submit(TransactionRequests.add(request, backend.image())));
     }
 
     @Override
@@ -103,7 +106,28 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
                 TransactionServiceGrpc.getCommitOffsetsInTransactionMethod(),
                 request,
                 caller,
-                () -> submit(TransactionRequests.offsets(request, backend.image())));
+                () -> commitOffsets(request));
+    }
+
+    /** The check and the submission are one step of the coordinator, so no later transaction can begin in between. */
+    private CompletableFuture<TransactionResponse> commitOffsets(CommitOffsetsInTransactionRequest request) {
+        TransactionCommand command = TransactionRequests.offsets(request, backend.image());
+        return backend.askTransactions(coordinator -> backend.state()
+                .transactions()
+                .find(command.getTransactionalId())
+                .filter(state -> request.hasConfirmedAbort() && !request.getMayBegin())
+                .flatMap(state -> unconfirmed(state, command, request.getConfirmedAbort()))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> coordinator.submit(command).thenApply(TransactionApi::response)));
+    }
+
+    private static Optional<TransactionResponse> unconfirmed(TransactionState state, TransactionCommand command, long confirmed) {
+        long abort = TransactionScopes.unconfirmedAbort(state, command.getPosition());
+        return abort <= confirmed
+                ? Optional.empty()
+                : Optional.of(rejected(TransactionRejections.unconfirmed(state)).toBuilder()
+                        .setUnconfirmedAbort(abort)
+                        .build());
     }
 
     @Override
@@ -190,14 +214,17 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
     }
 
     private CompletableFuture<TransactionResponse> submit(TransactionCommand command) {
-        return backend.askTransactions(coordinator -> coordinator.submit(command))
-                .thenApply(result -> TransactionResponse.newBuilder()
+        return backend.askTransactions(coordinator -> coordinator.submit(command)).thenApply(TransactionApi::response);
+    }
+
+    private static TransactionResponse response(TransactionResult result) {
+        return TransactionResponse.newBuilder()
                         .setProducerId(result.state().getProducerId())
                         .setEpoch(result.state().getEpoch())
                         .addAllResults(result.command().offsets().stream()
                                 .map(GroupError::name)
                                 .toList())
-                        .build());
+                        .build();
     }
 
     /** Runs a producer's request, and turns a rejection by the protocol into a response. */

@@ -1,10 +1,13 @@
 package io.millrace.controller.coordination.api;
 
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.Partitions;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.controller.coordination.transactionstate.TransactionLimits;
+import io.millrace.controller.coordination.transactionstate.TransactionScopes;
+import io.millrace.proto.api.v1.AddOffsetsToTransactionRequest;
 import io.millrace.proto.api.v1.AddPartitionsToTransactionRequest;
 import io.millrace.proto.api.v1.CommitOffsetsInTransactionRequest;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
@@ -16,6 +19,7 @@ import io.millrace.proto.storage.v1.TransactionAddition;
 import io.millrace.proto.storage.v1.TransactionCommand;
 import io.millrace.proto.storage.v1.TransactionEnd;
 import io.millrace.proto.storage.v1.TransactionOffsetCommit;
+import io.millrace.proto.storage.v1.TransactionScope;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -51,10 +55,27 @@ final class TransactionRequests {
                 .toList();
     }
 
-    static TransactionCommand add(TransactionalProducer producer, Collection<Integer> groups) {
-        return command(producer, true)
-                .setAdd(TransactionAddition.newBuilder().addAllReplicaGroups(new TreeSet<>(groups)))
-                .build();
+    /** @param groups the replica groups of the request's partitions */
+    static TransactionCommand add(
+            AddPartitionsToTransactionRequest request, Collection<Integer> groups, MetadataImage image) {
+        TransactionScope.Builder scope = TransactionScope.newBuilder();
+        request.getPartitionsList()
+                .forEach(added -> scope.addTopicsBuilder().setName(added.getTopicName())
+                        .addPartitions(added.getPartition()));
+        return add(request.getProducer(), groups, scope, image);
+    }
+
+    static TransactionCommand add(AddOffsetsToTransactionRequest request, MetadataImage image) {
+        return add(request.getProducer(), List.of(), TransactionScope.newBuilder().addGroups(request.getGroupName()), image);
+    }
+
+    private static TransactionCommand add(
+            TransactionalProducer producer, Collection<Integer> groups, TransactionScope.Builder scope, MetadataImage image) {
+        TransactionAddition.Builder addition = TransactionAddition.newBuilder().addAllReplicaGroups(new TreeSet<>(groups));
+        if (image.cluster().allows(FeatureLevels.TRANSACTION_SCOPES)) {
+            TransactionScopes.union(scope.build(), TransactionScope.getDefaultInstance()).ifPresent(addition::setScope);
+        }
+        return command(producer, true).setAdd(addition).build();
     }
 
     static TransactionCommand offsets(CommitOffsetsInTransactionRequest request, MetadataImage image) {

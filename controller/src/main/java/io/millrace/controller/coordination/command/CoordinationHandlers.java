@@ -69,7 +69,9 @@ public final class CoordinationHandlers {
             return FeatureLevels.MIRROR_STREAMS;
         }
         if (command.hasTransactions()) {
-            return FeatureLevels.TRANSACTIONS;
+            return command.getTransactions().getCommandsList().stream().anyMatch(it -> it.getAdd().hasScope())
+                    ? FeatureLevels.TRANSACTION_SCOPES
+                    : FeatureLevels.TRANSACTIONS;
         }
         if (!command.getJoinGroup().getCreator().isEmpty()
                 || !command.getTable().getCreate().getCreator().isEmpty()

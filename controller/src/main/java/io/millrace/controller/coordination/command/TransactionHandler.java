@@ -9,6 +9,7 @@ import static io.millrace.proto.storage.v1.TransactionPhase.TRANSACTION_ENDING;
 import static io.millrace.proto.storage.v1.TransactionPhase.TRANSACTION_IDLE;
 import static io.millrace.proto.storage.v1.TransactionPhase.TRANSACTION_OPEN;
 
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.CoordinationState;
@@ -18,6 +19,7 @@ import io.millrace.controller.coordination.kafkastate.GroupException;
 import io.millrace.controller.coordination.transactionstate.TransactionLimits;
 import io.millrace.controller.coordination.transactionstate.TransactionRejections;
 import io.millrace.controller.coordination.transactionstate.TransactionResult;
+import io.millrace.controller.coordination.transactionstate.TransactionScopes;
 import io.millrace.controller.coordination.transactionstate.Transactions;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.RequestPosition;
@@ -29,6 +31,7 @@ import io.millrace.proto.storage.v1.TransactionEnd;
 import io.millrace.proto.storage.v1.TransactionOffsetCommit;
 import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionRecord;
+import io.millrace.proto.storage.v1.TransactionScope;
 import io.millrace.proto.storage.v1.TransactionState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -173,7 +176,23 @@ public final class TransactionHandler {
         requireNotEnding(current);
         Set<Integer> groups = new TreeSet<>(current.getReplicaGroupsList());
         groups.addAll(addition.getReplicaGroupsList());
-        store(opened(current).clearReplicaGroups().addAllReplicaGroups(groups), command);
+        TransactionState.Builder next = opened(current).clearReplicaGroups().addAllReplicaGroups(groups);
+        scopeAfter(current, addition).ifPresentOrElse(next::setScope, next::clearScope);
+        store(next, command);
+    }
+
+    /** A transaction has a scope only while its producer has named everything that it has added. */
+    private static Optional<TransactionScope> scopeAfter(TransactionState current, TransactionAddition addition) {
+        if (addition.getVerifyOnly()) {
+            return scope(current);
+        }
+        return addition.hasScope() && (current.hasScope() || current.getPhase() != TRANSACTION_OPEN)
+                ? TransactionScopes.union(current.getScope(), addition.getScope())
+                : Optional.empty();
+    }
+
+    private static Optional<TransactionScope> scope(TransactionState state) {
+        return state.hasScope() ? Optional.of(state.getScope()) : Optional.empty();
     }
 
     /** The producer may have added a partition that has changed its group since, or just before its request was decided. */
@@ -184,11 +203,12 @@ public final class TransactionHandler {
                 && switched >= current.getStartedMillis() - MOVE_MARGIN_MILLIS;
     }
 
-    /** Returns whether an addition is accepted without a change, because the open transaction has all its groups. */
+    /** Returns whether an addition is accepted without a change, because the open transaction has all that it adds. */
     public static boolean isRedundant(TransactionState current, TransactionCommand addition) {
         return isCurrent(current, addition)
                 && current.getPhase() == TRANSACTION_OPEN
-                && current.getReplicaGroupsList().containsAll(addition.getAdd().getReplicaGroupsList());
+                && current.getReplicaGroupsList().containsAll(addition.getAdd().getReplicaGroupsList())
+                && scopeAfter(current, addition.getAdd()).equals(scope(current));
     }
 
     private List<GroupError> addOffsets(TransactionCommand command) {
@@ -199,6 +219,9 @@ public final class TransactionHandler {
         }
         requireNotEnding(current);
         TransactionOffsets.Added added = TransactionOffsets.add(state, image, stamp, current, commit);
+        if (!commit.getMayBegin() && !TransactionScopes.allowsGroup(current, commit.getGroup())) {
+            throw TransactionRejections.groupNotAdded(current);
+        }
         store(opened(current).clearOffsets().addAllOffsets(added.pending()), command);
         return added.results();
     }
@@ -227,6 +250,8 @@ public final class TransactionHandler {
         }
         if (end.getNextEpoch()) {
             raiseEpoch(next);
+        } else if (!end.getCommit() && image.cluster().allows(FeatureLevels.TRANSACTION_SCOPES)) {
+            next.setLastAbort(current.getNumber());
         }
         store(next, command);
     }
@@ -331,7 +356,7 @@ public final class TransactionHandler {
     }
 
     private void raiseEpoch(TransactionState.Builder next) {
-        next.setPreviousProducerId(next.getProducerId()).setPreviousEpoch(next.getEpoch());
+        next.setPreviousProducerId(next.getProducerId()).setPreviousEpoch(next.getEpoch()).clearLastAbort();
         if (next.getEpoch() < TransactionLimits.MAX_EPOCH) {
             next.setEpoch(next.getEpoch() + 1);
         } else {

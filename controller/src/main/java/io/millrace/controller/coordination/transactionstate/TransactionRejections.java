@@ -52,6 +52,16 @@ public final class TransactionRejections {
                 subject(state) + " has not added the partition to its transaction. Add it before writing to it.");
     }
 
+    public static GroupException groupNotAdded(TransactionState state) {
+        return GroupError.INVALID_TXN_STATE.because(subject(state)
+                + " has not added the group to its transaction. Add it before committing its offsets.");
+    }
+
+    public static GroupException unconfirmed(TransactionState state) {
+        return GroupError.CONCURRENT_TRANSACTIONS.because(
+                subject(state) + " has aborted a transaction, to which this request may belong. Send it again.");
+    }
+
     public static GroupException otherNumber(TransactionState state, long number) {
         return GroupError.INVALID_TXN_STATE.because(
                 subject(state) + " has the open transaction " + state.getNumber() + ", not " + number + ".");

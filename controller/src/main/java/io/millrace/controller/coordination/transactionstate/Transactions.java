@@ -110,6 +110,7 @@ public record Transactions(
                 .setPhase(TransactionPhase.TRANSACTION_IDLE)
                 .clearStartedMillis()
                 .clearReplicaGroups()
+                .clearScope()
                 .build();
     }
 

@@ -11,6 +11,7 @@ import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicRef;
 import io.millrace.kafka.api.TransactionalIds;
 import io.millrace.kafka.api.Upgrade;
+import io.millrace.kafka.transaction.ProducerRequests;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.AppendBatchesResponse;
 import io.millrace.proto.api.v1.PartitionAppend;
@@ -72,12 +73,12 @@ final class ProduceHandler implements Handler<ProduceRequestData> {
     @Override
     public CompletableFuture<ProduceResponseData> handle(RequestContext context, ProduceRequestData request) {
         validate(request);
-        String transactionalId = admitTransaction(context, request);
+        AppendBatchesRequest.Builder batches = admitTransaction(context, request);
         ProduceResponseData response = new ProduceResponseData();
         List<Write> writes = new ArrayList<>();
         CompletableFuture<AppendBatchesRequest> ready = TopicRef.awaitIds(
                         context, request.topicData().stream().map(TopicProduceData::topicId))
-                .thenCompose(known -> prepare(context, request, transactionalId, response, writes));
+                .thenCompose(known -> prepare(context, request, batches, response, writes));
         Client client = context.client();
         return client.attachment(Appender.class, () -> new Appender(client.executor()))
                 .append(context, ready)
@@ -107,7 +108,7 @@ final class ProduceHandler implements Handler<ProduceRequestData> {
     private static CompletableFuture<AppendBatchesRequest> prepare(
             RequestContext context,
             ProduceRequestData request,
-            String transactionalId,
+            AppendBatchesRequest.Builder batches,
             ProduceResponseData response,
             List<Write> writes) {
         Map<String, CompletableFuture<Optional<MillraceException>>> fixing = new HashMap<>();
@@ -149,9 +150,6 @@ final class ProduceHandler implements Handler<ProduceRequestData> {
                 .thenApply(ignored -> {
                     fixing.forEach(
                             (name, outcome) -> outcome.join().ifPresent(failure -> reject(writes, name, failure)));
-                    AppendBatchesRequest.Builder batches = AppendBatchesRequest.newBuilder()
-                            .setTransactionalId(transactionalId)
-                            .setAddsPartitions(context.version() >= ADDS_PARTITIONS_VERSION);
                     writes.forEach(write -> batches.addBatches(write.batch()));
                     return batches.build();
                 });
@@ -191,14 +189,14 @@ final class ProduceHandler implements Handler<ProduceRequestData> {
         }
     }
 
-    /** Returns the transactional ID, which is empty if no batch belongs to a transaction. */
-    private static String admitTransaction(RequestContext context, ProduceRequestData request) {
+    /** Returns a request without batches, which names the transaction if a batch belongs to one. */
+    private static AppendBatchesRequest.Builder admitTransaction(RequestContext context, ProduceRequestData request) {
         boolean transactional = request.topicData().stream()
                 .flatMap(topic -> topic.partitionData().stream())
                 .anyMatch(partition ->
                         partition.records() instanceof MemoryRecords records && isTransactional(records.buffer()));
         if (!transactional) {
-            return "";
+            return AppendBatchesRequest.newBuilder();
         }
         Upgrade.requireTransactions(context);
         if (request.transactionalId() == null) {
@@ -206,7 +204,10 @@ final class ProduceHandler implements Handler<ProduceRequestData> {
                     "The request has a transactional batch but no transactional ID.");
         }
         TransactionalIds.requireWrite(context, request.transactionalId());
-        return request.transactionalId();
+        return AppendBatchesRequest.newBuilder()
+                .setTransactionalId(request.transactionalId())
+                .setAddsPartitions(context.version() >= ADDS_PARTITIONS_VERSION)
+                .setOrder(ProducerRequests.orderOfWrite(context));
     }
 
     private static boolean isTransactional(ByteBuffer batch) {

@@ -45,14 +45,20 @@ final class CoordinatorCalls {
     static TransactionalProducer admit(RequestContext context, String id, long producerId, short epoch) {
         Upgrade.requireTransactions(context);
         TransactionalIds.requireWrite(context, id);
-        Sequence sequence = context.client().attachment(Sequence.class, Sequence::new);
+        context.client().attachment(Sequence.class, Sequence::new).last++;
         return TransactionalProducer.newBuilder()
                 .setTransactionalId(id)
                 .setProducerId(producerId)
                 .setEpoch(epoch)
-                .setOrder(RequestOrder.newBuilder()
-                        .setConnectionMicros(context.client().acceptedMicros())
-                        .setSequence(++sequence.last))
+                .setOrder(lastOrder(context))
+                .build();
+    }
+
+    /** Returns the place of the connection's last transaction request. Call this on the thread of the connection. */
+    static RequestOrder lastOrder(RequestContext context) {
+        return RequestOrder.newBuilder()
+                .setConnectionMicros(context.client().acceptedMicros())
+                .setSequence(context.client().attachment(Sequence.class, Sequence::new).last)
                 .build();
     }
 
@@ -68,7 +74,16 @@ final class CoordinatorCalls {
             Q request,
             Errors denied,
             UnaryOperator<Errors> translate) {
-        return ControllerCalls.retrying(context, method, request).handle((response, failure) -> {
+        return translated(context, ControllerCalls.retrying(context, method, request), denied, translate);
+    }
+
+    /** Like {@link #call}, for a call that has been made. */
+    static CompletableFuture<TransactionResponse> translated(
+            RequestContext context,
+            CompletableFuture<TransactionResponse> call,
+            Errors denied,
+            UnaryOperator<Errors> translate) {
+        return call.handle((response, failure) -> {
             if (failure != null) {
                 throw rejection(context, errorOf(failure, denied), KafkaErrors.message(failure));
             }

@@ -9,6 +9,7 @@ import io.millrace.proto.api.v1.EndTransactionRequest;
 import io.millrace.proto.api.v1.InitTransactionsRequest;
 import io.millrace.proto.api.v1.PartitionBatch;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
+import io.millrace.proto.api.v1.RequestOrder;
 import io.millrace.proto.api.v1.TransactionResponse;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
 import java.util.ArrayList;
@@ -44,6 +45,11 @@ public final class ProducerRequests {
                 .thenApply(response -> new InitProducerIdResponseData()
                         .setProducerId(response.getProducerId())
                         .setProducerEpoch((short) response.getEpoch()));
+    }
+
+    /** Returns the place of a Produce request among those of its transaction. Call this on the thread of the connection. */
+    public static RequestOrder orderOfWrite(RequestContext context) {
+        return CoordinatorCalls.lastOrder(context);
     }
 
     static CompletableFuture<AddPartitionsToTxnResponseData> addPartitions(

@@ -1,0 +1,121 @@
+package io.millrace.node.write;
+
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.id.GroupId;
+import io.millrace.node.shard.TransactionId;
+import io.millrace.proto.api.v1.RequestOrder;
+import io.millrace.proto.internal.v1.JoinTransactionRequest;
+import io.millrace.proto.internal.v1.JoinTransactionResponse;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the transactions of the batches that one connection sends in Kafka's older protocol (ADR 0094). There, a late batch of an
+ * aborted transaction has the same epoch as those of the next one.
+ *
+ * <p>The coordinator is therefore asked whether the transaction has added the partition, and whether the batch may be older than
+ * an abort. If it may, it is rejected with a retriable error. A producer that repeats it has got that response, so everything
+ * that the connection carries from then on is newer than the abort. The batch of an aborted transaction is never repeated.
+ *
+ * <p>A connection has one producer, so only the latest is remembered. Thread-safe.
+ */
+final class VerifiedJoins {
+    /** A producer whose batches are dropped is told to repeat them once more. */
+    private static final int MAX_CHALLENGED = 10_000;
+
+    private final TransactionJoins joins;
+
+    /** The batches that must be repeated, each with the abort that this confirms. */
+    private final Map<Batch, Long> challenged = new HashMap<>();
+
+    /** The shards for which the coordinator has accepted {@link #transaction} from this connection. */
+    private final Set<Long> shards = new HashSet<>();
+
+    private long producerId = -1;
+    private long transaction;
+    private long confirmedAbort;
+
+    private record Batch(long shardUid, long sequence) {
+        static Batch of(CheckedBatch batch) {
+            return new Batch(batch.shard().uid(), batch.block().sequence());
+        }
+    }
+
+    VerifiedJoins(TransactionJoins joins) {
+        this.joins = joins;
+    }
+
+    /**
+     * Returns the transaction of each batch, at once if the coordinator has already accepted their shards for the one that is open
+     * in the group. A future fails with the reason for rejecting its batch.
+     *
+     * @param order that of the connection's last transaction request; empty if the caller does not repeat batches on one connection
+     */
+    List<CompletableFuture<TransactionId>> join(
+            GroupId group, TransactionClaim claim, List<CheckedBatch> batches, Optional<RequestOrder> order) {
+        Optional<TransactionId> verified = arrived(claim, batches, joins.open(group, claim));
+        if (verified.isPresent()) {
+            return Collections.nCopies(batches.size(), CompletableFuture.completedFuture(verified.get()));
+        }
+        JoinTransactionRequest.Builder request = TransactionJoins.request(group, claim);
+        batches.forEach(batch -> request.addPartitionsBuilder()
+                .setTopic(batch.stream().name())
+                .setPartition(batch.partition()));
+        order.ifPresent(it -> request.getPositionBuilder()
+                .setConnectionMicros(it.getConnectionMicros())
+                .setSequence(it.getSequence()));
+        CompletableFuture<JoinTransactionResponse> response = joins.ask(request.build());
+        return IntStream.range(0, batches.size())
+                .mapToObj(i -> response.thenApply(found -> accept(claim, batches.get(i), found, i)))
+                .toList();
+    }
+
+    /** Notes repeated batches, and returns the open transaction if it needs no further check. */
+    private synchronized Optional<TransactionId> arrived(
+            TransactionClaim claim, List<CheckedBatch> batches, Optional<TransactionId> open) {
+        if (claim.producerId() != producerId) {
+            producerId = claim.producerId();
+            confirmedAbort = 0;
+            challenged.clear();
+        }
+        for (CheckedBatch batch : batches) {
+            confirmedAbort = Math.max(confirmedAbort, challenged.getOrDefault(Batch.of(batch), 0L));
+        }
+        challenged.values().removeIf(abort -> abort <= confirmedAbort);
+        return open.filter(id -> id.number() == transaction
+                && batches.stream().allMatch(batch -> shards.contains(batch.shard().uid())));
+    }
+
+    private synchronized TransactionId accept(
+            TransactionClaim claim, CheckedBatch batch, JoinTransactionResponse found, int index) {
+        if (found.getNotAddedList().contains(index)) {
+            throw new MillraceException(
+                    ErrorCode.INVALID_TRANSACTION_STATE,
+                    "The transactional ID '" + claim.transactionalId() + "' has not added partition " + batch.partition()
+                            + " of " + batch.stream().name() + " to its transaction. Add it before writing to it.");
+        }
+        if (found.getUnconfirmedAbort() > (claim.producerId() == producerId ? confirmedAbort : 0)) {
+            if (challenged.size() >= MAX_CHALLENGED) {
+                challenged.clear();
+            }
+            challenged.put(Batch.of(batch), found.getUnconfirmedAbort());
+            throw new MillraceException(
+                    ErrorCode.CONCURRENT_TRANSACTIONS,
+                    "The producer has aborted a transaction, to which this batch may belong. Send it again.");
+        }
+        if (found.getNumber() != transaction) {
+            transaction = found.getNumber();
+            shards.clear();
+        }
+        shards.add(batch.shard().uid());
+        return claim.numbered(transaction);
+    }
+}
