@@ -144,7 +144,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
     private MetadataEntry update(UpdateDeliveryRequest request) {
         PutDefinitionCommand command = DeliveryRequests.update(
                 request,
-                find(request.getName()),
+                find(request.getName(), request.getId()),
                 endpointKeys,
                 urls,
                 backend.image().cluster());
@@ -223,7 +223,12 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
                 DeliveryServiceGrpc.getDeleteDeliveryMethod(),
                 request,
                 caller,
-                it -> move(it.getName(), DefinitionStage.DEFINITION_STAGE_DELETING));
+                it -> {
+                    if (!it.getId().isEmpty()) {
+                        var unused = find(it.getName(), it.getId());
+                    }
+                    return move(it.getName(), DefinitionStage.DEFINITION_STAGE_DELETING);
+                });
     }
 
     private static MetadataEntry move(String name, DefinitionStage stage) {
@@ -351,9 +356,15 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
     }
 
     private DefinitionState find(String name) {
+        return find(name, "");
+    }
+
+    /** @param id empty if any delivery of the name will do */
+    private DefinitionState find(String name, String id) {
         return backend.image()
                 .definitions()
                 .find(Deliveries.KIND, name)
+                .filter(delivery -> id.isEmpty() || id.equals(delivery.getId()))
                 .orElseThrow(() -> new MillraceException(
                         ErrorCode.RESOURCE_NOT_FOUND,
                         "There is no delivery " + name + "; `millrace delivery list` shows the deliveries."));

@@ -91,7 +91,7 @@ public final class QueueAdminApi extends QueueAdminServiceGrpc.QueueAdminService
                 QueueAdminServiceGrpc.getUpdateQueueMethod(),
                 request,
                 caller,
-                it -> propose(QueueRequests.update(it, Queues.spec(find(it.getName())))));
+                it -> propose(QueueRequests.update(it, Queues.spec(find(it.getName(), it.getId())))));
     }
 
     @Override
@@ -100,7 +100,12 @@ public final class QueueAdminApi extends QueueAdminServiceGrpc.QueueAdminService
                 QueueAdminServiceGrpc.getDeleteQueueMethod(),
                 request,
                 caller,
-                it -> propose(QueueRequests.delete(it.getName())));
+                it -> {
+                    if (!it.getId().isEmpty()) {
+                        var unused = find(it.getName(), it.getId());
+                    }
+                    return propose(QueueRequests.delete(it.getName()));
+                });
     }
 
     @Override
@@ -237,7 +242,14 @@ public final class QueueAdminApi extends QueueAdminServiceGrpc.QueueAdminService
     }
 
     private DefinitionState find(String name) {
-        return Queues.find(backend.image().definitions(), name).orElseThrow(() -> notFound(name));
+        return find(name, "");
+    }
+
+    /** @param id empty if any queue of the name will do */
+    private DefinitionState find(String name, String id) {
+        return Queues.find(backend.image().definitions(), name)
+                .filter(queue -> id.isEmpty() || id.equals(queue.getId()))
+                .orElseThrow(() -> notFound(name));
     }
 
     private static MillraceException notFound(String name) {

@@ -36,11 +36,11 @@ final class SafeFields {
             CreateTableRequest table_name key_attribute key_attributes deletion_protection
             DeadLetterSources restricted queue_names
             DeleteAccessKeyRequest id
-            DeleteDeliveryRequest name
+            DeleteDeliveryRequest name id
             DeleteGroupRequest group_name
             DeleteIdentityRequest name
             DeletePolicyRequest name
-            DeleteQueueRequest name
+            DeleteQueueRequest name id
             DeleteSchemaRequest name
             DeleteStreamRequest stream_name enforce_consumer_deletion stream_uid
             DeleteSubjectRequest subject version permanent
@@ -124,7 +124,7 @@ final class SafeFields {
             Quota user write_bytes_per_second read_bytes_per_second
             ReadItemsRequest table_name
             ReceiptsRequest queue_name dead_letters
-            ReceiveMessagesRequest queue_name dead_letters
+            ReceiveMessagesRequest queue_name dead_letters queue_id
             RecordProcessor step function retries batch_bytes role_arn interval_seconds disabled
             RegisterConsumerRequest stream_name consumer_name tags
             RegisterSchemaRequest subject id version
@@ -157,9 +157,9 @@ final class SafeFields {
             TagStreamRequest stream_name tags consumer_name
             UntagStreamRequest stream_name keys consumer_name
             UpdateAccountRequest committed
-            UpdateDeliveryRequest name version
+            UpdateDeliveryRequest name version id
             UpdateFunctionRequest name version
-            UpdateQueueRequest name
+            UpdateQueueRequest name id
             UpdateRegistryConfigRequest subject compatibility mode normalize force
             UpdateRetentionRequest stream_name retention_seconds direction
             UpdateShardCountRequest stream_name target_shard_count

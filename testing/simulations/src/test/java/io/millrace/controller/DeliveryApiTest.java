@@ -152,6 +152,27 @@ class DeliveryApiTest {
                         .build());
     }
 
+    @Test
+    void aRequestForAFormerDeliveryOfTheNameChangesNothing() {
+        ready();
+        Delivery current = create("d", spec());
+
+        refused(ErrorCode.RESOURCE_NOT_FOUND, "no delivery d", () -> {
+            var unused = deliveries(2)
+                    .updateDelivery(UpdateDeliveryRequest.newBuilder()
+                            .setName("d")
+                            .setId("former")
+                            .setVersion(current.getVersion())
+                            .setSpec(spec())
+                            .build());
+        });
+        refused(ErrorCode.RESOURCE_NOT_FOUND, "no delivery d", () -> {
+            var unused = deliveries(2)
+                    .deleteDelivery(DeleteDeliveryRequest.newBuilder().setName("d").setId("former").build());
+        });
+        assertThat(describe("d").getStatus()).isEqualTo(current.getStatus());
+    }
+
     private static void refused(ErrorCode code, String words, Runnable call) {
         assertThat(GrpcErrors.fromStatus(catchThrowable(call::run)))
                 .returns(code, MillraceException::code)

@@ -114,6 +114,10 @@ public final class LedQueue {
     public CompletableFuture<ReceiveMessagesResponse> receive(
             ReceiveMessagesRequest request, BooleanSupplier abandoned) {
         QueueDefinition queue = host.definition();
+        if (!request.getQueueId().isEmpty() && QueueDefinition.uidOf(request.getQueueId()) != queue.uid()) {
+            throw new MillraceException(
+                    ErrorCode.RESOURCE_NOT_FOUND, "Queue " + queue.name() + " was deleted and created again.");
+        }
         boolean dead = request.getDeadLetters();
         if (dead) {
             checkKeepsDeadLetters(queue);

@@ -137,6 +137,7 @@ public final class ChannelOperations {
                         DeliveryServiceGrpc.getUpdateDeliveryMethod(),
                         UpdateDeliveryRequest.newBuilder()
                                 .setName(known.getName())
+                                .setId(known.getId())
                                 .setVersion(known.getVersion())
                                 .setSpec(updated(known, input))
                                 .build()))
@@ -171,6 +172,7 @@ public final class ChannelOperations {
                         DeliveryServiceGrpc.getDeleteDeliveryMethod(),
                         DeleteDeliveryRequest.newBuilder()
                                 .setName(known.getName())
+                                .setId(known.getId())
                                 .build()))
                 .thenApply(NamedOperation::nothing);
     }

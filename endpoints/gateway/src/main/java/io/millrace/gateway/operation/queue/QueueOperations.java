@@ -152,6 +152,7 @@ public final class QueueOperations {
                                 QueueAdminServiceGrpc.getUpdateQueueMethod(),
                                 UpdateQueueRequest.newBuilder()
                                         .setName(queue.getName())
+                                        .setId(queue.getId())
                                         .setSpec(spec)
                                         .build()))
                 .thenApply(queue -> description(queue, context));
@@ -184,6 +185,7 @@ public final class QueueOperations {
                                 QueueAdminServiceGrpc.getDeleteQueueMethod(),
                                 DeleteQueueRequest.newBuilder()
                                         .setName(queue.getName())
+                                        .setId(queue.getId())
                                         .build()))
                 .thenApply(NamedOperation::nothing);
     }

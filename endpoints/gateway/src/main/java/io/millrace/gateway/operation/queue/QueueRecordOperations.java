@@ -66,7 +66,7 @@ public final class QueueRecordOperations {
                             queue -> backend.call(
                                     context,
                                     QueueServiceGrpc.getReceiveMessagesMethod(),
-                                    request.setQueueName(queue.getName()).build()))
+                                    request.setQueueName(queue.getName()).setQueueId(queue.getId()).build()))
                     .thenApply(QueueRecordOperations::records);
         });
     }
