@@ -36,7 +36,8 @@ public interface BatchProducer extends AutoCloseable {
      * @param batch the result of {@link PreparedBatch#bytes()}, from this process or an earlier one
      * @return a future that completes with the outcome of the records, or fails with a
      *     {@link io.millrace.common.error.MillraceException} if the servers reject the batch with a non-retriable
-     *     error, such as a missing permission; the same batch may be sent again afterward
+     *     error, such as a missing permission; some of its records may be stored even then, so send the same batch
+     *     again afterward
      */
     CompletableFuture<BatchResult> send(byte[] batch);
 

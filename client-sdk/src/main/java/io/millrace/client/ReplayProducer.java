@@ -46,7 +46,8 @@ public interface ReplayProducer extends AutoCloseable {
      * @return the records whose outcome cannot be determined, which is normally none: since the batch was prepared,
      *     their shard has expired, or too many other producers have written to it
      * @throws InterruptedException if the thread is interrupted; the batch may then be replayed
-     * @throws io.millrace.common.error.MillraceException if the servers reject the batch with a non-retriable error
+     * @throws io.millrace.common.error.MillraceException if the servers reject the batch with a non-retriable error;
+     *     some of its records may be stored even then, so replay it afterward
      */
     List<UserRecord> commit(byte[] batch, boolean replayed) throws InterruptedException;
 

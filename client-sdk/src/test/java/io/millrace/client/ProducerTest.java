@@ -280,6 +280,19 @@ class ProducerTest {
     }
 
     @Test
+    void outcomeIsUnknownWhenTheRetryOfAStoredRecordIsDenied() {
+        cluster.failNext(Fault.loseReply());
+        cluster.failNext(Fault.refuseCall(new MillraceException(ErrorCode.UNAUTHENTICATED, "the key is revoked")));
+        try (Producer producer = client.producer("orders")) {
+            assertThatThrownBy(() -> producer.put("k", bytes("1")))
+                    .isInstanceOfSatisfying(
+                            MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN))
+                    .hasMessageContaining("UNAUTHENTICATED: the key is revoked");
+            assertThat(cluster.contents()).containsExactly("k=1");
+        }
+    }
+
+    @Test
     void tooOldRecordFailsWithItsLastRefusal() {
         cluster.failAtRandom(() -> Optional.of(Fault.refuseBlocks(ErrorCode.OVERLOADED, Duration.ZERO)));
         ProducerOptions quick = ProducerOptions.builder()

@@ -41,6 +41,18 @@ class SinglePutTest {
     }
 
     @Test
+    void aConnectionThatIsEndedForTooManyPingsLeavesTheOutcomeUnknown() throws IOException {
+        StatusRuntimeException ended =
+                Status.RESOURCE_EXHAUSTED.withDescription("too_many_pings").asRuntimeException();
+        assertThat(codes(ended)).containsOnly(ErrorCode.OUTCOME_UNKNOWN);
+    }
+
+    @Test
+    void anInternalErrorOfAServerLeavesTheOutcomeUnknown() throws IOException {
+        assertThat(codes(GrpcErrors.toStatus(new IllegalStateException()))).containsOnly(ErrorCode.OUTCOME_UNKNOWN);
+    }
+
+    @Test
     void aRefusalOfAServerIsCertain() throws IOException {
         MillraceException refusal = new MillraceException(ErrorCode.UNAVAILABLE, "the server is stopping");
         assertThat(codes(GrpcErrors.toStatus(refusal))).containsOnly(ErrorCode.UNAVAILABLE);

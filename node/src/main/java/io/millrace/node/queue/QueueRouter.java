@@ -22,8 +22,10 @@ import io.millrace.node.peer.Origin;
 import io.millrace.node.peer.Routes;
 import io.millrace.node.queue.leader.LedQueue;
 import io.millrace.node.queue.leader.QueueDefinition;
+import io.millrace.proto.api.v1.QueueServiceGrpc;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -44,6 +46,14 @@ public final class QueueRouter {
     private static final Duration MAX_RETRY_TIME = Duration.ofSeconds(5);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The calls whose callers take a rejection to mean that nothing was done. Clients repeat the others regardless. */
+    private static final Set<MethodDescriptor<?, ?>> WRITES = Set.of(
+            QueueServiceGrpc.getSendMessagesMethod(),
+            QueueServiceGrpc.getPurgeQueueMethod(),
+            QueueServiceGrpc.getRestoreDeadLettersMethod(),
+            QueueServiceGrpc.getStartMoveTaskMethod(),
+            QueueServiceGrpc.getCancelMoveTaskMethod());
 
     private final ClusterView view;
     private final Environment env;
@@ -99,6 +109,7 @@ public final class QueueRouter {
         private final Context context;
         private final long started = env.time().monotonicNanos();
         private final CompletableFuture<A> answer = new CompletableFuture<>();
+        private final Doubt doubt = new Doubt();
         private boolean repeatable;
         private boolean awaitsKey;
         private boolean retrying;
@@ -123,10 +134,14 @@ public final class QueueRouter {
             var unused = result.whenComplete((value, failure) -> {
                 if (failure == null) {
                     answer.complete(value);
-                } else if (mayRetry(GrpcErrors.unwrap(failure))) {
+                    return;
+                }
+                Throwable cause = GrpcErrors.unwrap(failure);
+                Throwable reported = WRITES.contains(call.method()) ? doubt.after(cause) : cause;
+                if (mayRetry(cause)) {
                     env.timers().after(RETRY_PAUSE, () -> pool.execute(this::attempt));
                 } else {
-                    answer.completeExceptionally(GrpcErrors.unwrap(failure));
+                    answer.completeExceptionally(reported);
                 }
             });
         }

@@ -119,16 +119,21 @@ public final class BlockingCalls {
         try {
             return call(timeout, call);
         } catch (MillraceException e) {
-            throw brokeOff(e)
+            throw brokeOff(e) || e.code() == ErrorCode.INTERNAL
                     ? new MillraceException(
-                            ErrorCode.OUTCOME_UNKNOWN, "the server did not respond: " + e.getMessage(), e)
+                            ErrorCode.OUTCOME_UNKNOWN, "the server gave no definite response: " + e.getMessage(), e)
                     : e;
         }
     }
 
-    /** True when the transport failed after it had a connection, so that no server has said what became of the call. */
-    private static boolean brokeOff(MillraceException failure) {
-        return (failure.code() == ErrorCode.UNAVAILABLE || failure.code() == ErrorCode.INTERNAL)
+    /**
+     * True when the transport failed after it had a connection, so that no server has said what became of the call. The
+     * transport reports OVERLOADED if a peer ends the connection with ENHANCE_YOUR_CALM, whatever its calls have done.
+     */
+    public static boolean brokeOff(MillraceException failure) {
+        return (failure.code() == ErrorCode.UNAVAILABLE
+                        || failure.code() == ErrorCode.INTERNAL
+                        || failure.code() == ErrorCode.OVERLOADED)
                 && failure.getCause() instanceof Exception raw
                 && !GrpcErrors.isTyped(GrpcErrors.unwrap(raw))
                 && !GrpcErrors.isConnectFailure(failure);
@@ -180,7 +185,7 @@ public final class BlockingCalls {
     /** True when another server, or the same one later, may well answer a call that may be made twice. */
     private static boolean isFaultOfOneServer(MillraceException failure) {
         return didNothing(failure)
-                || brokeOff(failure)
+                || (brokeOff(failure) && failure.code() != ErrorCode.OVERLOADED)
                 || failure.code() == ErrorCode.UNAVAILABLE
                 || failure.code() == ErrorCode.TIMEOUT;
     }

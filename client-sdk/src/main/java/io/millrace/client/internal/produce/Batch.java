@@ -151,6 +151,26 @@ final class Batch {
         log.add(attempt);
     }
 
+    /** The shard is closed, and has not recognized the block. That proves nothing about a block without a producer ID. */
+    void shardClosed() {
+        if (maybeStored && producer.isNone()) {
+            records.forEach(record -> record.maybeStoredEarlier = true);
+        }
+        maybeStored = false;
+    }
+
+    /** Returns what the application is told when the block is abandoned for a reason: never "not stored" while in doubt. */
+    MillraceException failure(MillraceException reason) {
+        boolean isInDoubt = maybeStored || records.stream().anyMatch(record -> record.maybeStoredEarlier);
+        return isInDoubt && reason.code() != ErrorCode.OUTCOME_UNKNOWN
+                ? new MillraceException(
+                        ErrorCode.OUTCOME_UNKNOWN,
+                        "the record may be stored: an attempt got no definite response, and a later one failed with "
+                                + reason.code() + ": " + reason.getMessage(),
+                        reason)
+                : reason;
+    }
+
     /** Its records leave it for other blocks and take their history along. */
     void leave() {
         for (Pending record : records) {

@@ -17,6 +17,8 @@ final class BlockNumbers {
     private long nextSequence;
     private long nextOrder;
     private boolean renewing;
+    /** The lowest sequence that will never be stored under the present ID. */
+    private long gap = Long.MAX_VALUE;
 
     BlockNumbers(Supplier<ProducerId> newId, boolean idempotent) {
         this.newId = newId;
@@ -38,6 +40,28 @@ final class BlockNumbers {
     /** A block will never be sent again: without a sequence it leaves no gap. */
     void givenUp(Batch block) {
         renewing |= idempotent && block.sequence != Batch.UNASSIGNED;
+        noteGap(block);
+    }
+
+    /**
+     * Ends the doubt about blocks that follow one that will never be stored. Once a new ID is wanted, that is true of every
+     * block that is not in doubt itself, because only those in doubt are sent under the present ID again.
+     *
+     * @param resent the blocks that wait for another attempt, in order
+     */
+    void endDoubtsBehindGap(List<Batch> resent) {
+        if (renewing) {
+            for (Batch block : resent) {
+                block.maybeStored &= block.sequence < gap;
+                noteGap(block);
+            }
+        }
+    }
+
+    private void noteGap(Batch abandoned) {
+        if (renewing && !abandoned.maybeStored && abandoned.sequence != Batch.UNASSIGNED) {
+            gap = Math.min(gap, abandoned.sequence);
+        }
     }
 
     /** The id is of no use any more. */
@@ -56,6 +80,7 @@ final class BlockNumbers {
             renewing = false;
             producer = newId.get();
             nextSequence = 0;
+            gap = Long.MAX_VALUE;
             resent.forEach(block -> block.sequence = Batch.UNASSIGNED);
         }
     }

@@ -1,6 +1,7 @@
 package io.millrace.client.internal.produce;
 
 import io.millrace.client.internal.map.MapShard;
+import io.millrace.client.internal.net.BlockingCalls;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.Retry;
@@ -34,17 +35,17 @@ record BlockVerdict(
     enum Kind {
         /** On disk on a majority. */
         STORED,
-        /** Not stored; the same block may be stored later. */
+        /** Not stored by this attempt; the same block may be stored later. */
         RETRY,
         /** Perhaps stored; the same block with the same sequence finds out. */
         RETRY_UNKNOWN,
         /** Not stored, and this shard takes no more: to its children. */
         SHARD_CLOSED,
-        /** Not stored: its predecessor is missing. */
+        /** Not stored now: its predecessor is missing. */
         OUT_OF_ORDER,
         /** Not stored now: the shard does not know the producer. */
         UNKNOWN_PRODUCER,
-        /** Not stored, never will be. */
+        /** Not stored by this attempt, and another one is pointless. */
         REFUSED
     }
 
@@ -77,7 +78,8 @@ record BlockVerdict(
      * @param ofCall the refusal came as the failure of the whole call, so the server may have begun
      */
     static BlockVerdict refused(MillraceException refusal, Scope ofCall) {
-        return new BlockVerdict(kind(refusal.code(), ofCall), 0, 0, refusal, List.of(), false);
+        Kind kind = BlockingCalls.brokeOff(refusal) ? Kind.RETRY_UNKNOWN : kind(refusal.code(), ofCall);
+        return new BlockVerdict(kind, 0, 0, refusal, List.of(), false);
     }
 
     /** Not stored because a block before it is not: that one's refusal is the reason. */

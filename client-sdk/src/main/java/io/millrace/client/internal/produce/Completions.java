@@ -21,7 +21,8 @@ final class Completions {
         ends.add(() -> batch.complete(shard, verdict.baseOffset(), verdict.arrivalMillis()));
     }
 
-    void failed(Batch batch, MillraceException failure) {
+    void failed(Batch batch, MillraceException reason) {
+        MillraceException failure = batch.failure(reason);
         cost += batch.cost();
         (failure.code() == ErrorCode.OUTCOME_UNKNOWN ? outcomeUnknown : notStored).add(batch);
         ends.add(() -> batch.fail(failure));

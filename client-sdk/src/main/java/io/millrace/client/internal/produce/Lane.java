@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  * sequence, so the lane switches to a new producer ID (see {@link BlockNumbers}). Before switching, it resends the
  * blocks that may have been stored under the old ID until their outcome is known.
  *
+ * <p><b>Doubt.</b> An attempt without a definite response may have stored its block, or may still be on its way. The
+ * rejection of a later attempt says nothing about that. Only three things end the doubt: the shard acknowledges the
+ * block, the shard is closed without it, or a predecessor is certain never to be stored. A block that is abandoned while
+ * in doubt fails with OUTCOME_UNKNOWN, and is never sent under another ID.
+ *
  * <p><b>Closing.</b> Once the shard is closed, the lane sends only blocks that may have been stored. When none remain,
  * the lane is {@linkplain #isDrained drained}, and its records move, in order, to the child shards. Until the children
  * are known, the lane keeps resending its first block, because the rejection will name them.
@@ -230,18 +235,17 @@ final class Lane {
             }
             case SHARD_CLOSED -> {
                 closed = true;
-                batch.maybeStored = false;
+                batch.shardClosed();
                 successors(batch).forEach(next -> next.maybeStored = false);
                 again(batch);
             }
-            case OUT_OF_ORDER -> {
-                // The server accepts only the last five sequences and the next one, so this block was never stored.
-                batch.maybeStored = false;
-                strike(batch, done);
+            case OUT_OF_ORDER, UNKNOWN_PRODUCER -> {
+                batch.maybeStored |= verdict.isStoredLongAgo();
+                strike(batch, Optional.ofNullable(verdict.refusal()).orElseThrow(), done);
             }
-            case UNKNOWN_PRODUCER -> strike(batch, done);
             case REFUSED -> giveUp(batch, Optional.ofNullable(verdict.refusal()).orElseThrow(), done);
         }
+        numbers.endDoubtsBehindGap(retry);
     }
 
     private static boolean isThrottled(BlockVerdict verdict) {
@@ -251,9 +255,9 @@ final class Lane {
 
     /**
      * Handles a sequence mismatch. This is expected after a predecessor whose outcome is still open. Otherwise it means
-     * that the shard has evicted the producer.
+     * that the shard has evicted the producer, or that a predecessor was abandoned, which may still arrive.
      */
-    private void strike(Batch batch, Completions done) {
+    private void strike(Batch batch, MillraceException refusal, Completions done) {
         if (hasEarlier(batch)) {
             again(batch);
         } else if (batch.strikes == 0 && batch.sequence > 0) {
@@ -261,13 +265,7 @@ final class Lane {
             batch.strikes++;
             again(batch);
         } else if (batch.maybeStored) {
-            giveUp(
-                    batch,
-                    new MillraceException(
-                            ErrorCode.OUTCOME_UNKNOWN,
-                            "the record may be stored: the shard has discarded"
-                                    + " this producer's state since the record was sent"),
-                    done);
+            giveUp(batch, refusal, done);
         } else {
             numbers.renew();
             again(batch);
@@ -343,6 +341,7 @@ final class Lane {
             Batch batch = waiting.removeFirst();
             giveUp(batch, tooOld(batch), done);
         }
+        numbers.endDoubtsBehindGap(retry);
         // The backoff applies to the rejected blocks, so new blocks do not wait for it.
         pausing &= !isIdle();
     }

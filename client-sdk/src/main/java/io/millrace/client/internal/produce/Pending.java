@@ -18,6 +18,8 @@ final class Pending {
     final CompletableFuture<PutResult> result = new CompletableFuture<>();
     /** Attempts in blocks that were refused because their shard was closed. */
     List<PutAttempt> earlierAttempts = List.of();
+    /** Whether one of those attempts may have stored it, which a closed shard can tell only an idempotent producer. */
+    boolean maybeStoredEarlier;
 
     /**
      * A record of now.
