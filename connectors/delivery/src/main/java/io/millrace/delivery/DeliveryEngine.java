@@ -195,7 +195,7 @@ public final class DeliveryEngine implements AutoCloseable {
                 callers,
                 environment,
                 series,
-                () -> cluster.allows().test(FeatureLevels.FIREHOSE_LAYOUT),
+                cluster.allows(),
                 settings.catalog());
         workers = new WorkerRunner("Delivery", environment.time(), DeliveryEngine::reason);
         StallReports stalls = new StallReports(cluster.reports(), series, environment.time());

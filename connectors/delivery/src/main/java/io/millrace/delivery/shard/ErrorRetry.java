@@ -55,7 +55,7 @@ public final class ErrorRetry {
                         shared.environment(),
                         shared.callers(),
                         shared.metrics().of(target.name(), stream),
-                        shared.storesFailures(),
+                        shared.allows(),
                         Overlap.NONE),
                 shared.table(target, stream));
     }

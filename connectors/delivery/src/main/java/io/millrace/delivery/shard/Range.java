@@ -44,6 +44,9 @@ final class Range {
 
     private boolean sorted;
 
+    /** Whether the objects are those of the staged copy that the plan names. They are finished then. */
+    private boolean matchesStaging;
+
     /** A range without records, of which the first is known. */
     Range(RangePlan plan, ConsumerRecord first) {
         this.plan = plan;
@@ -164,9 +167,11 @@ final class Range {
         if (!compressed) {
             compressed = true;
             damaged = true;
-            records = records.length() == 0 ? records : plan.finished(records, plan.key());
-            partitions.replaceAll((key, contents) -> plan.finished(contents, key));
-            deadLetters = deadLetters.length() == 0 ? deadLetters : plan.finishedDeadLetters(deadLetters);
+            if (!matchesStaging) {
+                records = records.length() == 0 ? records : plan.finished(records, plan.key());
+                partitions.replaceAll((key, contents) -> plan.finished(contents, key));
+                deadLetters = deadLetters.length() == 0 ? deadLetters : plan.finishedDeadLetters(deadLetters);
+            }
             ObjectPlan backup = plan.backup();
             originals = backup == null || originals.length() == 0
                     ? originals
@@ -178,6 +183,36 @@ final class Range {
     /** Whether {@link #compress} has failed. It has used up records, so the range must be read again, and never written as it is. */
     boolean isDamaged() {
         return damaged;
+    }
+
+    /** Returns whether another holder could put a record elsewhere than into the object in which this one has it. */
+    boolean mayDifferBetweenHolders() {
+        return plan.canSortAnew() || (plan.requestId() != null && length() > 0);
+    }
+
+    /** Returns what has become of the records. The range must be compressed. */
+    RangeOutcome outcome() {
+        return new RangeOutcome(records, deadLetters, partitions, deadLetterCount, droppedCount);
+    }
+
+    /** Notes the copy that has, or is to get, the range's outcome. */
+    void staged(Staging copy) {
+        plan = plan.withStaging(copy);
+        matchesStaging = true;
+    }
+
+    /** Replaces the records with what an earlier holder has made of them. */
+    void adopt(RangeOutcome outcome) {
+        records = outcome.records();
+        deadLetters = outcome.deadLetters();
+        partitions = outcome.partitions();
+        deadLetterCount = Math.min(count, outcome.deadLetterCount());
+        droppedCount = outcome.droppedCount();
+        matchesStaging = true;
+    }
+
+    boolean matchesStaging() {
+        return matchesStaging;
     }
 
     /** The store has all objects. */

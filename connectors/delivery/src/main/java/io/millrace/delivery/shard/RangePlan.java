@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  * @param orc present if the file with the columns is an ORC file; stored from feature level 8
  * @param load present once a range for a warehouse has ended; stored from feature level 8
  * @param envelope present if the user has chosen one for the rows; stored from feature level 9
+ * @param staging present once a holder has begun to stage the objects; stored from feature level 10
  */
 record RangePlan(
         String bucket,
@@ -70,7 +71,8 @@ record RangePlan(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int finishFailures,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OrcLayout orc,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LoadPlan load,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RecordEnvelope envelope) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RecordEnvelope envelope,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Staging staging) {
 
     /** After this many failures to finish a file, the records of the range go to the error output. */
     static final int MAX_FINISH_FAILURES = 3;
@@ -115,11 +117,16 @@ record RangePlan(
                 finishFailures,
                 orc,
                 load,
-                envelope);
+                envelope,
+                staging);
     }
 
     RangePlan withLoad(LoadPlan planned) {
-        return with(records, steps, requestId, finishFailures, planned);
+        return with(records, steps, requestId, finishFailures, planned, staging);
+    }
+
+    RangePlan withStaging(Staging copy) {
+        return with(records, steps, requestId, finishFailures, load, copy);
     }
 
     RangePlan withFinishFailure() {
@@ -132,11 +139,16 @@ record RangePlan(
     }
 
     private RangePlan with(long count, List<RecordStep> left, @Nullable String id, int failures) {
-        return with(count, left, id, failures, load);
+        return with(count, left, id, failures, load, staging);
     }
 
     private RangePlan with(
-            long count, List<RecordStep> left, @Nullable String id, int failures, @Nullable LoadPlan planned) {
+            long count,
+            List<RecordStep> left,
+            @Nullable String id,
+            int failures,
+            @Nullable LoadPlan planned,
+            @Nullable Staging copy) {
         return new RangePlan(
                 bucket,
                 key,
@@ -154,7 +166,8 @@ record RangePlan(
                 failures,
                 orc,
                 planned,
-                envelope);
+                envelope,
+                copy);
     }
 
     /** Whether a second try can put records into other objects than the first. What an endpoint has refused is not asked for again. */

@@ -7,6 +7,7 @@ import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordContents;
@@ -21,8 +22,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * Writes the records of one shard to a destination exactly once. It buffers records in a range, which ends after a time,
  * at a size, or when memory is needed. It then stores the end of the range in the lease (<em>prepares</em> it), writes
  * the objects, and moves the shard's checkpoint past the range. A worker that finds a prepared range first writes exactly
- * that range again, under the same names, so it does not matter where the previous worker was interrupted.
+ * that range again, under the same names, so it does not matter where the previous worker was interrupted. If the
+ * objects depend on more than the records, {@link RangeStager} makes sure that all workers write the same ones.
  *
  * <p>The next range grows while one is being written. If the store is unavailable, the write is retried indefinitely, and
  * records are accepted as long as there is memory. If a file cannot be compressed or converted, its range is read again;
@@ -55,7 +57,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
      * @param functions calls the functions that transform records
      * @param writers runs the tasks that wait for stores and endpoints
      * @param series the metrics of the delivery
-     * @param storesFailures whether leases may record that a file could not be finished
+     * @param allows whether the cluster allows a feature level
      * @param overlap the records that may have been delivered before a restore
      * @param loads has the ranges that wait for a warehouse
      */
@@ -68,7 +70,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
             Environment environment,
             Executor writers,
             DeliveryMetrics.Series series,
-            BooleanSupplier storesFailures,
+            IntPredicate allows,
             Overlap overlap,
             LoadQueue loads) {
         Parts(
@@ -80,7 +82,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                 Environment environment,
                 Executor writers,
                 DeliveryMetrics.Series series,
-                BooleanSupplier storesFailures,
+                IntPredicate allows,
                 Overlap overlap) {
             this(
                     target,
@@ -91,7 +93,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                     environment,
                     writers,
                     series,
-                    storesFailures,
+                    allows,
                     overlap,
                     new LoadQueue(writers, environment.timers(), Duration.ZERO));
         }
@@ -102,6 +104,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
     private final Lease lease;
     private final RandomSource random;
     private final RangeWriter writer;
+    private final RangeStager stager;
     private final Optional<RangeLoader> loader;
     private final PayloadFormat payloads;
 
@@ -152,6 +155,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
         this.lease = lease;
         this.random = parts.environment().random("delivery");
         this.writer = new RangeWriter(parts);
+        this.stager = new RangeStager(parts);
         this.loader = RangeLoader.of(parts);
         this.watch = new StallWatch(shard, parts.environment().time());
         this.payloads = parts.target().payloads();
@@ -320,6 +324,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                 loader.orElseThrow().loadOrGiveUp(range);
             }
             lease.checkpoint(range.last());
+            stager.discard(range);
             done(range);
         } catch (MillraceException e) {
             if (e.code() == ErrorCode.LEASE_LOST) {
@@ -360,11 +365,14 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
         }
         long before = range.allocated();
         try {
-            give(range, again);
+            if (!stager.adopt(range)) {
+                give(range, again);
+            }
             range.compress();
         } finally {
             parts.memory().resize(before, range.allocated());
         }
+        stager.bind(range, () -> prepare(range));
         long expired = again ? plan.records() - range.count() : 0;
         if (expired > 0) {
             expired(plan, expired);
@@ -396,11 +404,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                     .isPresent());
             return;
         }
-        boolean isSortedForWarehouse = loader.isPresent() && range.isUnsorted();
         writer.give(range);
-        if (isSortedForWarehouse || (isForEndpoint && range.records().length() > 0)) {
-            prepare(range); // The last attempt may have taken minutes, and a new holder may have succeeded meanwhile.
-        }
     }
 
     private void done(Range range) {
@@ -424,7 +428,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
     private void countFinishFailure(Range range) {
         RangePlan plan = countedPlan(range);
         // A recipient may have the records already, so they must not go to the error output as well.
-        if (plan.requestId() == null && parts.storesFailures().getAsBoolean()) {
+        if (plan.requestId() == null && parts.allows().test(FeatureLevels.FIREHOSE_LAYOUT)) {
             try {
                 lease.prepare(range.last(), plan.withFinishFailure().toBytes());
             } catch (RuntimeException e) {

@@ -182,10 +182,15 @@ public record Target(
             return List.of(beginning(stream, route.names()::deadLetters), staged.failures());
         }
         return Stream.concat(
-                        Stream.of(beginning(stream, route.names()::deadLetters)),
+                        Stream.of(errorFolder(stream)),
                         isRemote() ? Stream.of(beginning(stream, route.names()::records)) : Stream.empty())
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the folder that has the dead letters of all times. */
+    String errorFolder(String stream) {
+        return beginning(stream, route.names()::deadLetters);
     }
 
     /** Returns whether an object belongs to the error output. */
@@ -243,7 +248,8 @@ public record Target(
                 0,
                 output() instanceof Output.Orc orc ? orc.layout() : null,
                 null,
-                output().schema().isEmpty() || rows.envelope() == RecordEnvelope.AUTO ? null : rows.envelope());
+                output().schema().isEmpty() || rows.envelope() == RecordEnvelope.AUTO ? null : rows.envelope(),
+                null);
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.ConsumerRecord;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Route;
@@ -131,7 +132,19 @@ class DecodedDeliveryTest {
     }
 
     @Test
-    void aRecordWhoseSchemaAppearsBeforeTheSecondAttemptLeavesTheErrorOutput() throws IOException {
+    void aRecordWhoseSchemaAppearsAfterItWasStagedStaysInTheErrorOutput() throws IOException {
+        interrupt(record(1, 1), record(2, 3));
+
+        fields.add("imported");
+        resume(parquet(1));
+
+        assertThat(rows()).containsExactly("n: 1");
+        assertThat(shard.store.lines("dead/")).hasSize(1);
+    }
+
+    @Test
+    void withoutStagingARecordWhoseSchemaAppearsBeforeTheSecondAttemptLeavesTheErrorOutput() throws IOException {
+        shard.featureLevel = FeatureLevels.STAGED_RANGES - 1;
         interrupt(record(1, 1), record(2, 3));
         assertThat(shard.store.files.keySet()).anyMatch(key -> key.startsWith("dead/"));
 

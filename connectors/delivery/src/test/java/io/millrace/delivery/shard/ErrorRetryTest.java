@@ -141,7 +141,7 @@ class ErrorRetryTest {
                         })
                         .next("s", "");
             } catch (StackOverflowError killed) {
-                assertThat(shard.store.lines("dead/")).hasSize(1);
+                assertThat(shard.store.lines("dead/")).hasSize(step == 4 ? 0 : 1);
             }
             Optional<Outcome> unused =
                     shard.retry(environment, as(RecordFormat.TEXT), Steps.NONE).next("s", "");

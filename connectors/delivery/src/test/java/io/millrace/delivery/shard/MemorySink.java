@@ -80,6 +80,9 @@ final class MemorySink implements ObjectStore {
     }
 
     private ObjectBytes stored(String key) {
+        if (key.contains(Staging.NAME)) {
+            return ObjectBytes.of(files.get(key));
+        }
         ObjectBytes contents = new ObjectBytes();
         contents.write(objects.get(key).getBytes(StandardCharsets.UTF_8));
         return key.endsWith(".gz") ? Compression.GZIP.compress(contents, key) : contents;
@@ -99,10 +102,11 @@ final class MemorySink implements ObjectStore {
         return lines("");
     }
 
-    /** The lines of all objects whose names begin so. */
+    /** The lines of all objects whose names begin so, except for staged copies. */
     List<String> lines(String beginning) {
         return objects.entrySet().stream()
-                .filter(object -> object.getKey().startsWith(beginning))
+                .filter(object -> object.getKey().startsWith(beginning)
+                        && !object.getKey().contains(Staging.NAME))
                 .flatMap(object -> object.getValue().lines())
                 .toList();
     }

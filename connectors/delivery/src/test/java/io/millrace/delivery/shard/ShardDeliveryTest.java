@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.Await;
@@ -294,7 +295,7 @@ class ShardDeliveryTest {
     @Test
     void failuresAreNotStoredBeforeTheUpgradeIsFinalized() {
         TestShard shard = unfinishable();
-        shard.storesFailures = false;
+        shard.featureLevel = FeatureLevels.FIREHOSE_LAYOUT - 1;
         Prepared before = shard.prepared;
         for (int i = 0; i <= RangePlan.MAX_FINISH_FAILURES; i++) {
             failToFinish(shard);

@@ -142,7 +142,7 @@ final class TestLake {
                 environment,
                 threads,
                 series,
-                () -> true,
+                level -> true,
                 Overlap.NONE);
         TableSink.Context context =
                 new TableSink.Context(stores, calls, CatalogSettings.NONE, environment, series, () -> shardIds);

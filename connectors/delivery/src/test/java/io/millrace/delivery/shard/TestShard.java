@@ -5,6 +5,7 @@ import io.millrace.common.delivery.KeyTemplate;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Backup;
@@ -64,8 +65,7 @@ final class TestShard {
 
     @Nullable Prepared prepared;
 
-    /** Whether the feature level lets leases count failures. */
-    boolean storesFailures = true;
+    int featureLevel = FeatureLevels.KNOWN;
 
     Overlap overlap = Overlap.NONE;
 
@@ -227,7 +227,7 @@ final class TestShard {
                 environment,
                 Runnable::run,
                 series,
-                () -> storesFailures,
+                level -> level <= featureLevel,
                 overlap,
                 loads != null ? loads : new LoadQueue(Runnable::run, environment.timers(), Duration.ZERO));
     }
@@ -310,7 +310,9 @@ final class TestShard {
 
                 @Override
                 public void delete(String key) {
+                    step();
                     sink.delete(key);
+                    step();
                 }
 
                 @Override

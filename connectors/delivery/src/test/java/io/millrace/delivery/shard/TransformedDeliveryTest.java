@@ -32,7 +32,7 @@ class TransformedDeliveryTest {
     private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
     private final TestShard shard = new TestShard(6);
 
-    private static Target target(String prefix, RecordStep... steps) {
+    static Target target(String prefix, RecordStep... steps) {
         return new Target(
                 "d",
                 "d-1",
@@ -139,35 +139,5 @@ class TransformedDeliveryTest {
                 .hasSize(2)
                 .anyMatch(line -> line.contains("which is not a valid object name"))
                 .anyMatch(line -> line.contains("the record has no partition key 'kind'"));
-    }
-
-    /** Killed after each step of the cycle; the next holder makes the same objects. */
-    @Test
-    void eachRecordIsInOneObjectWhereverAWorkerDies() {
-        Target target = target("!{partitionKeyFromLambda:parity}/", FUNCTION, APPEND);
-        for (int step = 1; step <= 8; step++) {
-            int[] steps = {0};
-            int last = step;
-            shard.checkpoint = null;
-            shard.store.objects.clear();
-            try {
-                deliver(target, () -> {
-                    if (++steps[0] >= last) {
-                        throw new Killed();
-                    }
-                });
-            } catch (Killed killed) {
-                assertThat(shard.checkpoint)
-                        .as("step " + step)
-                        .isEqualTo(step == 8 ? Mark.of(shard.records.get(5)) : null);
-            }
-            deliver(target, Steps.NONE);
-            assertThat(shard.store.objects).as("step " + step).hasSize(2);
-            assertThat(shard.store.lines("")).as("step " + step).hasSize(6);
-        }
-    }
-
-    private static final class Killed extends Error {
-        private static final long serialVersionUID = 1;
     }
 }

@@ -278,6 +278,9 @@ public final class FeatureLevels {
     /** A transaction lists the partitions and groups that its producer has added, and remembers an abort in its epoch. */
     public static final int TRANSACTION_SCOPES = 10;
 
+    /** The lease of a delivery names a staged copy of a range's objects, which binds its later holders. */
+    public static final int STAGED_RANGES = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 

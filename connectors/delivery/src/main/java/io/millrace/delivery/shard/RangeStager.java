@@ -1,0 +1,119 @@
+package io.millrace.delivery.shard;
+
+import io.millrace.common.env.RandomSource;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.objectstore.ObjectStore;
+import io.millrace.objectstore.ObjectStoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HexFormat;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes all holders of a shard write the same objects for a range whose outcome depends on more than its records, for example on a
+ * function's response (ADR 0150). A store cannot reject the write of a former holder, which may have been frozen just before it. The
+ * outcome is therefore staged under a name of the holder's own, and no object is written until the lease names that copy as complete.
+ * Later holders write the objects from the copy, so a late write changes nothing. One thread at a time; calls block.
+ */
+final class RangeStager {
+    private static final Logger LOG = LoggerFactory.getLogger(RangeStager.class);
+    private static final int ID_BYTES = 16;
+
+    private final ShardDelivery.Parts parts;
+    private final RandomSource random;
+
+    RangeStager(ShardDelivery.Parts parts) {
+        this.parts = parts;
+        random = parts.environment().random("delivery-staging");
+    }
+
+    /**
+     * Gives the range the outcome that an earlier holder has staged, if there is one. A complete copy is deleted only after its
+     * checkpoint, so it is missing only for a holder that has lost the lease, or after a restore.
+     *
+     * @return whether the range has its outcome
+     */
+    boolean adopt(Range range) {
+        Staging staging = range.plan().staging();
+        if (staging != null && staging.complete() && !range.matchesStaging()) {
+            String key = staging.key(range.plan());
+            Optional<InputStream> copy = store(range).read(key);
+            if (copy.isPresent()) {
+                try (InputStream in = copy.get()) {
+                    range.adopt(RangeOutcome.read(in));
+                } catch (IOException e) {
+                    throw new ObjectStoreException("The object " + key + " cannot be read: " + e, e);
+                }
+            }
+        }
+        return range.matchesStaging();
+    }
+
+    /**
+     * Binds later holders to the outcome of a finished range, unless they would reach the same one. Below the feature level for that, it
+     * only checks the lease once more.
+     *
+     * @param prepare stores the range's plan in the lease, or fails if the shard has another holder
+     */
+    void bind(Range range, Runnable prepare) {
+        if (!range.mayDifferBetweenHolders()) {
+            return;
+        }
+        if (!parts.allows().test(FeatureLevels.STAGED_RANGES)) {
+            prepare.run();
+            return;
+        }
+        if (!range.matchesStaging()) {
+            discard(range);
+            range.staged(newStaging(range));
+        }
+        Staging staging = range.plan().staging();
+        if (staging != null && !staging.complete()) {
+            // The lease names the copy before it exists, so that the next holder can delete it if this one gets no
+            // further.
+            prepare.run();
+            RangePlan plan = range.plan();
+            store(range)
+                    .write(
+                            staging.key(plan),
+                            range.outcome().toContent(),
+                            new ObjectStore.Traits(plan.bucketOwner(), ""));
+            range.staged(staging.completed());
+            prepare.run();
+        }
+    }
+
+    private Staging newStaging(Range range) {
+        String deadLetters = range.plan().deadLetterKey();
+        String common = parts.target().errorFolder(range.last().stream());
+        byte[] id = new byte[ID_BYTES];
+        random.nextBytes(id);
+        return new Staging(
+                (deadLetters.startsWith(common) ? common : Target.folder(deadLetters)).length(),
+                HexFormat.of().formatHex(id),
+                false);
+    }
+
+    /** Deletes the copy that the range's plan names, which no holder may need any more. A leftover only costs space. */
+    void discard(Range range) {
+        Staging staging = range.plan().staging();
+        if (staging == null) {
+            return;
+        }
+        String key = staging.key(range.plan());
+        try {
+            if (!staging.complete()) {
+                store(range).discardInterrupted(key);
+            }
+            store(range).delete(key);
+        } catch (ObjectStoreException e) {
+            LOG.warn("The staged copy {} is no longer needed, but cannot be deleted: {}", key, Reasons.of(e));
+        }
+    }
+
+    private ObjectStore store(Range range) {
+        return parts.sinks().apply(range.plan().bucket());
+    }
+}
