@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.client.internal.group.HeldRecords;
 import java.util.List;
 import java.util.Optional;
 
@@ -8,7 +9,8 @@ import java.util.Optional;
  *
  * <p>The group creates one processor for each shard that the worker acquires. It calls the methods of a processor one
  * at a time, though not always on the same thread: first {@code started}, then {@code process} any number of times, and
- * finally at most one of {@code shardEnded}, {@code handOver} and {@code leaseLost}.
+ * finally at most one of {@code shardEnded}, {@code handOver} and {@code leaseLost}. If {@code shardEnded} throws, one of
+ * the other two follows.
  */
 public interface ShardProcessor {
 
@@ -33,7 +35,8 @@ public interface ShardProcessor {
 
         /**
          * Marks all records delivered so far as processed, and waits until the checkpoint is on disk on a majority of
-         * replicas.
+         * replicas. This covers the calls of {@code process} that have returned and the current one, but not a call that
+         * has thrown.
          *
          * @throws io.millrace.common.error.MillraceException with LEASE_LOST if the worker no longer holds the shard,
          *     or TIMEOUT if the checkpoint was not confirmed in time
@@ -52,14 +55,15 @@ public interface ShardProcessor {
 
         /**
          * Writes records and marks all records delivered so far as processed, both or neither. When this method returns,
-         * readers can see the output. Whatever fails, readers get the output of each input record exactly once.
+         * readers can see the output. Whatever fails, readers get the output of each input record exactly once. Like
+         * {@link #checkpoint()}, it does not cover a call of {@code process} that has thrown, so discard that call's output.
          *
          * <p>Records that were committed are not delivered again, even if {@code process} throws afterward. A processor
          * that collects output over several batches needs {@link ConsumerGroup.Builder#manualCheckpoints}. Let an
          * exception of this method leave {@code process}, because the records count as processed otherwise.
          *
          * @param output records for any streams, which keep their order within each key
-         * @throws IllegalStateException if there is output, but this shard has not delivered any record yet
+         * @throws IllegalStateException if there is output, but no record that it could cover
          * @throws io.millrace.common.error.MillraceException with LEASE_LOST if the worker no longer holds the shard, whose
          *     next holder resumes after the last commit that took effect. Any other code, such as ACCESS_DENIED or
          *     RESOURCE_NOT_FOUND for an output stream, means that none of the output was committed.
@@ -139,13 +143,20 @@ public interface ShardProcessor {
 
     /**
      * Called when all records of a closed shard have been processed. When this method returns, the shard is complete
-     * and the servers assign its children.
+     * and the servers assign its children. Its records are not delivered again, so write whatever the processor holds.
+     *
+     * <p>The default implementation calls {@link #handOver} if the group uses
+     * {@link ConsumerGroup.Builder#manualCheckpoints} and records lie beyond the last checkpoint.
      *
      * @param checkpointer the checkpointer for storing progress
      * @throws Exception if the processor cannot finish; the shard then remains incomplete and stops, as with
      *     {@link FailurePolicy.Action#STOP}
      */
-    default void shardEnded(Checkpointer checkpointer) throws Exception {}
+    default void shardEnded(Checkpointer checkpointer) throws Exception {
+        if (checkpointer instanceof HeldRecords held && held.mayHoldRecords()) {
+            handOver(checkpointer);
+        }
+    }
 
     /**
      * Called when the shard is about to move to another worker, or when the group is being closed. No further records

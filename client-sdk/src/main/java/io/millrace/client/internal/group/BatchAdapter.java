@@ -13,10 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives batches to a {@link ShardProcessor}; its calls come one at a time. */
 final class BatchAdapter implements ProcessorAdapter {
 
+    private static final Logger LOG = LoggerFactory.getLogger(BatchAdapter.class);
     private static final int MAX_STATE = 4096;
 
     private final ShardProcessor.Factory factory;
@@ -24,6 +27,8 @@ final class BatchAdapter implements ProcessorAdapter {
     private final int maxState;
     private final PendingCheckpoints pendingCheckpoints;
     private final ShardOutput output;
+    private final boolean isManual;
+    private final BatchProgress progress = new BatchProgress();
     private final Checkpointer checkpointer = new Checkpointer();
     // Written by the thread that processes, read by the application's.
     private volatile Optional<Position> given = Optional.empty();
@@ -42,6 +47,7 @@ final class BatchAdapter implements ProcessorAdapter {
         this.lease = parts.lease();
         this.pendingCheckpoints = parts.checkpoints();
         this.output = parts.output();
+        this.isManual = parts.stores() == ShardParts.Stores.APPLICATION;
     }
 
     @Override
@@ -66,14 +72,30 @@ final class BatchAdapter implements ProcessorAdapter {
                                 <= 0)
                         .count())
                 .orElse(0);
-        if (done < batch.records().size()) {
-            processor().process(batch.records().subList(done, batch.records().size()), checkpointer);
+        progress.begin(given.orElseThrow());
+        try {
+            if (done < batch.records().size()) {
+                processor()
+                        .process(batch.records().subList(done, batch.records().size()), checkpointer);
+            }
+            progress.returned(batch.records().size() - done);
+        } finally {
+            progress.end();
         }
     }
 
     @Override
     public void shardEnded() throws Exception {
         processor().shardEnded(checkpointer);
+        if (checkpointer.mayHoldRecords()) {
+            LOG.warn(
+                    "Shard {}/{} is complete, but up to {} of its records lie beyond the last checkpoint, and are not"
+                            + " delivered again. If the processor collects records, write them and store a checkpoint"
+                            + " in shardEnded or handOver.",
+                    lease.stream(),
+                    lease.shardId(),
+                    progress.beyondCheckpoint());
+        }
     }
 
     @Override
@@ -104,25 +126,36 @@ final class BatchAdapter implements ProcessorAdapter {
         return Optional.ofNullable(made).orElseThrow(() -> new IllegalStateException("the processor was not created"));
     }
 
-    private final class Checkpointer implements ShardProcessor.Checkpointer {
+    private final class Checkpointer implements ShardProcessor.Checkpointer, HeldRecords {
+
+        @Override
+        public boolean mayHoldRecords() {
+            return isManual && progress.beyondCheckpoint() > 0;
+        }
 
         @Override
         public void checkpoint() {
-            given.ifPresent(position -> pendingCheckpoints.store(lease.token(), position));
+            progress.reach().ifPresent(this::store);
         }
 
         @Override
         public void checkpoint(ConsumerRecord record) {
-            pendingCheckpoints.store(lease.token(), after(record));
+            store(after(record));
+        }
+
+        private void store(Position position) {
+            pendingCheckpoints.store(lease.token(), position);
+            progress.stored(position);
         }
 
         @Override
         public void commit(List<OutputRecord> records) {
-            if (given.isEmpty() && !records.isEmpty()) {
+            Optional<Position> reach = progress.reach();
+            if (reach.isEmpty() && !records.isEmpty()) {
                 throw new IllegalStateException("shard " + lease.stream() + "/" + lease.shardId()
-                        + " has not delivered any record yet, so there is no checkpoint to commit the output with");
+                        + " has no processed record yet, so there is no checkpoint to commit the output with");
             }
-            Position.later(given, committed).ifPresent(position -> commit(position, records));
+            reach.ifPresent(position -> commit(position, records));
         }
 
         @Override
@@ -137,6 +170,7 @@ final class BatchAdapter implements ProcessorAdapter {
                 output.commit(position, records);
             }
             committed = Position.later(committed, Optional.of(position));
+            progress.stored(position);
         }
 
         /** A position within a stored record counts as one record of lag, even when nothing of the record is left. */

@@ -20,8 +20,9 @@ interface ProcessorAdapter {
      * @param lease the shard
      * @param checkpoints stores checkpoints and waits for them
      * @param output commits records together with a checkpoint
+     * @param stores who stores progress
      */
-    record Parts(Lease lease, PendingCheckpoints checkpoints, ShardOutput output) {}
+    record Parts(Lease lease, PendingCheckpoints checkpoints, ShardOutput output, ShardParts.Stores stores) {}
 
     /** Records and the position behind each of them. */
     record Given(List<ConsumerRecord> records, List<Position> positions) {}

@@ -26,7 +26,7 @@ final class ProcessorCalls {
         this.processor = parts.shape()
                 .processors()
                 .create(new ProcessorAdapter.Parts(
-                        lease, parts.pendingCheckpoints(), parts.outputs().apply(lease)));
+                        lease, parts.pendingCheckpoints(), parts.outputs().apply(lease), parts.stores()));
         this.counters = counters;
         this.clock = parts.gate();
         this.envelope = parts.decryption().map(keys -> new Envelope(keys, lease.stream()));

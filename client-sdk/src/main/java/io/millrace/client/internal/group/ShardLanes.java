@@ -126,12 +126,15 @@ final class ShardLanes {
         return free;
     }
 
-    /** Leaves out what no later record has overtaken, and what fails: the next holder of the shard gets it. */
+    /**
+     * Leaves out what no later record has overtaken, and what fails: the next holder of the shard gets it. A lane that gives
+     * up a record gives up all that follow it, because they may have its key.
+     */
     void dropUnneeded() {
         for (KeyLane lane : lanes) {
             lane.queue.removeIf(item -> !tracker.isBeforeLastStarted(item.entry()));
-            if (lane.pausing) {
-                lane.current = List.of();
+            if (lane.pausing && !lane.current.isEmpty()) {
+                lane.clear();
             }
         }
     }

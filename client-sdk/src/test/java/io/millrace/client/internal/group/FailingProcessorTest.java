@@ -1,0 +1,284 @@
+package io.millrace.client.internal.group;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.FailurePolicy;
+import io.millrace.client.OutputRecord;
+import io.millrace.client.ShardProcessor;
+import io.millrace.client.StartPosition;
+import io.millrace.client.internal.lease.FencingToken;
+import io.millrace.client.internal.lease.Lease;
+import io.millrace.client.internal.lease.Position;
+import io.millrace.client.internal.lease.WorkerEvent;
+import io.millrace.client.internal.read.OneRecordFeed;
+import io.millrace.client.internal.read.ShardFeed;
+import io.millrace.client.metrics.ClientMetrics;
+import io.millrace.common.hash.HashKeyRange;
+import io.millrace.common.record.BlockEncoder;
+import io.millrace.testkit.SimulatedEnvironment;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Progress never passes a record that has not succeeded. A real shard runs on one thread. */
+class FailingProcessorTest {
+
+    private final SimulatedEnvironment env = new SimulatedEnvironment(1);
+    private final Deque<Runnable> tasks = new ArrayDeque<>();
+    private final List<WorkerEvent> events = new ArrayList<>();
+    private final PendingCheckpoints checkpoints = new PendingCheckpoints(this::store, Duration.ofSeconds(10));
+    private final List<Long> processed = new ArrayList<>();
+    private final List<String> output = new ArrayList<>();
+    /** The offset of the checkpoint. */
+    private long checkpoint = -1;
+
+    private int handOvers;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCheckpointAtTheHandOverLeavesOutTheFailedBatch(boolean hasStopped) {
+        ShardConsumer shard = startBatches(ShardParts.Stores.APPLICATION, new ShardProcessor() {
+            @Override
+            public void process(List<ConsumerRecord> records, Checkpointer checkpointer) {
+                failAt(3, records);
+            }
+
+            @Override
+            public void handOver(Checkpointer checkpointer) {
+                checkpointer.checkpoint();
+            }
+        });
+        if (hasStopped) {
+            exhaustAttempts();
+        }
+        assertThat(shard.failure().isPresent()).isEqualTo(hasStopped);
+
+        shard.drain();
+        work();
+
+        assertThat(shard.rested()).isCompleted();
+        assertThat(checkpoint).isEqualTo(1);
+    }
+
+    @Test
+    void aCommitAtTheHandOverLeavesOutTheFailedBatch() {
+        ShardConsumer shard = startBatches(ShardParts.Stores.APPLICATION, new Collector() {
+            @Override
+            public void process(List<ConsumerRecord> records, Checkpointer checkpointer) {
+                failAt(3, records);
+                super.process(records, checkpointer);
+            }
+        });
+        shard.drain();
+        work();
+
+        assertThat(output).containsExactly("0", "1");
+        assertThat(checkpoint).isEqualTo(1);
+    }
+
+    @Test
+    void aCommitAtTheHandOverIsNotBeforeWhatTheFailedCallHasStored() {
+        ShardConsumer shard = startBatches(ShardParts.Stores.APPLICATION, new Collector() {
+            @Override
+            public void process(List<ConsumerRecord> records, Checkpointer checkpointer) {
+                checkpointer.checkpoint(records.get(0));
+                failAt(3, records);
+                super.process(records, checkpointer);
+            }
+        });
+        shard.drain();
+        work();
+
+        assertThat(checkpoint).isEqualTo(2);
+    }
+
+    @Test
+    void theEndOfAShardCommitsWhatTheProcessorHolds() {
+        end(startBatches(ShardParts.Stores.APPLICATION, new Collector()));
+
+        assertThat(output).containsExactly("0", "1", "2", "3", "4", "5");
+        assertThat(events).singleElement().isInstanceOf(WorkerEvent.Ended.class);
+    }
+
+    @Test
+    void aShardStaysIncompleteIfThatCommitFails() {
+        end(startBatches(ShardParts.Stores.APPLICATION, new Collector() {
+            @Override
+            public void handOver(Checkpointer checkpointer) {
+                throw new IllegalStateException("the output stream is missing");
+            }
+        }));
+
+        assertThat(events).singleElement().isInstanceOf(WorkerEvent.Stopped.class);
+    }
+
+    @Test
+    void aProcessorThatNeverStoresACheckpointStillCompletesItsShard() {
+        end(startBatches(ShardParts.Stores.APPLICATION, (records, checkpointer) -> {}));
+
+        assertThat(events).singleElement().isInstanceOf(WorkerEvent.Ended.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theEndOfAShardIsNoHandOverIfNoRecordLiesBeyondTheCheckpoint(boolean isManual) {
+        end(startBatches(isManual ? ShardParts.Stores.APPLICATION : ShardParts.Stores.GROUP, new Collector() {
+            @Override
+            public void process(List<ConsumerRecord> records, Checkpointer checkpointer) {
+                if (isManual) {
+                    checkpointer.checkpoint(records.get(records.size() - 1));
+                }
+            }
+        }));
+
+        assertThat(handOvers).isZero();
+        assertThat(events).singleElement().isInstanceOf(WorkerEvent.Ended.class);
+    }
+
+    @Test
+    void closingDuringARetryKeepsTheLaterRecordsOfTheKeyBack() {
+        int[] failures = {0};
+        RecordAdapter failsOnce = new RecordAdapter(record -> {
+            if (failures[0] == 0 && record.partitionKey().equals("a")) {
+                failures[0]++;
+                throw new IllegalStateException("the database is away");
+            }
+            processed.add(record.sequenceNumber().offset());
+        });
+        ShardConsumer shard = start(new WorkerSettings.Shape(parts -> failsOnce, 8, 1), ShardParts.Stores.GROUP);
+        assertThat(processed)
+                .as("the other key has overtaken the failed record")
+                .containsExactly(5L);
+
+        shard.drain();
+        exhaustAttempts();
+
+        assertThat(processed).containsExactly(5L);
+        assertThat(events).containsExactly(new WorkerEvent.Drained(shard.token(), Optional.empty()));
+    }
+
+    /** Commits its output only at the handover. */
+    private class Collector implements ShardProcessor {
+        private final List<OutputRecord> collected = new ArrayList<>();
+
+        @Override
+        public void process(List<ConsumerRecord> records, Checkpointer checkpointer) {
+            for (ConsumerRecord record : records) {
+                collected.add(OutputRecord.of("" + record.sequenceNumber().offset(), "k", record.data()));
+            }
+        }
+
+        @Override
+        public void handOver(Checkpointer checkpointer) {
+            handOvers++;
+            checkpointer.commit(collected);
+        }
+    }
+
+    private static void failAt(long offset, List<ConsumerRecord> records) {
+        if (records.stream().anyMatch(record -> record.sequenceNumber().offset() == offset)) {
+            throw new IllegalStateException("the database is away");
+        }
+    }
+
+    private ShardConsumer startBatches(ShardParts.Stores stores, ShardProcessor processor) {
+        return start(new WorkerSettings.Shape(parts -> new BatchAdapter(() -> processor, parts), 1, 2), stores);
+    }
+
+    private ShardConsumer start(WorkerSettings.Shape shape, ShardParts.Stores stores) {
+        LeaseGate gate = new LeaseGate(env.time());
+        gate.actUntil(Duration.ofHours(1).toNanos());
+        ShardConsumer shard = new ShardConsumer(
+                new Lease(
+                        new FencingToken(1, 1),
+                        "orders",
+                        0,
+                        0,
+                        List.of(),
+                        StartPosition.trimHorizon(),
+                        Optional.empty()),
+                new ShardParts(
+                        "app",
+                        ClientMetrics.NONE,
+                        shape,
+                        Optional.empty(),
+                        FailurePolicy.stop(),
+                        stores,
+                        tasks::addLast,
+                        env.timers(),
+                        gate,
+                        new ReadAheadBudget(1_000_000, DecodingMemory.ofHeap()),
+                        checkpoints,
+                        lease -> (position, records) -> {
+                            checkpoint = offset(position);
+                            records.forEach(record -> output.add(record.stream()));
+                        },
+                        new DeadLetters("app", Optional.empty(), (source, destination) -> {}, stream -> {
+                            throw new AssertionError("no letters");
+                        }),
+                        new SixRecords(),
+                        data -> Optional.empty(),
+                        events::add,
+                        () -> {},
+                        stopped -> {}));
+        shard.start(CompletableFuture.completedFuture(null));
+        work();
+        return shard;
+    }
+
+    private void store(WorkerEvent event) {
+        WorkerEvent.CheckpointWanted wanted = (WorkerEvent.CheckpointWanted) event;
+        checkpoint = offset(wanted.position());
+        checkpoints.done(wanted.ticket());
+    }
+
+    private static long offset(Position position) {
+        return Objects.requireNonNull(position.sequence()).offset();
+    }
+
+    private void end(ShardConsumer shard) {
+        shard.ended();
+        work();
+    }
+
+    private void exhaustAttempts() {
+        for (int i = 0; i < FailurePolicy.stop().attempts(); i++) {
+            env.runFor(Duration.ofMinutes(1));
+            work();
+        }
+    }
+
+    private void work() {
+        while (!tasks.isEmpty()) {
+            tasks.removeFirst().run();
+        }
+    }
+
+    /** Five records of the key "a", and then one of "b". */
+    private static final class SixRecords implements ShardParts.Feeds {
+
+        @Override
+        public ShardFeed open(Lease lease, Optional<Position> received, ShardFeed.Listener listener) {
+            BlockEncoder block = new BlockEncoder(64);
+            for (String key : List.of("a", "a", "a", "a", "a", "b")) {
+                block.add(key.getBytes(UTF_8), null, new byte[1]);
+            }
+            return OneRecordFeed.of(lease.shardNumber(), listener, List.of(block.encode(0)));
+        }
+
+        @Override
+        public Optional<HashKeyRange> range(Lease lease) {
+            return Optional.empty();
+        }
+    }
+}
