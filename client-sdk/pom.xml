@@ -276,6 +276,20 @@
               </oldVersion>
             </configuration>
           </execution>
+          <execution>
+            <id>api-692da4e31</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/released/millrace-client-sdk-692da4e31.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -19,7 +19,8 @@ enum Release {
     SECOND("69c4eae", "ReleasedFeatures", "2026-12-25T22:00:00Z"),
     THIRD("4654069", "ReleasedMessaging", "2026-12-26T14:53:30Z"),
     FOURTH("aa66d540", "ReleasedStorage", "2026-12-28T12:59:33Z"),
-    FIFTH("28823f99", "ReleasedPacks", "2026-12-31T14:19:42Z");
+    FIFTH("28823f99", "ReleasedPacks", "2026-12-31T14:19:42Z"),
+    SIXTH("692da4e31", "ReleasedProducers", "2027-01-02T17:02:10Z");
 
     private final String commit;
     private final String mainClass;
@@ -49,6 +50,11 @@ enum Release {
     /** Returns whether the data has packs, a share group, a deleted stream and a password. */
     boolean hasPacks() {
         return compareTo(FIFTH) >= 0;
+    }
+
+    /** Returns whether the data has over 1,000 producers, a transaction of the older protocol, and a name that was used again. */
+    boolean hasFormerProducers() {
+        return compareTo(SIXTH) >= 0;
     }
 
     URL file(String name) {

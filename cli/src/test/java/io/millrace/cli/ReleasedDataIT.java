@@ -105,7 +105,7 @@ class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"THIRD", "FOURTH", "FIFTH"})
+    @EnumSource(from = "THIRD")
     void readsAndUsesTheDataOfALaterRelease(Release release) throws Exception {
         List<String> events = new CopyOnWriteArrayList<>();
         HttpServer handler = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -323,6 +323,11 @@ class ReleasedDataIT {
 
     /** Returns what the release's program prints. */
     static List<String> read(Release release, TestCluster cluster) throws Exception {
+        return run(release, cluster, "read");
+    }
+
+    /** Runs the release's program in one of its modes, and returns what it prints. */
+    static List<String> run(Release release, TestCluster cluster, String mode) throws Exception {
         URL program = release.file("program.jar");
         PrintStream before = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
@@ -331,7 +336,7 @@ class ReleasedDataIT {
             loader.loadClass(release.mainClass())
                     .getMethod("main", String[].class)
                     .invoke(null, (Object) new String[] {
-                        "read", cluster.endpoints().get(0), cluster.gateway(0).toString(), cluster.bootstrap()
+                        mode, cluster.endpoints().get(0), cluster.gateway(0).toString(), cluster.bootstrap()
                     });
         } finally {
             System.setOut(before);

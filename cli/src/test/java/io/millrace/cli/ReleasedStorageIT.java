@@ -105,6 +105,12 @@ class ReleasedStorageIT {
                 if (release.hasPacks()) {
                     assertFeaturesOfLevel8(cluster, client, topics);
                 }
+                if (release.hasFormerProducers()) {
+                    assertThat(ReleasedDataIT.run(release, cluster, "resume"))
+                            .containsExactly("repeated 0", "continued 1010", "in the transaction 2");
+                    assertThat(topics.committed("older")).containsExactly("0 a=committed", "1 a=open", "2 a=resumed");
+                    assertBothStreamsOfOneName(client, topics);
+                }
             }
         }
     }
@@ -130,6 +136,12 @@ class ReleasedStorageIT {
                 if (release.hasPacks()) {
                     assertFeaturesOfLevel8(cluster, client, topics);
                 }
+                if (release.hasFormerProducers()) {
+                    assertThat(topics.write("crowded", "b", "new")).isGreaterThan(1_000_000_000L);
+                    long offset = topics.transact("veteran", "older", "b", "new");
+                    assertThat(topics.committed("older")).containsExactly("0 a=committed", offset + " b=new");
+                    assertBothStreamsOfOneName(client, topics);
+                }
             }
         }
     }
@@ -147,6 +159,9 @@ class ReleasedStorageIT {
                 "moved", MOVED,
                 "transfers", COMMITTED,
                 "moving", COMMITTED));
+        if (release.hasFormerProducers()) {
+            expected.put("reused", List.of("0 a=present"));
+        }
         Map<String, Integer> counts =
                 release.hasPacks() ? Map.of("sorted", 120, "adopted", 40, "deleted", 1) : Map.of();
         try (TestCluster cluster = ReleasedDataIT.serverIn(release, directory, SETTINGS)) {
@@ -208,14 +223,31 @@ class ReleasedStorageIT {
         }
         assertThat(received).containsExactlyInAnyOrder("RELEASE", "new");
 
-        client.operations()
-                .undeleteStream(
-                        "deleted", client.operations().deletedStreams().get(0).uid(), "returned");
-        client.admin().awaitActive("returned", Await.LIMIT);
+        undelete(client, "deleted", "returned");
         assertThat(topics.committed("returned")).containsExactly("0 a=kept");
 
         signIn(cluster, "released password");
         assertThatThrownBy(() -> signIn(cluster, "another")).hasCauseInstanceOf(SaslAuthenticationException.class);
+    }
+
+    /** The deleted stream gets none of the writes to its name, and accepts writes once it is back. */
+    private static void assertBothStreamsOfOneName(MillraceClient client, ReleasedTopics topics) throws Exception {
+        long present = topics.write("reused", "b", "new");
+        undelete(client, "reused", "former");
+        long former = topics.write("former", "b", "back");
+
+        assertThat(topics.committed("reused")).containsExactly("0 a=present", present + " b=new");
+        assertThat(topics.committed("former")).containsExactly("0 a=former", former + " b=back");
+    }
+
+    private static void undelete(MillraceClient client, String name, String newName) {
+        long uid = client.operations().deletedStreams().stream()
+                .filter(stream -> stream.name().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .uid();
+        client.operations().undeleteStream(name, uid, newName);
+        client.admin().awaitActive(newName, Await.LIMIT);
     }
 
     private static void signIn(TestCluster cluster, String password) throws Exception {

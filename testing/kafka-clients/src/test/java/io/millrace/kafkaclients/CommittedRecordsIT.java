@@ -130,7 +130,7 @@ class CommittedRecordsIT {
         }
         List<String> visible = List.of("committed", "behind");
         assertThat(read("mixed")).isEqualTo(visible);
-        for (String commit : List.of("0f9e8b8", "69c4eae", "4654069", "aa66d540", "28823f99")) {
+        for (String commit : List.of("0f9e8b8", "69c4eae", "4654069", "aa66d540", "28823f99", "692da4e31")) {
             try (ReleasedSdk sdk = new ReleasedSdk(commit, SdkReads.class)) {
                 @SuppressWarnings("unchecked") // It is an SdkReads of another class loader.
                 var reads = (BiFunction<String, String, List<List<String>>>) sdk.newProgram();

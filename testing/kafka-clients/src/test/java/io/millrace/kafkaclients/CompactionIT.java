@@ -200,7 +200,7 @@ class CompactionIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0f9e8b8", "69c4eae", "4654069", "aa66d540", "28823f99"})
+    @ValueSource(strings = {"0f9e8b8", "69c4eae", "4654069", "aa66d540", "28823f99", "692da4e31"})
     void aReleasedSdkReadsToTheEnd(String commit) throws Exception {
         try (ReleasedSdk sdk = new ReleasedSdk(commit, SdkReads.class)) {
             @SuppressWarnings("unchecked") // It is an SdkReads of another class loader.
