@@ -95,11 +95,26 @@ final class AppendCall implements StreamObserver<AppendBatchesRequest> {
     }
 
     private void check(AppendRequest request, AppendBatchesRequest message, List<Lookup> found) {
-        if (request.awaitsEarlierRequests(message, found) && !isFirst(request)) {
+        Duration pause = diskPause(found);
+        if (!pause.isZero()) {
+            after(pause, () -> check(request, message, found));
+        } else if (request.awaitsEarlierRequests(message, found) && !isFirst(request)) {
             after(QUEUE_PAUSE, () -> check(request, message, found));
         } else {
             var unused = request.check(message, found).thenRun(() -> submit(request)).exceptionally(this::failed);
         }
+    }
+
+    private Duration diskPause(List<Lookup> found) {
+        Duration longest = Duration.ZERO;
+        for (Lookup lookup : found) {
+            Duration pause = lookup.found()
+                    .flatMap(LedPartition::openShard)
+                    .map(shard -> writer.pause(shard.uid()))
+                    .orElse(Duration.ZERO);
+            longest = pause.compareTo(longest) > 0 ? pause : longest;
+        }
+        return longest;
     }
 
     @SuppressWarnings("ReferenceEquality") // Requests have no other identity.

@@ -26,9 +26,6 @@ import java.util.stream.IntStream;
 
 /** One request of an append call, from its validation to its response. */
 final class AppendRequest {
-    /** A longer pause would make the requests that wait behind it time out. */
-    private static final Duration MAX_THROTTLE = Duration.ofSeconds(5);
-
     private static final String NOT_FIXED = ", because its shards can split and merge";
 
     private final ServingContext context;
@@ -120,7 +117,7 @@ final class AppendRequest {
                 set(i, failed(PartitionException.of(e)));
             }
         }
-        throttle = appends.debt().compareTo(MAX_THROTTLE) > 0 ? MAX_THROTTLE : appends.debt();
+        throttle = appends.debt().compareTo(BatchWriter.MAX_PAUSE) > 0 ? BatchWriter.MAX_PAUSE : appends.debt();
         countDown();
         return appends.joinTransactions(message.hasOrder() ? Optional.of(message.getOrder()) : Optional.empty());
     }

@@ -19,14 +19,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
  * Passes the batches of Kafka producers to the batchers of the groups that this node leads. Kafka's producers slow down instead of
- * being rejected, so a batch that exceeds the shard's rate or meets a nearly full disk is stored and leaves a debt, and a batch
- * waits for room in a full queue. Thread-safe.
+ * being rejected, so a batch that exceeds the shard's rate is stored and leaves a debt, a nearly full disk delays the next batch,
+ * and a batch waits for room in a full queue. Thread-safe.
  */
 public final class BatchWriter {
+    /** A longer pause would make the requests that wait behind it time out. */
+    public static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+
     private final ServingContext context;
     private final LedGroups led;
     private final DiskGuard disks;
@@ -48,11 +52,34 @@ public final class BatchWriter {
     public final class Connection {
         private final VerifiedJoins verified = new VerifiedJoins(transactions);
 
+        /**
+         * When each shard on a nearly full disk takes the connection's next batch. librdkafka sends a request for each partition,
+         * so a pause of the whole connection would add up over its partitions.
+         */
+        private final Map<Long, Long> resumeNanos = new ConcurrentHashMap<>();
+
         private Connection() {}
+
+        /** Returns how long a batch for a shard must wait because of the disks. */
+        public Duration pause(long shardUid) {
+            if (resumeNanos.isEmpty()) {
+                return Duration.ZERO;
+            }
+            long now = context.env().time().monotonicNanos();
+            Long resume = resumeNanos.computeIfPresent(shardUid, (uid, nanos) -> nanos - now > 0 ? nanos : null);
+            return resume == null ? Duration.ZERO : Duration.ofNanos(resume - now);
+        }
+
+        private void charge(ShardInfo shard) {
+            long pause = Math.min(disks.pause(shard.group()).toNanos(), MAX_PAUSE.toNanos());
+            if (pause > 0) {
+                resumeNanos.put(shard.uid(), context.env().time().monotonicNanos() + pause);
+            }
+        }
 
         /** Begins the appends of one request. */
         public Appends begin() {
-            return new Appends(verified);
+            return new Appends(this);
         }
     }
 
@@ -67,11 +94,11 @@ public final class BatchWriter {
         /** The batches whose transactions must have added their partitions. */
         private final Map<Claimant, List<Unverified>> unverified = new LinkedHashMap<>(0);
 
-        private final VerifiedJoins verified;
+        private final Connection connection;
         private Duration debt = Duration.ZERO;
 
-        private Appends(VerifiedJoins verified) {
-            this.verified = verified;
+        private Appends(Connection connection) {
+            this.connection = connection;
         }
 
         /**
@@ -82,14 +109,14 @@ public final class BatchWriter {
          */
         public void add(CheckedBatch batch, Consumer<AppendOutcome> callback) {
             ShardInfo shard = batch.shard();
-            owe(disks.pause(shard.group()));
+            connection.charge(shard);
             TrafficMetrics.ShardTraffic traffic = context.metrics().shard(batch.stream(), shard);
             Duration owed = batch.stream().topic().createdAsTopic()
                     ? Duration.ZERO
                     : context.throttles().chargeWrite(shard.uid(), batch.payloadBytes(), batch.records());
             if (!owed.isZero()) {
                 traffic.writeThrottled();
-                owe(owed);
+                debt = owed.compareTo(debt) > 0 ? owed : debt;
             }
             context.loads().accepted(batch.stream(), shard, batch.payloadBytes(), batch.records(), batch.samples());
             TransactionClaim claim = batch.block().claim();
@@ -104,10 +131,6 @@ public final class BatchWriter {
 
         private void enqueue(GroupId group, EncodedBlock block, Consumer<AppendOutcome> callback) {
             waiting.computeIfAbsent(group, any -> new ArrayList<>()).add(new PendingAppend.OfBlock(block, callback::accept));
-        }
-
-        private void owe(Duration pause) {
-            debt = pause.compareTo(debt) > 0 ? pause : debt;
         }
 
         /**
@@ -125,7 +148,7 @@ public final class BatchWriter {
             for (Map.Entry<Claimant, List<Unverified>> claimed : unverified.entrySet()) {
                 GroupId group = claimed.getKey().group();
                 List<Unverified> batches = claimed.getValue();
-                List<CompletableFuture<TransactionId>> ids = verified.join(
+                List<CompletableFuture<TransactionId>> ids = connection.verified.join(
                         group, claimed.getKey().claim(), batches.stream().map(Unverified::batch).toList(), order);
                 for (int i = 0; i < ids.size(); i++) {
                     Unverified next = batches.get(i);
@@ -141,7 +164,7 @@ public final class BatchWriter {
             return joined;
         }
 
-        /** Returns how long it takes until the shards' rates and the disks allow the next request. */
+        /** Returns how long it takes until the shards' rates have paid for the batches. */
         public Duration debt() {
             return debt;
         }

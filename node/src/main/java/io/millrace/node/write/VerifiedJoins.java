@@ -23,25 +23,34 @@ import java.util.stream.IntStream;
  *
  * <p>The coordinator is therefore asked whether the transaction has added the partition, and whether the batch may be older than
  * an abort. If it may, it is rejected with a retriable error. A producer that repeats it has got that response, so everything
- * that the connection carries from then on is newer than the abort. The batch of an aborted transaction is never repeated.
+ * that the connection carries from then on is newer than the abort. A batch of an aborted transaction is not repeated, because
+ * clients give up a connection on which a request has timed out.
  *
- * <p>A connection has one producer, so only the latest is remembered. Thread-safe.
+ * <p>Thread-safe.
  */
 final class VerifiedJoins {
-    /** A producer whose batches are dropped is told to repeat them once more. */
-    private static final int MAX_CHALLENGED = 10_000;
+    /** A connection usually has one producer. One that is dropped is told to repeat a batch once more. */
+    private static final int MAX_PRODUCERS = 100;
+
+    /** A producer that has more is told to repeat a batch once more. */
+    private static final int MAX_CHALLENGED = 1_000;
 
     private final TransactionJoins joins;
 
-    /** The batches that must be repeated, each with the abort that this confirms. */
-    private final Map<Batch, Long> challenged = new HashMap<>();
+    /** By producer ID. Guarded by this. */
+    private final Map<Long, Producer> producers = new HashMap<>();
 
-    /** The shards for which the coordinator has accepted {@link #transaction} from this connection. */
-    private final Set<Long> shards = new HashSet<>();
+    /** What the connection has shown of one producer. */
+    private static final class Producer {
+        /** The batches that must be repeated, each with the abort that this confirms. */
+        final Map<Batch, Long> challenged = new HashMap<>();
 
-    private long producerId = -1;
-    private long transaction;
-    private long confirmedAbort;
+        /** The shards for which the coordinator has accepted {@link #transaction}. */
+        final Set<Long> shards = new HashSet<>();
+
+        long transaction;
+        long confirmedAbort;
+    }
 
     private record Batch(long shardUid, long sequence) {
         static Batch of(CheckedBatch batch) {
@@ -81,17 +90,17 @@ final class VerifiedJoins {
     /** Notes repeated batches, and returns the open transaction if it needs no further check. */
     private synchronized Optional<TransactionId> arrived(
             TransactionClaim claim, List<CheckedBatch> batches, Optional<TransactionId> open) {
-        if (claim.producerId() != producerId) {
-            producerId = claim.producerId();
-            confirmedAbort = 0;
-            challenged.clear();
+        Producer producer = producers.get(claim.producerId());
+        if (producer == null) {
+            return Optional.empty();
         }
         for (CheckedBatch batch : batches) {
-            confirmedAbort = Math.max(confirmedAbort, challenged.getOrDefault(Batch.of(batch), 0L));
+            producer.confirmedAbort =
+                    Math.max(producer.confirmedAbort, producer.challenged.getOrDefault(Batch.of(batch), 0L));
         }
-        challenged.values().removeIf(abort -> abort <= confirmedAbort);
-        return open.filter(id -> id.number() == transaction
-                && batches.stream().allMatch(batch -> shards.contains(batch.shard().uid())));
+        producer.challenged.values().removeIf(abort -> abort <= producer.confirmedAbort);
+        return open.filter(id -> id.number() == producer.transaction
+                && batches.stream().allMatch(batch -> producer.shards.contains(batch.shard().uid())));
     }
 
     private synchronized TransactionId accept(
@@ -102,20 +111,24 @@ final class VerifiedJoins {
                     "The transactional ID '" + claim.transactionalId() + "' has not added partition " + batch.partition()
                             + " of " + batch.stream().name() + " to its transaction. Add it before writing to it.");
         }
-        if (found.getUnconfirmedAbort() > (claim.producerId() == producerId ? confirmedAbort : 0)) {
-            if (challenged.size() >= MAX_CHALLENGED) {
-                challenged.clear();
+        if (producers.size() >= MAX_PRODUCERS && !producers.containsKey(claim.producerId())) {
+            producers.clear();
+        }
+        Producer producer = producers.computeIfAbsent(claim.producerId(), id -> new Producer());
+        if (found.getUnconfirmedAbort() > producer.confirmedAbort) {
+            if (producer.challenged.size() >= MAX_CHALLENGED) {
+                producer.challenged.clear();
             }
-            challenged.put(Batch.of(batch), found.getUnconfirmedAbort());
+            producer.challenged.put(Batch.of(batch), found.getUnconfirmedAbort());
             throw new MillraceException(
                     ErrorCode.CONCURRENT_TRANSACTIONS,
                     "The producer has aborted a transaction, to which this batch may belong. Send it again.");
         }
-        if (found.getNumber() != transaction) {
-            transaction = found.getNumber();
-            shards.clear();
+        if (found.getNumber() != producer.transaction) {
+            producer.transaction = found.getNumber();
+            producer.shards.clear();
         }
-        shards.add(batch.shard().uid());
-        return claim.numbered(transaction);
+        producer.shards.add(batch.shard().uid());
+        return claim.numbered(producer.transaction);
     }
 }

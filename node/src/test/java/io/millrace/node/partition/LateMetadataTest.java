@@ -93,7 +93,7 @@ class LateMetadataTest {
                 .build();
 
         assertThat(GrpcErrors.fromStatus(catchThrowable(
-                        () -> ErasureServiceGrpc.newBlockingStub(rig.calls.getChannel()).eraseKeys(erasure))))
+                        () -> ErasureServiceGrpc.newBlockingStub(rig.calls.getChannel()).withDeadlineAfter(Await.LIMIT).eraseKeys(erasure))))
                 .hasMessageContaining("metadata is behind");
     }
 

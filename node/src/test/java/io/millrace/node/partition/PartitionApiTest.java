@@ -38,7 +38,6 @@ import io.millrace.common.metadata.TopicRecords;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.replica.Commands;
 import io.millrace.node.write.BatcherSettings;
-import io.millrace.proto.api.v1.AppendBatchesResponse;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
 import io.millrace.proto.api.v1.FetchBatchesResponse;
@@ -502,11 +501,11 @@ class PartitionApiTest {
         rig.node.cluster.fillDisk(0.9199);
         int timers = rig.env.timersWaiting();
         rig.send(to(0, batch(1, 1)));
+        rig.send(to(1, batch(1, 1)));
         rig.send(to(0, batch(1, 1)));
 
-        AppendBatchesResponse slowed = rig.response();
-        assertThat(slowed.getResults(0).getBaseOffset()).isZero();
-        assertThat(slowed.getThrottleMillis()).isEqualTo(5000);
+        assertThat(rig.response().getResults(0).getBaseOffset()).isZero();
+        assertThat(rig.response().getResults(0).getBaseOffset()).as("the pauses of partitions do not add up").isZero();
         Await.until("the pause", () -> rig.env.timersWaiting() > timers);
         assertThat(rig.hasResponse()).isFalse();
 

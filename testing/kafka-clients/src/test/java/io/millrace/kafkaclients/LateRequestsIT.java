@@ -129,6 +129,9 @@ class LateRequestsIT {
         accept(coordinator, producer.addGroup(name));
         assertThat(error(abandoned, producer.sendOffset(name, name, 7), VERSION))
                 .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+        assertThat(error(abandoned, producer.sendOffset(name, name, 8), VERSION))
+                .as("another late request is no repetition")
+                .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
         accept(coordinator, producer.commit());
         assertThat(committedOffset()).isEqualTo(-1);
 
@@ -139,6 +142,24 @@ class LateRequestsIT {
         accept(leader, producer.sendOffset(name, name, 3));
         accept(coordinator, producer.commit());
         assertThat(committedOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void twoProducersShareAConnection() {
+        var granted = coordinator.call(Requests.initProducerId(name + "-2"), 4, InitProducerIdResponseData.class);
+        RawProducer other = new RawProducer(name + "-2", granted.producerId(), granted.producerEpoch());
+        accept(coordinator, other.add(name, 0));
+        accept(coordinator, other.abort());
+        List<RawProducer> both = List.of(producer, other);
+        both.forEach(it -> accept(coordinator, it.add(name, 0)));
+        both.forEach(it -> accept(coordinator, it.addGroup(name)));
+
+        both.forEach(it -> assertThat(error(leader, it.produce(name, 0, 0, "v"), VERSION)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS));
+        both.forEach(it -> accept(leader, it.produce(name, 0, 0, "v")));
+        both.forEach(it -> assertThat(error(leader, it.sendOffset(name, name, 1), VERSION))
+                .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS));
+        both.forEach(it -> accept(leader, it.sendOffset(name, name, 1)));
+        both.forEach(it -> accept(coordinator, it.commit()));
     }
 
     private Errors write(RawClient connection, int partition, int sequence, String value) {

@@ -6,7 +6,6 @@ import io.millrace.kafka.api.TopicRef;
 import io.millrace.kafka.group.GroupCalls;
 import io.millrace.proto.api.v1.AddOffsetsToTransactionRequest;
 import io.millrace.proto.api.v1.CommitOffsetsInTransactionRequest;
-import io.millrace.proto.api.v1.TransactionResponse;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
 import io.millrace.proto.api.v1.TransactionalProducer;
 import java.util.ArrayList;
@@ -30,24 +29,6 @@ final class TransactionOffsets {
     private static final int MAY_BEGIN_VERSION = 5;
     private static final int TOPIC_ID_VERSION = 6;
 
-    /** The last abort because of which a connection was told to repeat its offsets. Its later requests are newer than that. */
-    private static final class Confirmation {
-        private String transactionalId = "";
-        private long abort;
-
-        synchronized long of(String id) {
-            return transactionalId.equals(id) ? abort : 0;
-        }
-
-        synchronized TransactionResponse note(String id, TransactionResponse response) {
-            if (response.getUnconfirmedAbort() > 0) {
-                transactionalId = id;
-                abort = response.getUnconfirmedAbort();
-            }
-            return response;
-        }
-    }
-
     private TransactionOffsets() {}
 
     static CompletableFuture<AddOffsetsToTxnResponseData> add(
@@ -70,21 +51,20 @@ final class TransactionOffsets {
             RequestContext context, TxnOffsetCommitRequestData request) {
         TransactionalProducer producer = CoordinatorCalls.admit(
                 context, request.transactionalId(), request.producerId(), request.producerEpoch());
-        Confirmation confirmation = context.client().attachment(Confirmation.class, Confirmation::new);
+        RepeatedOffsets repeats = context.client().attachment(RepeatedOffsets.class, RepeatedOffsets::new);
         return TopicRef.awaitIds(
                         context,
                         request.topics().stream().map(TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic::topicId))
-                .thenCompose(known -> commit(context, producer, confirmation, request));
+                .thenCompose(known -> commit(context, producer, repeats, request));
     }
 
     private static CompletableFuture<TxnOffsetCommitResponseData> commit(
-            RequestContext context, TransactionalProducer producer, Confirmation confirmation, TxnOffsetCommitRequestData request) {
+            RequestContext context, TransactionalProducer producer, RepeatedOffsets repeats, TxnOffsetCommitRequestData request) {
         CommitOffsetsInTransactionRequest.Builder commit = CommitOffsetsInTransactionRequest.newBuilder()
                 .setProducer(producer)
                 .setGroupName(request.groupId())
                 .setMember(GroupCalls.member(request.memberId(), request.groupInstanceId()))
                 .setGeneration(request.generationIdOrMemberEpoch())
-                .setConfirmedAbort(confirmation.of(request.transactionalId()))
                 .setMayBegin(context.version() >= MAY_BEGIN_VERSION);
         TxnOffsetCommitResponseData data = new TxnOffsetCommitResponseData();
         List<TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition> sent = new ArrayList<>();
@@ -115,10 +95,11 @@ final class TransactionOffsets {
         if (sent.isEmpty()) {
             return CompletableFuture.completedFuture(data);
         }
+        commit.setConfirmedAbort(repeats.arrived(commit));
         return CoordinatorCalls.translated(
                         context,
                         ControllerCalls.retrying(context, TransactionServiceGrpc.getCommitOffsetsInTransactionMethod(), commit.build())
-                                .thenApply(response -> confirmation.note(request.transactionalId(), response)),
+                                .thenApply(response -> repeats.answered(commit, response)),
                         Errors.GROUP_AUTHORIZATION_FAILED,
                         error -> translate(error, context.version()))
                 .thenApply(response -> {
