@@ -47,7 +47,7 @@ final class BatchAdapter implements ProcessorAdapter {
         this.lease = parts.lease();
         this.pendingCheckpoints = parts.checkpoints();
         this.output = parts.output();
-        this.isManual = parts.stores() == ShardParts.Stores.APPLICATION;
+        this.isManual = parts.isManual();
     }
 
     @Override

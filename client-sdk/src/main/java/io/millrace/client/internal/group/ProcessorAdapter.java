@@ -20,9 +20,9 @@ interface ProcessorAdapter {
      * @param lease the shard
      * @param checkpoints stores checkpoints and waits for them
      * @param output commits records together with a checkpoint
-     * @param stores who stores progress
+     * @param isManual whether only the application stores checkpoints
      */
-    record Parts(Lease lease, PendingCheckpoints checkpoints, ShardOutput output, ShardParts.Stores stores) {}
+    record Parts(Lease lease, PendingCheckpoints checkpoints, ShardOutput output, boolean isManual) {}
 
     /** Records and the position behind each of them. */
     record Given(List<ConsumerRecord> records, List<Position> positions) {}

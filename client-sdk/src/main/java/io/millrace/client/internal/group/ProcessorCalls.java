@@ -26,7 +26,10 @@ final class ProcessorCalls {
         this.processor = parts.shape()
                 .processors()
                 .create(new ProcessorAdapter.Parts(
-                        lease, parts.pendingCheckpoints(), parts.outputs().apply(lease), parts.stores()));
+                        lease,
+                        parts.pendingCheckpoints(),
+                        parts.outputs().apply(lease),
+                        parts.stores() == ShardParts.Stores.APPLICATION));
         this.counters = counters;
         this.clock = parts.gate();
         this.envelope = parts.decryption().map(keys -> new Envelope(keys, lease.stream()));
