@@ -97,6 +97,31 @@ class MirrorApiTest {
         assertThat(follow().getReady()).isTrue();
     }
 
+    @Test
+    void aLateRequestForADeletedCopyLeavesTheNewOneAlone() {
+        cluster.ready();
+        long present = follow().getStreamUid();
+        FollowSourceRequest.Builder grow = FollowSourceRequest.newBuilder()
+                .setStreamName("s")
+                .setOwner("mirror dr")
+                .setLineage(Lineage.newBuilder().setOrigin("east"))
+                .setPartitionCount(2);
+        PromoteStreamRequest.Builder promote =
+                PromoteStreamRequest.newBuilder().setStreamName("s").setOwner("mirror dr");
+
+        assertThatThrownBy(() ->
+                        mirrors().followSource(grow.setStreamUid(present - 1).build()))
+                .hasMessageContaining("NOT_FOUND");
+        assertThatThrownBy(() -> mirrors()
+                        .promoteStream(promote.setStreamUid(present - 1).build()))
+                .hasMessageContaining("NOT_FOUND");
+
+        assertThat(mirrors()
+                        .promoteStream(promote.setStreamUid(present).build())
+                        .getOwner())
+                .isEmpty();
+    }
+
     private StreamLayout follow() {
         FollowSourceRequest request = FollowSourceRequest.newBuilder()
                 .setStreamName("s")

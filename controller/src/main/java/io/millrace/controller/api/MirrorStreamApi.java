@@ -82,7 +82,10 @@ public final class MirrorStreamApi extends MirrorStreamServiceGrpc.MirrorStreamS
     /** Copiers call this every few seconds, so only a command that changes something enters the log. */
     private CompletableFuture<StreamLayout> follow(FollowSourceRequest request) {
         MetadataImage image = image();
-        FollowSourceRequest.Builder checked = request.toBuilder();
+        if (request.hasStreamUid()) {
+            requireUid(image, request.getStreamName(), request.getStreamUid());
+        }
+        FollowSourceRequest.Builder checked = request.toBuilder().clearStreamUid();
         if (request.hasSettings()) {
             checked.getSettingsBuilder()
                     .clearConfigs()
@@ -106,11 +109,23 @@ public final class MirrorStreamApi extends MirrorStreamServiceGrpc.MirrorStreamS
 
     @Override
     public void promoteStream(PromoteStreamRequest request, StreamObserver<StreamLayout> caller) {
-        calls.later(
-                MirrorStreamServiceGrpc.getPromoteStreamMethod(),
-                request,
-                caller,
-                it -> propose(it.getStreamName(), MetadataEntry.newBuilder().setPromoteStream(it)));
+        calls.later(MirrorStreamServiceGrpc.getPromoteStreamMethod(), request, caller, this::promote);
+    }
+
+    private CompletableFuture<StreamLayout> promote(PromoteStreamRequest request) {
+        if (request.hasStreamUid()) {
+            requireUid(image(), request.getStreamName(), request.getStreamUid());
+        }
+        return propose(
+                request.getStreamName(),
+                MetadataEntry.newBuilder().setPromoteStream(request.toBuilder().clearStreamUid()));
+    }
+
+    /** Rejects a late request for a deleted copy. Only the leader checks this, so the UID does not enter the log. */
+    private static void requireUid(MetadataImage image, String name, long uid) {
+        if (image.stream(name).filter(stream -> stream.uid() == uid).isEmpty()) {
+            throw CommandRefusals.streamNotFound(name).exception();
+        }
     }
 
     @Override

@@ -222,13 +222,18 @@ final class SimulatedSite {
         if (request instanceof DescribeLayoutRequest it) {
             return Optional.of(MirrorStreamApi.layout(image, it.getStreamName()));
         } else if (request instanceof FollowSourceRequest it) {
+            if (it.getCopiedShardsCount() > 0) {
+                requireNamedUid(it.getStreamName(), it.getStreamUid());
+            }
             decide(entry.setFollowSource(it).build());
             return Optional.of(MirrorStreamApi.layout(image, it.getStreamName()));
         } else if (request instanceof PromoteStreamRequest it) {
+            requireNamedUid(it.getStreamName(), it.getStreamUid());
             decide(entry.setPromoteStream(it).build());
         } else if (request instanceof DemoteStreamRequest it) {
             decide(entry.setDemoteStream(it).build());
         } else if (request instanceof DeleteStreamRequest it) {
+            requireNamedUid(it.getStreamName(), it.getStreamUid());
             decide(MetadataCommands.deleteStream(it.getStreamName(), true));
         } else if (request instanceof ReportMirrorRequest it) {
             reports.add(image, it);
@@ -303,6 +308,14 @@ final class SimulatedSite {
             }
         }
         return response.setNextOffset(at).setNextShardIterator(uid + " " + at).build();
+    }
+
+    /** A request that names no UID could hit a later stream of the same name if it were late. */
+    private void requireNamedUid(String name, long uid) {
+        if (uid == 0) {
+            throw new AssertionError("a request for stream " + name + " names no UID");
+        }
+        requireUid(name, uid);
     }
 
     private void requireUid(String name, long uid) {

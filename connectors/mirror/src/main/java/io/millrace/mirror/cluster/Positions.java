@@ -27,6 +27,7 @@ import io.millrace.proto.api.v1.ListGroupsResponse;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.ProcessedRecord;
 import io.millrace.proto.api.v1.ShardEnd;
+import io.millrace.proto.api.v1.StreamLayout;
 import io.millrace.proto.api.v1.TableDescription;
 import io.millrace.proto.api.v1.TableServiceGrpc;
 import java.util.ArrayList;
@@ -181,9 +182,16 @@ final class Positions {
                 changes.add(offset.toBuilder()
                         .setOffset(Math.min(offset.getOffset(), end))
                         .setLeaderEpoch(-1)
+                        .setStreamUid(copy(offset.getTopicName()).getStreamUid())
                         .build());
             }
         }
+        Set<String> replaced = changes.stream()
+                .map(KafkaOffset::getTopicName)
+                .distinct()
+                .filter(this::isReplacedAtTheSource)
+                .collect(Collectors.toSet());
+        changes.removeIf(offset -> replaced.contains(offset.getTopicName()));
         for (int from = 0; from < changes.size(); from += MAX_OFFSETS) {
             KafkaGroupResponse response = destination.call(
                     KafkaGroupServiceGrpc.getCommitOffsetsMethod(),
@@ -204,6 +212,18 @@ final class Positions {
         }
     }
 
+    private StreamLayout copy(String stream) {
+        return Objects.requireNonNull(copies.get(stream)).layout();
+    }
+
+    /** Positions are read by name, so this is asked after they were read. The next step of the copy reports the problem. */
+    private boolean isReplacedAtTheSource(String stream) {
+        return new Site(source)
+                .find(stream)
+                .filter(original -> Histories.areRelated(original, copy(stream)))
+                .isEmpty();
+    }
+
     private static String partition(KafkaOffset offset) {
         return offset.getTopicName() + "/" + offset.getPartition();
     }
@@ -217,7 +237,7 @@ final class Positions {
                     .filter(lease -> lease.getStreamName().equals(copy.name()))
                     .collect(Collectors.toMap(
                             lease -> ShardId.parse(lease.getShardId()).number(), lease -> lease));
-            if (leases.isEmpty()) {
+            if (leases.isEmpty() || isReplacedAtTheSource(copy.name())) {
                 continue;
             }
             ImportCheckpointsRequest.Builder request =

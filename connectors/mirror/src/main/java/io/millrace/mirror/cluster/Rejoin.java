@@ -159,11 +159,13 @@ public final class Rejoin {
             return;
         }
         try {
-            site.calls()
-                    .call(
+            // A repeated request finds nothing, because the name is free or belongs to the new copy.
+            var unused = site.calls()
+                    .find(
                             AdminServiceGrpc.getDeleteStreamMethod(),
                             DeleteStreamRequest.newBuilder()
                                     .setStreamName(stream)
+                                    .setStreamUid(own.getStreamUid())
                                     .setEnforceConsumerDeletion(true)
                                     .build());
         } catch (MillraceException e) {

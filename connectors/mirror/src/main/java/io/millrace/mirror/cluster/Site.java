@@ -82,6 +82,7 @@ record Site(ClusterCalls calls) {
                 MirrorStreamServiceGrpc.getPromoteStreamMethod(),
                 PromoteStreamRequest.newBuilder()
                         .setStreamName(stream.getStreamName())
+                        .setStreamUid(stream.getStreamUid())
                         .setOwner(stream.getOwner())
                         .setPromotions(stream.getLineage().getPromotions())
                         .putAllPromotedAt(ends)

@@ -127,7 +127,12 @@ final class StreamCopy {
                                 == source.state(shard).getEndOffset())
                 .toList();
         if (!copied.isEmpty()) {
-            follow(route, request.toBuilder().addAllCopiedShards(copied).build());
+            follow(
+                    route,
+                    request.toBuilder()
+                            .setStreamUid(after.layout().getStreamUid())
+                            .addAllCopiedShards(copied)
+                            .build());
         }
         return new Step(source, after, observedMillis, !after.ends().equals(before.ends()));
     }

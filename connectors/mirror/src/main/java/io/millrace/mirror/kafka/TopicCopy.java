@@ -120,6 +120,7 @@ final class TopicCopy {
     void promote() {
         PromoteStreamRequest.Builder request = PromoteStreamRequest.newBuilder()
                 .setStreamName(name)
+                .setStreamUid(layout.getStreamUid())
                 .setOwner(OWNER)
                 .setPromotions(layout.getLineage().getPromotions());
         for (LayoutShard shard : layout.getShardsList()) {

@@ -502,6 +502,7 @@ public final class KinesisMigration implements Migration {
                 MirrorStreamServiceGrpc.getPromoteStreamMethod(),
                 PromoteStreamRequest.newBuilder()
                         .setStreamName(settings.stream())
+                        .setStreamUid(layout.getStreamUid())
                         .setOwner(OWNER)
                         .setPromotions(layout.getLineage().getPromotions())
                         .build());

@@ -1,0 +1,116 @@
+package io.millrace.mirror.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.millrace.mirror.ClusterCalls;
+import io.millrace.proto.api.v1.CommitOffsetsRequest;
+import io.millrace.proto.api.v1.DescribeGroupRequest;
+import io.millrace.proto.api.v1.DescribeGroupResponse;
+import io.millrace.proto.api.v1.DescribeLayoutRequest;
+import io.millrace.proto.api.v1.FetchOffsetsRequest;
+import io.millrace.proto.api.v1.FetchOffsetsResponse;
+import io.millrace.proto.api.v1.GroupSummary;
+import io.millrace.proto.api.v1.ImportCheckpointsRequest;
+import io.millrace.proto.api.v1.KafkaOffset;
+import io.millrace.proto.api.v1.LeaseDescription;
+import io.millrace.proto.api.v1.Lineage;
+import io.millrace.proto.api.v1.ListGroupsRequest;
+import io.millrace.proto.api.v1.ListGroupsResponse;
+import io.millrace.proto.api.v1.StreamLayout;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Positions are read by the stream's name, which another stream may have got since the records were copied. */
+class PositionsTest {
+
+    private static final StreamLayout COPY = StreamLayout.newBuilder()
+            .setStreamName("s")
+            .setStreamUid(7)
+            .setLineage(Lineage.newBuilder().setOrigin("east/1"))
+            .putIdlePartitions(0, 100)
+            .build();
+
+    private final List<Object> written = new ArrayList<>();
+
+    @Test
+    void positionsAreCopiedForTheCopyThatWasRead() {
+        copyFrom("east/1");
+
+        assertThat(written).hasExactlyElementsOfTypes(CommitOffsetsRequest.class, ImportCheckpointsRequest.class);
+        assertThat(((CommitOffsetsRequest) written.get(0)).getOffsets(0).getStreamUid())
+                .isEqualTo(7);
+    }
+
+    @Test
+    void thoseOfASourceThatWasCreatedAgainAreNot() {
+        copyFrom("east/2");
+
+        assertThat(written).isEmpty();
+    }
+
+    private void copyFrom(String origin) {
+        ClusterCalls source = cluster(request -> ofSource(request, origin));
+        ClusterCalls destination = cluster(request -> {
+            if (request instanceof CommitOffsetsRequest || request instanceof ImportCheckpointsRequest) {
+                written.add(request);
+            }
+            return null;
+        });
+        Positions positions = new Positions(
+                new Site(source), new Site(destination), Map.of(), List.of(new StreamState(COPY, Map.of(), Map.of())));
+
+        assertThat(positions.copy(new GroupConfigMirror(source, destination), notice -> {}))
+                .isEmpty();
+    }
+
+    private static @Nullable Message ofSource(Object request, String origin) {
+        if (request instanceof ListGroupsRequest) {
+            GroupSummary group = GroupSummary.newBuilder()
+                    .setGroupName("g")
+                    .addStreamNames("s")
+                    .build();
+            return ListGroupsResponse.newBuilder()
+                    .addGroups(group.toBuilder().setGroupName("k").setKafkaProtocol("classic"))
+                    .addGroups(group)
+                    .build();
+        } else if (request instanceof FetchOffsetsRequest) {
+            return FetchOffsetsResponse.newBuilder()
+                    .addOffsets(KafkaOffset.newBuilder().setTopicName("s").setOffset(50))
+                    .build();
+        } else if (request instanceof DescribeGroupRequest) {
+            return DescribeGroupResponse.newBuilder()
+                    .addLeases(LeaseDescription.newBuilder().setStreamName("s").setShardId("shardId-000000000000"))
+                    .build();
+        } else if (request instanceof DescribeLayoutRequest) {
+            return COPY.toBuilder()
+                    .setLineage(Lineage.newBuilder().setOrigin(origin))
+                    .build();
+        }
+        return null;
+    }
+
+    /** Where the function has no response, the response is empty. MirrorIT has real clusters. */
+    private static ClusterCalls cluster(Function<Object, @Nullable Message> responses) {
+        return new ClusterCalls(new ClusterCalls.Transport() {
+            @Override
+            public <Q, A> A idempotent(MethodDescriptor<Q, A> method, Q request) {
+                Message response = responses.apply(request);
+                return method.parseResponse(
+                        response == null
+                                ? InputStream.nullInputStream()
+                                : response.toByteString().newInput());
+            }
+
+            @Override
+            public void pause(Duration time) {}
+        });
+    }
+}
