@@ -133,6 +133,20 @@ public final class FakeCluster implements AutoCloseable {
         changes.forEach(Runnable::run);
     }
 
+    /** Replaces the stream with the one that had its name before. */
+    public void undeleteFormer(int shardCount) {
+        synchronized (this) {
+            generation--;
+            shards.clear();
+        }
+        makeAgain(shardCount);
+    }
+
+    /** Returns the UID that a shard of the next stream with this name will have. */
+    public synchronized long nextUid(int number) {
+        return new FakeShard(number, HashKeyRange.ALL, List.of(), 0, generation + 1).uid();
+    }
+
     /** Makes another stream with the name of the deleted one. */
     public void makeAgain(int shardCount) {
         synchronized (this) {

@@ -62,11 +62,11 @@ public final class ShardMap {
     }
 
     /**
-     * Whether a server sent this one before it heard of a shard in the other one, or of the other stream of that name: unique numbers grow,
-     * and so do those of shards. Versions do not tell, for each server counts its own.
+     * Whether a server sent this one before it heard of a shard in the other one: the numbers of a stream's shards grow.
+     * Versions do not tell, for each server counts its own.
      */
     boolean isOlderThan(ShardMap other) {
-        return streamUid == other.streamUid ? highestNumber < other.highestNumber : streamUid < other.streamUid;
+        return streamUid == other.streamUid && highestNumber < other.highestNumber;
     }
 
     /** All shards that hold records or take them, by number. */

@@ -261,8 +261,13 @@ public final class ShardMapFollower implements AutoCloseable {
                 return;
             }
             failures = 0;
-            doubting = false;
             ShardMap known = map;
+            if (known != null && next.streamUid() < known.streamUid() && !isDoubtOver()) {
+                // Either this server is behind, or an earlier stream was undeleted. Only the other servers can tell.
+                environment.timers().after(Duration.ofNanos(RECHECK_NANOS), this::recheck);
+                return;
+            }
+            doubting = false;
             if (known != null && next.isOlderThan(known)) {
                 return;
             }
@@ -305,11 +310,7 @@ public final class ShardMapFollower implements AutoCloseable {
             watch = null;
             failures++;
             if (failure.code() == ErrorCode.RESOURCE_NOT_FOUND) {
-                if (!doubting) {
-                    doubting = true;
-                    notFoundSince = now();
-                }
-                isGone = now() - notFoundSince >= DOUBT_NANOS;
+                isGone = isDoubtOver();
             } else {
                 isGone = failure.code().retry() == io.millrace.common.error.Retry.NEVER;
             }
@@ -324,6 +325,15 @@ public final class ShardMapFollower implements AutoCloseable {
             changed(MapChange.WHOLE);
         }
         environment.timers().after(wait, this::open);
+    }
+
+    /** Notes that a server lacks the stream, and returns whether none has shown it for long enough. The caller holds the lock. */
+    private boolean isDoubtOver() {
+        if (!doubting) {
+            doubting = true;
+            notFoundSince = now();
+        }
+        return now() - notFoundSince >= DOUBT_NANOS;
     }
 
     private void changed(MapChange change) {
