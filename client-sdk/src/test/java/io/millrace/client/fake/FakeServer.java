@@ -182,7 +182,7 @@ final class FakeServer extends StreamServiceImplBase {
                     SequenceNumber.parse(start.getSequenceNumber()).offset();
                 case AFTER_SEQUENCE_NUMBER ->
                     SequenceNumber.parse(start.getSequenceNumber()).offset() + 1;
-                default -> 0;
+                default -> shard.trimmedTo;
             };
         }
     }

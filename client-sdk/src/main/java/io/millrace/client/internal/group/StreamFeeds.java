@@ -77,6 +77,7 @@ public final class StreamFeeds implements ShardParts.Feeds, AutoCloseable {
         ShardFeed.Request request = new ShardFeed.Request(
                 lease.stream(),
                 lease.shardNumber(),
+                lease.token().shardUid(),
                 lease.epochSeconds(),
                 lease.start(),
                 received.flatMap(StreamFeeds::next),
@@ -97,7 +98,7 @@ public final class StreamFeeds implements ShardParts.Feeds, AutoCloseable {
     public Optional<HashKeyRange> range(Lease lease) {
         return maps(lease.stream())
                 .current()
-                .flatMap(map -> map.byNumber(lease.shardNumber()))
+                .flatMap(map -> map.byUid(lease.token().shardUid()))
                 .map(MapShard::range);
     }
 

@@ -28,6 +28,8 @@ final class Cursor {
     private long next = UNKNOWN;
     private boolean delivered;
     private long trimmed;
+    private boolean pinned;
+    private boolean identified;
 
     Cursor(String shardId, int number, long epochSeconds, StartPosition start) {
         this.shardId = shardId;
@@ -44,6 +46,17 @@ final class Cursor {
         return cursor;
     }
 
+    /** Accepts only this shard, although a server that is behind may have a deleted stream's shard under the same names. */
+    Cursor pinnedTo(long uid) {
+        shardUid = uid;
+        pinned = true;
+        return this;
+    }
+
+    boolean isPinned() {
+        return pinned;
+    }
+
     /**
      * The server names the shard, which corrects what the map said.
      *
@@ -54,13 +67,15 @@ final class Cursor {
             throw new MillraceException(
                     ErrorCode.RESOURCE_NOT_FOUND, "the original shard " + shardId + " no longer exists");
         }
+        identified = true;
         shardUid = identity.getShardUid();
         epochSeconds = identity.getEpochSeconds();
     }
 
     /** The server told where it stands although it has brought nothing yet: LATEST is another place each time it is asked for. */
     void continueFrom(String sequenceNumber) {
-        if (!delivered && !sequenceNumber.isEmpty()) {
+        boolean mayBeOfAnotherShard = pinned && !identified;
+        if (!delivered && !mayBeOfAnotherShard && !sequenceNumber.isEmpty()) {
             SequenceNumber number = SequenceNumber.parse(sequenceNumber);
             epochSeconds = number.epochSeconds();
             next = number.offset();

@@ -216,7 +216,10 @@ final class PolledSource implements ShardSource {
                 return;
             }
             behind = Math.max(NOT_CAUGHT_UP, behind);
-            if (failure.code() == ErrorCode.EXPIRED_ITERATOR || failure.code() == ErrorCode.CORRUPT) {
+            boolean mayBeOfAnotherShard = failure.code() == ErrorCode.RESOURCE_NOT_FOUND && cursor.isPinned();
+            if (failure.code() == ErrorCode.EXPIRED_ITERATOR
+                    || failure.code() == ErrorCode.CORRUPT
+                    || mayBeOfAnotherShard) {
                 iterator = "";
             }
             next = route.failed(failure);

@@ -71,6 +71,7 @@ public final class ShardFeed implements AutoCloseable {
      *
      * @param stream name of the stream
      * @param shardNumber number of the shard
+     * @param shardUid tells the shard from those of other streams with the same name
      * @param epochSeconds creation time of the shard as sequence numbers carry it
      * @param start where to start when there is no position
      * @param next first record to read: it or, when it has been trimmed, what follows
@@ -80,6 +81,7 @@ public final class ShardFeed implements AutoCloseable {
     public record Request(
             String stream,
             int shardNumber,
+            long shardUid,
             long epochSeconds,
             StartPosition start,
             Optional<SequenceNumber> next,
@@ -106,12 +108,13 @@ public final class ShardFeed implements AutoCloseable {
         SourceContext context =
                 new SourceContext(request.stream, request.shardNumber, false, sink, maps, channels, environment);
         long epoch = maps.current()
-                .flatMap(map -> map.byNumber(request.shardNumber))
+                .flatMap(map -> map.byUid(request.shardUid))
                 .map(MapShard::epochSeconds)
                 .orElse(request.epochSeconds);
         Cursor cursor = request.next
                 .map(next -> Cursor.continuing(context.shardId(), request.shardNumber, epoch, next.offset()))
-                .orElseGet(() -> new Cursor(context.shardId(), request.shardNumber, epoch, request.start));
+                .orElseGet(() -> new Cursor(context.shardId(), request.shardNumber, epoch, request.start))
+                .pinnedTo(request.shardUid);
         return request.consumer.isEmpty()
                 ? new PolledSource(context, cursor, request.pollWait)
                 : new SubscribedSource(context, cursor, request.consumer);

@@ -16,11 +16,13 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -98,6 +100,54 @@ class PolledSourceTest {
                 assertThat(event.missedRecords()).isZero();
                 records += event.records().size();
             }
+        }
+    }
+
+    /** The lease is of a new stream, but the servers still have the deleted one, which began at a later offset. */
+    @Test
+    void aWorkerGetsAllRecordsOfItsShardAndNoneOfADeletedStream() {
+        List.of("former 0", "former 1", "former 2").forEach(this::put);
+        cluster.trim(0, 2);
+        List<String> received = new CopyOnWriteArrayList<>();
+        ShardFeed.Listener listener = new ShardFeed.Listener() {
+            @Override
+            public void received(ShardFeed.Piece piece) {
+                piece.records().forEach(record -> received.add(new String(record.data(), UTF_8)));
+            }
+
+            @Override
+            public boolean hasRoom() {
+                return true;
+            }
+
+            @Override
+            public void ended() {
+                received.add("the end");
+            }
+
+            @Override
+            public void failed(MillraceException failure) {
+                received.add(failure.toString());
+            }
+        };
+        ShardFeed.Request request = new ShardFeed.Request(
+                "orders", 0, cluster.nextUid(0), 0, StartPosition.trimHorizon(), Optional.empty(), "", Duration.ZERO);
+        pauses.hold();
+        try (ShardFeed feed = new ShardFeed(request, listener, maps, channels, pauses)) {
+            feed.start();
+            Await.until("a server has responded", () -> !pauses.asked.isEmpty() || !received.isEmpty());
+            assertThat(received).isEmpty();
+
+            cluster.delete();
+            cluster.makeAgain(1);
+            try (MillraceClient other = ClientFixture.client(cluster);
+                    Producer present = other.producer("orders")) {
+                present.put("k", "present 0".getBytes(UTF_8));
+            }
+            pauses.release();
+
+            Await.until("the feed has something", () -> !received.isEmpty());
+            assertThat(received).containsExactly("present 0");
         }
     }
 
