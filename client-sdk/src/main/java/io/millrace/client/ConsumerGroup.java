@@ -123,6 +123,19 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
+         * Ties the worker to a delivery or function. The servers use this for their own workers, and applications do
+         * not need it. Once that delivery or function is deleted, the worker cannot join again, even if another one has
+         * the same name.
+         *
+         * @param id the ID of the delivery or function whose group this is
+         * @return this builder
+         */
+        public Builder definitionId(String id) {
+            draft.definitionId = id;
+            return this;
+        }
+
+        /**
          * Fetches records by long polling, which shares each shard's 2 MB/s with other polling readers. This is the
          * default.
          *

@@ -3,23 +3,34 @@ package io.millrace.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.function.Functions;
+import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
+import io.millrace.proto.api.v1.CoordinatorMessage;
 import io.millrace.proto.api.v1.CreateFunctionRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
+import io.millrace.proto.api.v1.FunctionCounts;
 import io.millrace.proto.api.v1.FunctionInfo;
+import io.millrace.proto.api.v1.FunctionRequest;
 import io.millrace.proto.api.v1.FunctionServiceGrpc;
 import io.millrace.proto.api.v1.FunctionSpec;
+import io.millrace.proto.api.v1.GroupServiceGrpc;
+import io.millrace.proto.api.v1.JoinGroup;
+import io.millrace.proto.api.v1.ReportFunctionRequest;
+import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.UpdateFunctionRequest;
+import io.millrace.proto.api.v1.WorkerMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +114,63 @@ class FunctionApiTest {
         assertThat(storedBytes()).doesNotContain("s3cr3t");
         assertThat(openedUrl()).isEqualTo(URL);
         assertThat(cluster.logs.term()).as("one new term for both").isEqualTo(term + 1);
+    }
+
+    @Test
+    void theWorkersOfADeletedFunctionGetNothingOfAnotherOneWithItsName() {
+        ready();
+        String former = create("f", SPEC).getId();
+        var unused = functions()
+                .deleteFunction(FunctionRequest.newBuilder().setName("f").build());
+        assertThat(join(former)).isEqualTo("RESOURCE_NOT_FOUND");
+        assertThat(share(former)).isZero();
+        cluster.env.runFor(Duration.ofSeconds(3));
+        assertThat(join(former)).as("it must not create the group again").isEqualTo("RESOURCE_NOT_FOUND");
+        String present = create("f", SPEC).getId();
+
+        assertThat(join(former)).isEqualTo("RESOURCE_NOT_FOUND");
+        assertThat(share(former)).isZero();
+        assertThat(join(present)).isEqualTo("joined");
+        assertThat(share(present)).isPositive();
+    }
+
+    private int share(String id) {
+        return functions()
+                .reportFunction(ReportFunctionRequest.newBuilder()
+                        .setName("f")
+                        .setId(id)
+                        .setServer("n1")
+                        .setCounts(FunctionCounts.getDefaultInstance())
+                        .build())
+                .getConcurrency();
+    }
+
+    /** Returns "joined", or the code of the rejection. */
+    private String join(String id) {
+        CompletableFuture<String> outcome = new CompletableFuture<>();
+        JoinGroup.Builder join = JoinGroup.newBuilder()
+                .setGroupName(Functions.group("f"))
+                .setWorkerId("w")
+                .setDefinitionId(id);
+        join.addStreamsBuilder().setStreamName("s").getStartBuilder().setType(StartType.TRIM_HORIZON);
+        GroupServiceGrpc.newStub(cluster.channel(cluster.endpoint("c1")))
+                .work(new StreamObserver<>() {
+                    @Override
+                    public void onNext(CoordinatorMessage message) {
+                        outcome.complete("joined");
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        outcome.complete(GrpcErrors.fromStatus(failure).code().name());
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                })
+                .onNext(WorkerMessage.newBuilder().setJoin(join).build());
+        cluster.env.runFor(Duration.ofMillis(100));
+        return outcome.getNow("no response");
     }
 
     private void ready() {

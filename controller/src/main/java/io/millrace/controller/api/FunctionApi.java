@@ -269,9 +269,15 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
                                 .build()));
     }
 
+    /** The pollers of a deleted function get no share, so that they stop taking messages. */
     private int share(ReportFunctionRequest report) {
-        int total = Functions.spec(find(report.getName())).getMaxConcurrency();
-        return shares.renew(report.getId(), report.getServer(), total == 0 ? DEFAULT_CONCURRENCY : total);
+        return Functions.find(backend.image().definitions(), report.getName())
+                .filter(definition -> definition.getId().equals(report.getId()))
+                .filter(definition -> definition.getStage() != DefinitionStage.DEFINITION_STAGE_DELETING)
+                .map(definition -> Functions.spec(definition).getMaxConcurrency())
+                .map(total ->
+                        shares.renew(report.getId(), report.getServer(), total == 0 ? DEFAULT_CONCURRENCY : total))
+                .orElse(0);
     }
 
     /** The server may not know yet that the function is gone. */

@@ -40,6 +40,7 @@ final class GroupMessages {
     static JoinGroup join(WorkerSettings settings, String workerId, String host, List<FencingToken> held) {
         JoinGroup.Builder join = JoinGroup.newBuilder()
                 .setGroupName(settings.application())
+                .setDefinitionId(settings.definitionId())
                 .setWorkerId(workerId)
                 .setHost(host)
                 .setFailoverMillis((int) settings.failover().toMillis())

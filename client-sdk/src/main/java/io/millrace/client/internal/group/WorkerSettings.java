@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param threads most threads that run processors
  * @param closeTimeout how long close waits for processors
  * @param deaggregate whether aggregated records are unpacked
+ * @param definitionId the ID of the delivery or function that the worker runs; empty for an application
  */
 public record WorkerSettings(
         String application,
@@ -46,7 +47,8 @@ public record WorkerSettings(
         Shape shape,
         int threads,
         Duration closeTimeout,
-        boolean deaggregate) {
+        boolean deaggregate,
+        String definitionId) {
 
     /** Longest wait of one poll for a first record. */
     static final Duration POLL_WAIT = Duration.ofSeconds(5);
@@ -80,6 +82,7 @@ public record WorkerSettings(
         public int batchRecords = 1000;
         public int lanes = 8;
         public boolean deaggregate = true;
+        public String definitionId = "";
         public int threads = 64;
         public Duration closeTimeout = Duration.ofSeconds(30);
 
@@ -128,7 +131,8 @@ public record WorkerSettings(
                     shape,
                     threads,
                     closeTimeout,
-                    deaggregate);
+                    deaggregate,
+                    definitionId);
         }
     }
 

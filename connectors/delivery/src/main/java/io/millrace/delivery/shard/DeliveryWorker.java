@@ -147,6 +147,7 @@ public final class DeliveryWorker implements Worker {
         DeliveryWorker worker = new DeliveryWorker(parts, target, source);
         try {
             worker.group = parts.client().get().consumerGroup(source.group()).stream(source.stream(), source.start())
+                    .definitionId(target.id())
                     .manualCheckpoints()
                     .onFailure(AGAIN)
                     .onShardStopped(worker::stop)

@@ -83,6 +83,7 @@ public final class StreamWorker implements FunctionWorker {
         snapshots = WorkerThreads.pool("millrace-function-" + context.name() + "-store-", SNAPSHOT_THREADS);
         ConsumerGroup.Builder builder = context.client().consumerGroup(Functions.group(context.name())).stream(
                         spec.getStreamName(), start(context.function()))
+                .definitionId(context.function().getId())
                 .manualCheckpoints()
                 .deaggregate(spec.getDeaggregate())
                 .onFailure(OFFER_AGAIN)

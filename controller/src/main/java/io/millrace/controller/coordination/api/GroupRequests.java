@@ -75,7 +75,8 @@ final class GroupRequests {
                 (int) Math.min(Integer.toUnsignedLong(join.getMaxLeases()), Integer.MAX_VALUE),
                 join.getHeldList().stream()
                         .map(token -> new LeaseEpoch(token.getShardUid(), token.getEpoch()))
-                        .toList());
+                        .toList(),
+                join.getDefinitionId());
     }
 
     private static GroupSettings settings(JoinGroup join) {

@@ -94,6 +94,13 @@ public final class GroupCoordinator {
 
     /** Handles a worker that joins or rejoins. */
     public void join(WorkerSession session, JoinRequest join) {
+        if (join.isOrphaned(log.image().definitions())) {
+            session.ended(new MillraceException(
+                    ErrorCode.RESOURCE_NOT_FOUND,
+                    "the delivery or function for which worker " + join.worker() + " joins group " + join.group()
+                            + " was deleted; the worker stops"));
+            return;
+        }
         Optional<LiveGroup> live = Optional.ofNullable(groups.get(join.group()));
         boolean known = live.flatMap(group -> group.worker(join.worker())).isPresent();
         if (!known && live.map(group -> group.workers().size()).orElse(0) >= workersPerGroup.getAsInt()) {
