@@ -3,6 +3,7 @@ package io.millrace.node.partition;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.ByteViews;
+import io.millrace.common.id.ProducerId;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.node.partition.ResumingProducers.Attempt;
 import io.millrace.node.serving.ServingContext;
@@ -18,8 +19,10 @@ import io.millrace.proto.api.v1.PartitionBatch;
 import io.millrace.proto.api.v1.PartitionError;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -67,29 +70,21 @@ final class AppendRequest {
 
     /** Returns whether {@link #check} needs the outcomes of the call's earlier requests, which may introduce a producer. */
     boolean awaitsEarlierRequests(AppendBatchesRequest message, List<Lookup> lookups) {
-        if (shardsCheckFirstSequences()) {
-            return false;
-        }
-        return IntStream.range(0, results.length).anyMatch(i -> lookups.get(i)
-                .found()
-                .filter(partition -> continuesUnknownProducer(partition, attempt(message.getBatches(i))))
-                .isPresent());
+        return IntStream.range(0, results.length)
+                .anyMatch(i -> attempt(message.getBatches(i))
+                        .filter(batch -> continuesUnknownProducer(batch, lookups.get(i)))
+                        .isPresent());
     }
 
-    /** Until the upgrade is finalized, a shard with many producers accepts any sequence from one that it does not know. */
-    private boolean shardsCheckFirstSequences() {
-        return context.view().image().cluster().allows(FeatureLevels.FIRST_SEQUENCES);
-    }
-
-    private static boolean continuesUnknownProducer(LedPartition partition, Optional<Attempt> attempt) {
-        return attempt.filter(batch -> batch.sequence() != 0)
-                .filter(batch -> !partition
-                        .replica()
-                        .transactions()
-                        .remembers(
-                                partition.openShard().orElseThrow().uid(),
-                                KafkaSequences.producer(batch.sender().producerId())))
-                .isPresent();
+    private static boolean continuesUnknownProducer(Attempt batch, Lookup lookup) {
+        ProducerId producer = KafkaSequences.producer(batch.sender().producerId());
+        return batch.sequence() != 0
+                && lookup.found()
+                        .filter(partition -> !partition
+                                .replica()
+                                .transactions()
+                                .remembers(partition.openShard().orElseThrow().uid(), producer))
+                        .isPresent();
     }
 
     private static Optional<Attempt> attempt(PartitionBatch batch) {
@@ -99,18 +94,31 @@ final class AppendRequest {
     /** Validates the batches and finds their transactions. Those that are rejected have their result when the future completes. */
     CompletableFuture<Void> check(AppendBatchesRequest message, List<Lookup> lookups) {
         BatchChecks checks = new BatchChecks(message, context.env().time().wallMillis());
+        List<Optional<Attempt>> attempts =
+                message.getBatchesList().stream().map(AppendRequest::attempt).toList();
+        boolean[] resumes = new boolean[results.length];
+        // Below feature level 10, a shard would store such a producer's batch. Its batches for other partitions are rejected too,
+        // because KafkaJS uses the sequences of a whole request again if any part of it fails.
+        Set<Long> mustRetry = new HashSet<>(0);
+        for (int i = 0; i < results.length; i++) {
+            Attempt attempt = attempts.get(i).orElse(null);
+            if (attempt != null) {
+                resumes[i] = resuming.arrived(attempt, lookups.get(i));
+                if (!resumes[i] && continuesUnknownProducer(attempt, lookups.get(i))) {
+                    mustRetry.add(attempt.sender().producerId());
+                }
+            }
+        }
         for (int i = 0; i < results.length; i++) {
             int index = i;
-            PartitionBatch batch = message.getBatches(i);
-            Optional<Attempt> attempt = attempt(batch);
-            boolean resumes = attempt.isPresent() && resuming.arrived(attempt.get(), lookups.get(i));
+            Optional<Attempt> attempt = attempts.get(i);
             try {
                 LedPartition partition = lookups.get(i).get();
                 checkNotMirror(partition);
-                CheckedBatch checked =
-                        checks.check(partition, ByteViews.of(batch.getData()), resumes ? resumeBeforeMillis() : 0);
-                if (!resumes && !shardsCheckFirstSequences() && continuesUnknownProducer(partition, attempt)) {
-                    throw retryFromOldest("The producer is unknown to " + partition);
+                CheckedBatch checked = checks.check(
+                        partition, ByteViews.of(message.getBatches(i).getData()), resumes[i] ? resumeBeforeMillis() : 0);
+                if (attempt.isPresent() && mustRetry.contains(attempt.get().sender().producerId())) {
+                    throw retryFromOldest("a partition of the request does not know this producer's earlier batches");
                 }
                 appends.add(checked, outcome -> set(index, result(partition, attempt, outcome)));
             } catch (RuntimeException e) {

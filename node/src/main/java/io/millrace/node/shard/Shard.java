@@ -116,7 +116,7 @@ public final class Shard {
     public AppendOutcome appendKafka(
             BlockOffer offer, int featureLevel, long leaderMillis, long logIndex, Consumer<ProducerId> changed) {
         // This rule lets a batch overtake a rejected one. Replicas must still agree with earlier versions, so until the
-        // upgrade is finalized, the leader keeps such batches out of the log.
+        // upgrade is finalized, only the leader keeps such batches out of the log.
         boolean anyFirstSequence = featureLevel < FeatureLevels.FIRST_SEQUENCES && producers != null && producers.isFull();
         Optional<AppendOutcome> known =
                 KafkaSequences.check(offer, producer(offer.producer()).orElse(null), anyFirstSequence, spec);

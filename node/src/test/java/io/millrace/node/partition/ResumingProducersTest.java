@@ -20,6 +20,7 @@ import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.KafkaSequences;
 import io.millrace.node.shard.ProducerRetention;
+import io.millrace.proto.api.v1.PartitionAppend;
 import io.millrace.proto.api.v1.PartitionBatch;
 import io.millrace.proto.api.v1.PartitionError;
 import io.millrace.proto.storage.v1.GroupCommand;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -152,8 +154,8 @@ class ResumingProducersTest {
     }
 
     @Test
-    void aNewProducerPipelinesItsFirstBatchesBeforeTheUpgradeIsFinalized() {
-        crowd(FeatureLevels.FIRST_SEQUENCES - 1);
+    void aNewProducerPipelinesItsFirstBatchesWithoutARetry() {
+        crowd(FeatureLevels.FIRST_SEQUENCES);
         rig.log.hold();
         rig.send(to(0, idempotent(1, 0, 0, 1)));
         Await.until("the entry", () -> rig.log.heldCount() == 1);
@@ -166,6 +168,16 @@ class ResumingProducersTest {
         rig.env.advance(Duration.ofMillis(10));
 
         assertThat(rig.response().getResults(0).getBaseOffset()).isEqualTo(CROWD + 1);
+    }
+
+    @Test
+    void aRequestIsRepeatedAsAWholeIfOnePartitionDoesNotKnowItsProducer() {
+        assertThat(send(0)).isEqualTo(PARTITION_ERROR_NONE);
+
+        for (PartitionError expected : List.of(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER, PARTITION_ERROR_NONE)) {
+            rig.send(to(0, idempotent(1, 0, 1, 1)), to(1, idempotent(1, 0, 7, 1)));
+            assertThat(rig.response().getResultsList()).extracting(PartitionAppend::getError).containsExactly(expected, expected);
+        }
     }
 
     @Test
