@@ -36,8 +36,8 @@ class FrozenHolderTest {
     private static final Target PARTITIONED =
             TransformedDeliveryTest.target("data/!{partitionKeyFromLambda:part}/", FUNCTION, APPEND);
 
-    private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
     private TestShard shard = new TestShard(3);
+    private int holders;
 
     /**
      * The second holder freezes too, because only a holder that repeats a range deletes objects. A response has a character for each
@@ -167,7 +167,8 @@ class FrozenHolderTest {
 
     private void deliver(Target target, String response, Steps steps) {
         shard.functions = steps.around(function(response));
-        ShardDelivery delivery = shard.hold(environment, target, steps, 64 << 20);
+        // Each holder has its own seed, and therefore its own name for a staged copy.
+        ShardDelivery delivery = shard.hold(new SimulatedEnvironment(++holders), target, steps, 64 << 20);
         shard.unread().forEach(delivery::take);
         delivery.cutEarly();
     }
