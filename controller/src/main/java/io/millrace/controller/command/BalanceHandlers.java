@@ -1,8 +1,10 @@
 package io.millrace.controller.command;
 
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.BalanceInfo;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.PartitionInfo;
@@ -169,7 +171,10 @@ final class BalanceHandlers {
         StreamInfo stream = image.stream(move.getStreamUid()).orElseThrow();
         if (stream.status() != StreamStatus.ACTIVE
                 || stream.nextShardNumber() != move.getNextShardNumber()
-                || stream.mirror().getFenceEpoch() != move.getFenceEpoch()) {
+                || stream.mirror().getFenceEpoch() != move.getFenceEpoch()
+                || (image.cluster().allows(FeatureLevels.FENCED_DELETIONS)
+                        && stream.isDeleted()
+                        && DeletedStreams.deletedMillis(stream) >= move.getStartedMillis())) {
             return cancel(move, "The stream was changed during the handover.");
         }
         GroupId target = new GroupId(move.getToGroup());

@@ -49,7 +49,7 @@ public final class ProcessSteps {
             List<Call> calls = new ArrayList<>(opens(it.streamUid(), it.shards(), Map.of()));
             image.stream(it.streamUid())
                     .flatMap(stream -> DeletedStreams.lastNamed(image, stream.name()))
-                    .ifPresent(former -> calls.addAll(fences(former, it.id())));
+                    .ifPresent(former -> calls.addAll(fences(former, deletion(former, it.id()))));
             return new PhaseWork(calls, MetadataCommands.streamOpened(it.id()));
         }
 
@@ -57,7 +57,7 @@ public final class ProcessSteps {
         public PhaseWork fencing(ProcessInfo.Fencing it) {
             return new PhaseWork(
                     image.stream(it.streamUid())
-                            .map(stream -> fences(stream, it.id()))
+                            .map(stream -> fences(stream, deletion(stream, it.id())))
                             .orElse(List.of()),
                     UndeleteCommands.fenced(it.id()));
         }
@@ -98,7 +98,7 @@ public final class ProcessSteps {
                 return new PhaseWork(List.of(), end);
             }
             if (it.steps().isEmpty()) {
-                return new PhaseWork(fences(stream, stream.mirror().getFenceEpoch()), end);
+                return new PhaseWork(fences(stream, MirrorStreams.fence(stream)), end);
             }
             List<ReshardStep> across = it.steps().stream()
                     .filter(step -> step.onlyGroup(stream).isEmpty())
@@ -183,8 +183,14 @@ public final class ProcessSteps {
                     shards, ShardInfo::group, part -> new DataGroupCommand.Open(streamUid, part, predecessors, fence));
         }
 
-        private static List<Call> fences(StreamInfo stream, long epoch) {
-            ShardFence fence = MirrorStreams.fence(stream).toBuilder().setEpoch(epoch).build();
+        private ShardFence deletion(StreamInfo stream, long epoch) {
+            return MirrorStreams.fence(stream).toBuilder()
+                    .setEpoch(epoch)
+                    .setDeleted(image.cluster().allows(FeatureLevels.FENCED_DELETIONS))
+                    .build();
+        }
+
+        private static List<Call> fences(StreamInfo stream, ShardFence fence) {
             return calls(
                     stream.allShards(),
                     ShardInfo::group,

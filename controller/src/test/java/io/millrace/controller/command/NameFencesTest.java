@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.process.DataGroupCommand;
@@ -73,6 +74,18 @@ class NameFencesTest {
         world.refuse(repeated.build(), ErrorCode.RESOURCE_NOT_FOUND, "not found");
     }
 
+    @Test
+    void aMoveWhoseTargetHasCopiedTheUnfencedShardIsCanceled() {
+        world.accept(MetadataCommands.raiseLevel(FeatureLevels.FENCED_DELETIONS));
+        ShardInfo first = world.shard("s", 0);
+        world.accept(BalanceCommands.move(world.stream("s").uid(), 0, first.group().value() % 3 + 1));
+        world.accept(UndeleteCommands.keeping(MetadataCommands.deleteStream("s", false)));
+
+        world.accept(BalanceCommands.switchGroup(world.image().balance().moves().lastKey(), 1, 1));
+
+        assertThat(DeletedStreams.named(world.image(), "s").get(0).allShards()).contains(first);
+    }
+
     private void delete(int level) {
         world.accept(MetadataCommands.raiseLevel(level));
         world.accept(UndeleteCommands.keeping(MetadataCommands.deleteStream("s", false)));
@@ -92,6 +105,7 @@ class NameFencesTest {
         assertThat(fences.stream().flatMap(fence -> fence.shardUids().stream())).containsExactlyInAnyOrderElementsOf(shards);
         assertThat(fences).allSatisfy(it -> {
             assertThat(it.fence().getMirror()).isFalse();
+            assertThat(it.fence().getDeleted()).isEqualTo(world.image().cluster().allows(FeatureLevels.FENCED_DELETIONS));
             assertThat(it.fence().getEpoch())
                     .isBetween(late.cluster().nextUid(), world.image().cluster().nextUid() - 1);
         });

@@ -127,7 +127,7 @@ final class AppendRequest {
         }
         throttle = appends.debt().compareTo(BatchWriter.MAX_PAUSE) > 0 ? BatchWriter.MAX_PAUSE : appends.debt();
         countDown();
-        return appends.joinTransactions(message.hasOrder() ? Optional.of(message.getOrder()) : Optional.empty());
+        return appends.joinTransactions(message);
     }
 
     /** Producers retry after this error, so they can be switched to a mirror stream before it is promoted. */

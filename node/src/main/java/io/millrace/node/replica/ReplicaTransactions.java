@@ -17,7 +17,7 @@ public interface ReplicaTransactions {
     /** Returns the transactions that are open in a shard, oldest first; none for an unknown shard. It never waits. */
     List<OpenTransaction> openIn(long shardUid);
 
-    /** Returns whether a shard remembers a producer. It never waits. */
+    /** Returns whether a shard remembers a Kafka producer. It never waits. */
     boolean remembers(long shardUid, ProducerId producer);
 
     /** Returns the producers that a shard remembers. It waits for the entry that is being applied. */

@@ -35,6 +35,12 @@ public record ProducerMemory(List<ProducerBlock> recent, long lastIndex) {
         return recent.stream().filter(block -> block.sequence() == sequence).findFirst();
     }
 
+    /** Returns the memory of the blocks from an offset on, if there are any. */
+    Optional<ProducerMemory> from(long offset) {
+        List<ProducerBlock> kept = recent.stream().filter(block -> block.baseOffset() >= offset).toList();
+        return kept.isEmpty() ? Optional.empty() : Optional.of(new ProducerMemory(kept, lastIndex));
+    }
+
     ProducerMemory plus(ProducerBlock block, long logIndex) {
         int from = recent.size() == REMEMBERED_BLOCKS ? 1 : 0;
         List<ProducerBlock> blocks = new ArrayList<>(recent.subList(from, recent.size()));

@@ -9,6 +9,7 @@ import io.millrace.node.shard.ProducerMemory.ProducerBlock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ public final class Shard {
     private MoveState move = MoveState.NONE;
     private ShardTransactions transactions = ShardTransactions.NONE;
     private volatile @Nullable Producers producers;
+    private volatile OptionalLong kafkaProducersFrom = OptionalLong.empty();
     private @Nullable TimeIndex timeIndex;
 
     private Shard(ShardSpec spec) {
@@ -119,7 +121,7 @@ public final class Shard {
         // upgrade is finalized, only the leader keeps such batches out of the log.
         boolean anyFirstSequence = featureLevel < FeatureLevels.FIRST_SEQUENCES && producers != null && producers.isFull();
         Optional<AppendOutcome> known =
-                KafkaSequences.check(offer, producer(offer.producer()).orElse(null), anyFirstSequence, spec);
+                KafkaSequences.check(offer, kafkaProducer(offer.producer()).orElse(null), anyFirstSequence, spec);
         if (rejectsProducers()) {
             // The batch may be in order for the shard that continues the partition.
             return known.filter(outcome -> !(outcome instanceof AppendOutcome.OutOfOrder))
@@ -130,12 +132,30 @@ public final class Shard {
 
     /** Copies the Kafka producers of the sealed shard whose partition this new shard continues. */
     public void inheritProducers(Shard parent, Consumer<ProducerId> changed) {
-        parent.producerMemories().forEach((producer, memory) -> {
-            if (KafkaSequences.isKafka(producer)) {
-                producers().restore(producer, KafkaSequences.inherited(memory, parent.nextOffset));
-                changed.accept(producer);
-            }
-        });
+        parent.producerMemories().keySet().stream()
+                .filter(KafkaSequences::isKafka)
+                .forEach(producer -> parent.kafkaProducer(producer).ifPresent(memory -> {
+                    producers().restore(producer, KafkaSequences.inherited(memory, parent.nextOffset));
+                    changed.accept(producer);
+                }));
+    }
+
+    /**
+     * Disregards the batches of Kafka producers below an offset. Clients count by the topic's name, so when a deleted stream comes
+     * back under another one, they begin at sequence 0 again, and their new batches would pass for repeated ones.
+     */
+    public void countKafkaProducersFrom(long offset) {
+        kafkaProducersFrom = OptionalLong.of(offset);
+    }
+
+    public OptionalLong kafkaProducersFrom() {
+        return kafkaProducersFrom;
+    }
+
+    /** Returns the batches of a Kafka producer that count, if there are any. Any thread may call this method. */
+    public Optional<ProducerMemory> kafkaProducer(ProducerId producer) {
+        OptionalLong from = kafkaProducersFrom;
+        return from.isEmpty() ? producer(producer) : producer(producer).flatMap(memory -> memory.from(from.getAsLong()));
     }
 
     /**
@@ -388,7 +408,7 @@ public final class Shard {
         return new Progress(firstOffset, nextOffset, lastArrivalMillis, sealed, correction);
     }
 
-    /** Returns the state of a producer. Any thread may call this method. */
+    /** Returns the state of a producer. */
     public Optional<ProducerMemory> producer(ProducerId producer) {
         return producers == null ? Optional.empty() : Optional.ofNullable(producers.get(producer));
     }

@@ -10,7 +10,7 @@ import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.TransactionId;
 import io.millrace.node.throttle.DiskGuard;
-import io.millrace.proto.api.v1.RequestOrder;
+import io.millrace.proto.api.v1.AppendBatchesRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -57,6 +58,8 @@ public final class BatchWriter {
          * so a pause of the whole connection would add up over its partitions.
          */
         private final Map<Long, Long> resumeNanos = new ConcurrentHashMap<>();
+
+        private final AtomicLong requests = new AtomicLong();
 
         private Connection() {}
 
@@ -136,10 +139,12 @@ public final class BatchWriter {
         /**
          * Finds the transactions of the batches, which must be complete before {@link #submit}. The future never fails, and is
          * already complete unless the coordinator has to be asked.
-         *
-         * @param order that of the connection's last transaction request, if the caller has stated it
          */
-        public CompletableFuture<Void> joinTransactions(Optional<RequestOrder> order) {
+        public CompletableFuture<Void> joinTransactions(AppendBatchesRequest request) {
+            VerifiedJoins.Place place = new VerifiedJoins.Place(
+                    request.hasOrder() ? Optional.of(request.getOrder()) : Optional.empty(),
+                    connection.requests.incrementAndGet(),
+                    request.getUnanswered());
             CompletableFuture<Void> joined = CompletableFuture.allOf(waiting.entrySet().stream()
                     .map(group -> transactions
                             .resolve(group.getKey(), group.getValue())
@@ -149,7 +154,7 @@ public final class BatchWriter {
                 GroupId group = claimed.getKey().group();
                 List<Unverified> batches = claimed.getValue();
                 List<CompletableFuture<TransactionId>> ids = connection.verified.join(
-                        group, claimed.getKey().claim(), batches.stream().map(Unverified::batch).toList(), order);
+                        group, claimed.getKey().claim(), batches.stream().map(Unverified::batch).toList(), place);
                 for (int i = 0; i < ids.size(); i++) {
                     Unverified next = batches.get(i);
                     CompletableFuture<TransactionId> id = ids.get(i);

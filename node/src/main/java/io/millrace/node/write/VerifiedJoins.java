@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
  *
  * <p>The coordinator is therefore asked whether the transaction has added the partition, and whether the batch may be older than
  * an abort. If it may, it is rejected with a retriable error. A producer that repeats it has got that response, so everything
- * that the connection carries from then on is newer than the abort. A batch of an aborted transaction is not repeated, because
- * clients give up a connection on which a request has timed out.
+ * that the connection carries from then on is newer than the abort. A copy that arrives before that response is no repetition:
+ * KafkaJS sends a request that has timed out again on the same connection.
  *
  * <p>Thread-safe.
  */
@@ -42,8 +42,8 @@ final class VerifiedJoins {
 
     /** What the connection has shown of one producer. */
     private static final class Producer {
-        /** The batches that must be repeated, each with the abort that this confirms. */
-        final Map<Batch, Long> challenged = new HashMap<>();
+        /** The batches that must be repeated. */
+        final Map<Batch, Challenge> challenged = new HashMap<>();
 
         /** The shards for which the coordinator has accepted {@link #transaction}. */
         final Set<Long> shards = new HashSet<>();
@@ -51,6 +51,18 @@ final class VerifiedJoins {
         long transaction;
         long confirmedAbort;
     }
+
+    /**
+     * Where a request stands on its connection.
+     *
+     * @param order that of the connection's last transaction request; empty if the caller does not repeat batches on one connection
+     * @param number counts the connection's requests
+     * @param unanswered how many of the requests before it had no response yet when it arrived
+     */
+    record Place(Optional<RequestOrder> order, long number, int unanswered) {}
+
+    /** Repeating a batch after the response to this request confirms this abort. */
+    private record Challenge(long request, long abort) {}
 
     private record Batch(long shardUid, long sequence) {
         static Batch of(CheckedBatch batch) {
@@ -65,12 +77,10 @@ final class VerifiedJoins {
     /**
      * Returns the transaction of each batch, at once if the coordinator has already accepted their shards for the one that is open
      * in the group. A future fails with the reason for rejecting its batch.
-     *
-     * @param order that of the connection's last transaction request; empty if the caller does not repeat batches on one connection
      */
     List<CompletableFuture<TransactionId>> join(
-            GroupId group, TransactionClaim claim, List<CheckedBatch> batches, Optional<RequestOrder> order) {
-        Optional<TransactionId> verified = arrived(claim, batches, joins.open(group, claim));
+            GroupId group, TransactionClaim claim, List<CheckedBatch> batches, Place place) {
+        Optional<TransactionId> verified = arrived(claim, batches, place, joins.open(group, claim));
         if (verified.isPresent()) {
             return Collections.nCopies(batches.size(), CompletableFuture.completedFuture(verified.get()));
         }
@@ -78,33 +88,35 @@ final class VerifiedJoins {
         batches.forEach(batch -> request.addPartitionsBuilder()
                 .setTopic(batch.stream().name())
                 .setPartition(batch.partition()));
-        order.ifPresent(it -> request.getPositionBuilder()
+        place.order().ifPresent(it -> request.getPositionBuilder()
                 .setConnectionMicros(it.getConnectionMicros())
                 .setSequence(it.getSequence()));
         CompletableFuture<JoinTransactionResponse> response = joins.ask(request.build());
         return IntStream.range(0, batches.size())
-                .mapToObj(i -> response.thenApply(found -> accept(claim, batches.get(i), found, i)))
+                .mapToObj(i -> response.thenApply(found -> accept(claim, batches.get(i), place, found, i)))
                 .toList();
     }
 
     /** Notes repeated batches, and returns the open transaction if it needs no further check. */
     private synchronized Optional<TransactionId> arrived(
-            TransactionClaim claim, List<CheckedBatch> batches, Optional<TransactionId> open) {
+            TransactionClaim claim, List<CheckedBatch> batches, Place place, Optional<TransactionId> open) {
         Producer producer = producers.get(claim.producerId());
         if (producer == null) {
             return Optional.empty();
         }
         for (CheckedBatch batch : batches) {
-            producer.confirmedAbort =
-                    Math.max(producer.confirmedAbort, producer.challenged.getOrDefault(Batch.of(batch), 0L));
+            Challenge challenge = producer.challenged.get(Batch.of(batch));
+            if (challenge != null && challenge.request() < place.number() - place.unanswered()) {
+                producer.confirmedAbort = Math.max(producer.confirmedAbort, challenge.abort());
+            }
         }
-        producer.challenged.values().removeIf(abort -> abort <= producer.confirmedAbort);
+        producer.challenged.values().removeIf(challenge -> challenge.abort() <= producer.confirmedAbort);
         return open.filter(id -> id.number() == producer.transaction
                 && batches.stream().allMatch(batch -> producer.shards.contains(batch.shard().uid())));
     }
 
     private synchronized TransactionId accept(
-            TransactionClaim claim, CheckedBatch batch, JoinTransactionResponse found, int index) {
+            TransactionClaim claim, CheckedBatch batch, Place place, JoinTransactionResponse found, int index) {
         if (found.getNotAddedList().contains(index)) {
             throw new MillraceException(
                     ErrorCode.INVALID_TRANSACTION_STATE,
@@ -119,7 +131,7 @@ final class VerifiedJoins {
             if (producer.challenged.size() >= MAX_CHALLENGED) {
                 producer.challenged.clear();
             }
-            producer.challenged.put(Batch.of(batch), found.getUnconfirmedAbort());
+            producer.challenged.put(Batch.of(batch), new Challenge(place.number(), found.getUnconfirmedAbort()));
             throw new MillraceException(
                     ErrorCode.CONCURRENT_TRANSACTIONS,
                     "The producer has aborted a transaction, to which this batch may belong. Send it again.");

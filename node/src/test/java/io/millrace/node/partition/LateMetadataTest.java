@@ -124,6 +124,28 @@ class LateMetadataTest {
         assertThat(rig.response().getResults(0).getErrorMessage()).contains("not found");
     }
 
+    @Test
+    void aProducerBeginsAgainInAStreamThatIsUndeletedUnderAnotherName() {
+        learn(NEXT_UID + 2);
+        assertThat(rig.append(idempotent(1, 0, 0, 1)).getBaseOffset()).isEqualTo(1);
+        assertThat(rig.append(idempotent(1, 0, 1, 1)).getBaseOffset()).isEqualTo(2);
+        GroupCommand.Builder fence = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.FENCED_DELETIONS);
+        fence.getReshardBuilder()
+                .addFenceShardUids(PartitionRig.FIRST.uid())
+                .getFenceBuilder()
+                .setEpoch(NEXT_UID + 1)
+                .setDeleted(true);
+        rig.apply(fence.build());
+        rig.restart();
+
+        assertThat(rig.append(idempotent(1, 0, 0, 1)).getBaseOffset()).isEqualTo(3);
+        rig.apply(fence.build());
+        rig.continueFirstPartition().run();
+
+        assertThat(rig.append(idempotent(1, 0, 0, 1)).getBaseOffset()).as("a real repetition").isEqualTo(3);
+        assertThat(rig.append(idempotent(1, 0, 1, 1)).getBaseOffset()).isEqualTo(4);
+    }
+
     private void learn(long nextUid) {
         rig.node.cluster.learn(
                 MetadataRecords.cluster(new ClusterInfo("cluster", Samples.TOKEN_KEY, nextUid, FeatureLevels.UNDELETE)));

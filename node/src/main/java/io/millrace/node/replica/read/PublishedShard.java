@@ -105,7 +105,7 @@ public final class PublishedShard {
     }
 
     public boolean remembers(ProducerId producer) {
-        return shard.producer(producer).isPresent();
+        return shard.kafkaProducer(producer).isPresent();
     }
 
     /** The shard was dropped, or its replica has got another store: what a reader misses here is not lost. */

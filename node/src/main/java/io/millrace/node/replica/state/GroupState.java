@@ -250,6 +250,9 @@ public final class GroupState {
                         && shard.fence(
                                 command.getFence().getEpoch(),
                                 command.getFence().getMirror())) {
+                    if (command.getFence().getDeleted()) {
+                        shard.countKafkaProducersFrom(shard.offsets().end());
+                    }
                     changes.shard(shard);
                 }
             }

@@ -67,6 +67,7 @@ public final class RowCodec {
                     .setFenceEpoch(shard.mirror().fenceEpoch())
                     .setSourcePosition(shard.mirror().sourcePosition());
         }
+        shard.kafkaProducersFrom().ifPresent(row::setKafkaProducersFrom);
         MoveState move = shard.move();
         if (move.isMoving()) {
             row.getMoveBuilder()
@@ -117,6 +118,9 @@ public final class RowCodec {
             restored.restoreLayout(new ShardLayout(
                     shard.getLocalOffset(), shard.getGeneration(), shard.getReplacedBelow(), shard.getHiddenBelow()));
             restored.deferTrim(shard.getDeferredFirstOffset());
+            if (shard.hasKafkaProducersFrom()) {
+                restored.countKafkaProducersFrom(shard.getKafkaProducersFrom());
+            }
             if (shard.hasMirror()) {
                 restored.fence(
                         shard.getMirror().getFenceEpoch(), shard.getMirror().getMirror());
