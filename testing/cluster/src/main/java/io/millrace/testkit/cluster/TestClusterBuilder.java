@@ -7,6 +7,7 @@ import io.millrace.client.MillraceClientBuilder;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.SystemEnvironment;
+import io.millrace.common.file.FileTree;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.server.ServerContext;
 import io.millrace.testkit.BackgroundFailures;
@@ -21,6 +22,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -145,6 +148,48 @@ public final class TestClusterBuilder {
             return cluster;
         } catch (RuntimeException e) {
             try (cluster) {
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Starts a cluster that was restored from a backup of streams with a {@link Past}, and whose disks throttle a seventh of the
+     * writes. It keeps deleted streams, and has two replica groups unless a setting says otherwise.
+     *
+     * @param commandLine runs {@code millrace} with some arguments, and returns a text that begins with the exit code
+     * @param streams creates the streams
+     */
+    public TestCluster startAged(Function<String[], String> commandLine, Consumer<Past> streams) throws IOException {
+        settings.putIfAbsent("cluster.secret", TestCluster.SECRET);
+        settings.putIfAbsent("cluster.groups-per-three-nodes", "2");
+        settings.putIfAbsent("retention.deleted-streams", "24h");
+        Consumer<List<String>> millrace = arguments -> {
+            String result = commandLine.apply(arguments.toArray(String[]::new));
+            if (!result.startsWith("0")) {
+                throw new IllegalStateException(arguments + " has failed: " + result);
+            }
+        };
+        Path file = directory.resolve("server.yaml");
+        String backups = directory.resolve("backups").toString();
+        try (TestCluster lost = start();
+                Past past = new Past(lost.client(), lost.kafka())) {
+            streams.accept(past);
+            millrace.accept(
+                    List.of("cluster", "backup", "--config", lost.serverSettings(file, 1, directory), "--to", backups));
+        }
+        TestCluster restored =
+                settings(DiskThrottle.settings(directory, DiskThrottle.SLIGHT)).prepare();
+        try {
+            for (int server = 0; server < servers; server++) {
+                FileTree.delete(restored.config(server).data().dir());
+                String config = restored.serverSettings(file, server + 1, directory);
+                millrace.accept(List.of("cluster", "restore", "--config", config, "--from", backups));
+            }
+            restored.start();
+            return restored;
+        } catch (IOException | RuntimeException e) {
+            try (restored) {
                 throw e;
             }
         }
