@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.kinesis.model.PutRecordsResultEntry;
  * The AWS SDK against the Kinesis endpoints of all servers: PutRecord, PutRecords and, shard by shard, GetRecords. The SDK does
  * not try again by itself: a second try after an unknown outcome may store a record twice, there as here.
  */
-final class KinesisWorkload extends StreamWorkload {
+public final class KinesisWorkload extends StreamWorkload {
 
     private static final int THREADS = 4;
     private static final long PAUSE_MILLIS = 25;
@@ -39,7 +39,7 @@ final class KinesisWorkload extends StreamWorkload {
     }
 
     /** A client of one gateway that does not try again by itself. */
-    static KinesisClient client(String url) {
+    public static KinesisClient client(String url) {
         return KinesisClient.builder()
                 .endpointOverride(URI.create(url))
                 .region(Region.US_EAST_1)

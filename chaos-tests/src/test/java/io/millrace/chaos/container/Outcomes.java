@@ -7,7 +7,7 @@ import io.millrace.common.grpc.GrpcErrors;
 import java.util.Set;
 
 /** What the errors of the clients promise. */
-final class Outcomes {
+public final class Outcomes {
 
     private static final Set<ErrorCode> UNKNOWN =
             Set.of(ErrorCode.OUTCOME_UNKNOWN, ErrorCode.TIMEOUT, ErrorCode.INTERNAL);
@@ -15,7 +15,7 @@ final class Outcomes {
     private Outcomes() {}
 
     /** Of a put: any code but these says that nothing was stored. */
-    static Outcome ofPut(Throwable failure) {
+    public static Outcome ofPut(Throwable failure) {
         boolean isRefusal =
                 GrpcErrors.unwrap(failure) instanceof MillraceException refusal && !UNKNOWN.contains(refusal.code());
         return isRefusal ? Outcome.FAIL : Outcome.INFO;

@@ -1,15 +1,22 @@
 package io.millrace.chaos.container;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.grpc.StatusRuntimeException;
 import io.millrace.chaos.check.StorageEvent;
 import io.millrace.chaos.history.Header;
 import io.millrace.chaos.history.Op;
 import io.millrace.chaos.history.Outcome;
 import io.millrace.chaos.report.Summary;
+import io.millrace.cli.Commands;
+import io.millrace.local.LocalCluster;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.GroupStatus;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.BackgroundFailures;
+import io.millrace.testkit.cluster.DiskThrottle;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,8 +40,8 @@ import java.util.stream.IntStream;
  * Three server processes for histories on machines without Docker. Servers can be killed, isolated from each other and
  * switched to another version. Their disks cannot lose power. For one thread.
  */
-final class ProcessCluster implements HistoryCluster, AutoCloseable {
-    static final String THIS_VERSION = System.getProperty("java.class.path");
+public final class ProcessCluster implements HistoryCluster, AutoCloseable {
+    public static final String THIS_VERSION = System.getProperty("java.class.path");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
@@ -46,7 +53,7 @@ final class ProcessCluster implements HistoryCluster, AutoCloseable {
     private Set<StorageEvent> mustCover = Set.of();
 
     /** Prepares servers whose logs and histories go to the {@linkplain HistoryDirectory directory} with this name. */
-    ProcessCluster(String name) {
+    public ProcessCluster(String name) {
         this.name = name;
         directory = HistoryDirectory.emptied(name);
         BackgroundFailures.watchLogs(directory);
@@ -74,10 +81,61 @@ final class ProcessCluster implements HistoryCluster, AutoCloseable {
     }
 
     /** Starts servers that are down with the classes of a version, and waits until they are ready. */
-    void start(List<ProcessServer> some, String classPath) {
-        String controllers = servers.stream().map(ProcessServer::asController).collect(Collectors.joining(","));
-        some.forEach(server -> server.launch(classPath, controllers));
+    public void start(List<ProcessServer> some, String classPath) {
+        some.forEach(server -> server.launch(classPath, controllers()));
         some.forEach(ProcessServer::awaitReady);
+    }
+
+    private String controllers() {
+        return servers.stream().map(ProcessServer::asController).collect(Collectors.joining(","));
+    }
+
+    /** Returns the directory of the servers' logs. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** Replaces the cluster with one that is restored from a new backup, at the same addresses. */
+    public void restore() {
+        String backups = directory.resolve("backups").toString();
+        command(servers.get(0), "backup", "--to", backups);
+        servers.forEach(ProcessServer::kill);
+        for (ProcessServer server : servers) {
+            try {
+                LocalCluster.deleteTree(server.dataDir());
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot delete " + server.dataDir(), e);
+            }
+            command(server, "restore", "--from", backups);
+        }
+        start(servers, THIS_VERSION);
+    }
+
+    /** Has the disks throttle a share of the writes, or none if that is 0. A server that starts again does not throttle. */
+    public void throttle(double share) {
+        Map<String, String> thresholds = share == 0 ? Map.of() : DiskThrottle.settings(directory, share);
+        servers.forEach(server -> server.writeSettings(controllers(), thresholds));
+        command(servers.get(0), "reload");
+    }
+
+    private static void command(ProcessServer server, String... words) {
+        List<String> arguments = new ArrayList<>(List.of("cluster"));
+        arguments.addAll(List.of(words));
+        arguments.addAll(List.of("--config", server.settingsFile().toString()));
+        assertThat(Commands.run(arguments.toArray(String[]::new))).startsWith("0:");
+    }
+
+    /** Holds up the gRPC connections that some servers have opened to another one while something is done. Raft is not affected. */
+    public void stalled(List<ProcessServer> callers, ProcessServer target, Runnable meanwhile) {
+        List<LinkProxy> cut = callers.stream()
+                .map(caller -> links.get(List.of(caller, target)).get(0))
+                .toList();
+        cut.forEach(LinkProxy::cut);
+        try {
+            meanwhile.run();
+        } finally {
+            cut.forEach(LinkProxy::heal);
+        }
     }
 
     /** Cuts a server off from the others while something is done. Clients still reach it. */
@@ -92,7 +150,7 @@ final class ProcessCluster implements HistoryCluster, AutoCloseable {
     }
 
     /** Returns the server that the function names in the cluster's status, as soon as it names one. */
-    ProcessServer find(Function<ClusterStatusResponse, String> role) {
+    public ProcessServer find(Function<ClusterStatusResponse, String> role) {
         AtomicReference<ProcessServer> found = new AtomicReference<>();
         Await.until(
                 "the role is filled",

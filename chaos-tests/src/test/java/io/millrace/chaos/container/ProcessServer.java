@@ -4,6 +4,7 @@ import io.millrace.chaos.ServerProbe;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
+import io.millrace.testkit.cluster.ProductJvm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,14 +16,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
  * One server of a {@link ProcessCluster}. It has a hosts file of its own in which {@code localhost} is the address of
  * its {@link LinkProxy link proxies}, so its connections to other servers can be cut. For one thread at a time.
  */
-final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
+public final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private final int index;
@@ -47,7 +50,7 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
         return "server-" + (index + 1);
     }
 
-    String endpoint() {
+    public String endpoint() {
         return "127.0.0.1:" + grpcPort;
     }
 
@@ -70,18 +73,40 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
         return directory.resolve(id());
     }
 
+    /** Returns the file with the settings that commands need to act as this server, and with those that it can reload. */
+    Path settingsFile() {
+        return directory.resolve(id() + ".yaml");
+    }
+
+    void writeSettings(String controllers, Map<String, String> live) {
+        Map<String, String> settings = new TreeMap<>(live);
+        settings.put("node", "{id: %s, zone: zone-%d}".formatted(id(), index + 1));
+        settings.put("data.dir", "'" + dataDir() + "'");
+        settings.put("cluster.secret", ContainerCluster.SECRET);
+        settings.put("cluster.controllers", "['" + controllers.replace(",", "', '") + "']");
+        try {
+            Files.write(
+                    settingsFile(),
+                    settings.entrySet().stream()
+                            .map(setting -> setting.getKey() + ": " + setting.getValue())
+                            .toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Adds environment variables, as NAME=VALUE, to its later starts. */
-    void configure(String... more) {
+    public void configure(String... more) {
         variables.addAll(List.of(more));
     }
 
     /** Returns the sum of a metric over all groups. */
-    double metric(String name) {
+    public double metric(String name) {
         try (InputStream page =
                 URI.create("http://127.0.0.1:" + adminPort + "/metrics").toURL().openStream()) {
             return new String(page.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
-                    .filter(line -> line.startsWith(name + "{"))
+                    .filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))
                     .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                     .sum();
         } catch (IOException e) {
@@ -94,7 +119,7 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
         return id() + "@localhost:" + grpcPort + ":" + raftPort;
     }
 
-    /** Opens the links through which this server reaches another one, or itself. */
+    /** Opens the links through which this server reaches another one, or itself: that for gRPC, and then that for Raft. */
     List<LinkProxy> linksTo(ProcessServer other) {
         return List.of(new LinkProxy(linkAddress(), other.grpcPort), new LinkProxy(linkAddress(), other.raftPort));
     }
@@ -105,6 +130,7 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
 
     /** Starts the process without waiting. A version ignores the environment variables that it does not know. */
     void launch(String classPath, String controllers) {
+        writeSettings(controllers, Map.of());
         Path hosts = directory.resolve(id() + ".hosts");
         try {
             Files.writeString(hosts, linkAddress() + " localhost\n");
@@ -114,11 +140,6 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "-i",
-                "MILLRACE_NODE_ID=" + id(),
-                "MILLRACE_NODE_ZONE=zone-" + (index + 1),
-                "MILLRACE_DATA_DIR=" + dataDir(),
-                "MILLRACE_CLUSTER_CONTROLLERS=" + controllers,
-                "MILLRACE_CLUSTER_SECRET=" + ContainerCluster.SECRET,
                 "MILLRACE_CLUSTER_GROUPS_PER_THREE_NODES=2",
                 "MILLRACE_LIMITS_PROFILE=unlimited",
                 "MILLRACE_LOG_LEVEL=debug",
@@ -137,14 +158,14 @@ final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
                 "-Xms256m",
-                "-Djdk.net.hosts.file=" + hosts,
-                "-cp",
-                classPath,
-                "io.millrace.server.MillraceMain",
-                "server"));
+                "-Djdk.net.hosts.file=" + hosts));
+        command.addAll(
+                classPath.equals(ProcessCluster.THIS_VERSION)
+                        ? ProductJvm.options()
+                        : List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath));
+        command.addAll(List.of(
+                ProductJvm.MAIN_CLASS, "server", "--config", settingsFile().toString()));
         program = Optional.of(
                 Program.start(directory.resolve(id() + "-" + (runs.size() + 1) + ".log"), directory, command));
         runs.add(program.orElseThrow());
