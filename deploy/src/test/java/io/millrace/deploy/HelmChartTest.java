@@ -45,7 +45,7 @@ class HelmChartTest {
                         "millrace",
                         "--skip-tests",
                         OWN_SECRETS,
-                        "--set=image.repository=registry.example.com/millrace,image.tag=0.1.0,accessKey.enabled=false",
+                        "--set=image.repository=registry.example.com/millrace,accessKey.enabled=false",
                         "--set=loadBalancer.enabled=true,monitoring.serviceMonitor=true,agent.enabled=true"));
     }
 
@@ -85,7 +85,7 @@ class HelmChartTest {
                         "millrace",
                         "--skip-tests",
                         OWN_SECRETS,
-                        "--set=image.repository=registry.example.com/millrace,image.tag=0.1.0,accessKey.enabled=false",
+                        "--set=image.repository=registry.example.com/millrace,accessKey.enabled=false",
                         "--set=loadBalancer.enabled=true,kafka.external=loadBalancer,kafka.domain=kafka.example.com"));
     }
 
