@@ -101,13 +101,19 @@ class TransactionApiTest {
         add(producer);
         assertThat(join(producer, 1).getUnconfirmedAbort()).isZero();
         assertThat(transactions()
-                        .endTransaction(EndTransactionRequest.newBuilder().setProducer(producer).build())
+                        .endTransaction(EndTransactionRequest.newBuilder()
+                                .setProducer(producer)
+                                .build())
                         .hasError())
                 .isFalse();
         add(producer);
 
-        assertThat(join(producer, 1).getUnconfirmedAbort()).as("another connection").isPositive();
-        assertThat(join(producer, 2).getUnconfirmedAbort()).as("that of the abort").isZero();
+        assertThat(join(producer, 1).getUnconfirmedAbort())
+                .as("another connection")
+                .isPositive();
+        assertThat(join(producer, 2).getUnconfirmedAbort())
+                .as("that of the abort")
+                .isZero();
         TransactionState stored = cluster.controllers
                 .get(0)
                 .stateMachine()
@@ -123,19 +129,26 @@ class TransactionApiTest {
     void aUidKeepsAnOffsetAndADeletionFromAnotherStreamOfTheName() throws IOException {
         cluster.madeAtLevel(FeatureLevels.FENCED_DELETIONS - 1).ready();
         createStream();
-        long former = cluster.controllers.get(0).image().stream("s").orElseThrow().uid() - 1;
+        long former =
+                cluster.controllers.get(0).image().stream("s").orElseThrow().uid() - 1;
 
         assertThat(KafkaGroupServiceGrpc.newBlockingStub(cluster.channel(cluster.endpoint("c1")))
                         .commitOffsets(CommitOffsetsRequest.newBuilder()
                                 .setGroupName("g")
                                 .setGeneration(-1)
-                                .addOffsets(KafkaOffset.newBuilder().setTopicName("s").setStreamUid(former))
-                                .addOffsets(KafkaOffset.newBuilder().setTopicName("s").setStreamUid(former + 1))
+                                .addOffsets(KafkaOffset.newBuilder()
+                                        .setTopicName("s")
+                                        .setStreamUid(former))
+                                .addOffsets(KafkaOffset.newBuilder()
+                                        .setTopicName("s")
+                                        .setStreamUid(former + 1))
                                 .build())
                         .getResultsList())
                 .containsExactly("UNKNOWN_TOPIC_OR_PARTITION", "NONE");
-        DeleteStreamRequest late =
-                DeleteStreamRequest.newBuilder().setStreamName("s").setStreamUid(former).build();
+        DeleteStreamRequest late = DeleteStreamRequest.newBuilder()
+                .setStreamName("s")
+                .setStreamUid(former)
+                .build();
         assertThat(GrpcErrors.fromStatus(catchThrowable(() -> cluster.admin(1).deleteStream(late))))
                 .hasMessageContaining("not found");
     }
@@ -166,7 +179,9 @@ class TransactionApiTest {
                         .setTransactionalId(producer.getTransactionalId())
                         .setProducerId(producer.getProducerId())
                         .setGroup(stream.allShards().iterator().next().group().value())
-                        .setPosition(RequestPosition.newBuilder().setConnectionMicros(connection).setSequence(1))
+                        .setPosition(RequestPosition.newBuilder()
+                                .setConnectionMicros(connection)
+                                .setSequence(1))
                         .build());
     }
 

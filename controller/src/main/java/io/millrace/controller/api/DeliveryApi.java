@@ -219,16 +219,12 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
 
     @Override
     public void deleteDelivery(DeleteDeliveryRequest request, StreamObserver<Delivery> caller) {
-        change(
-                DeliveryServiceGrpc.getDeleteDeliveryMethod(),
-                request,
-                caller,
-                it -> {
-                    if (!it.getId().isEmpty()) {
-                        var unused = find(it.getName(), it.getId());
-                    }
-                    return move(it.getName(), DefinitionStage.DEFINITION_STAGE_DELETING);
-                });
+        change(DeliveryServiceGrpc.getDeleteDeliveryMethod(), request, caller, it -> {
+            if (!it.getId().isEmpty()) {
+                var unused = find(it.getName(), it.getId());
+            }
+            return move(it.getName(), DefinitionStage.DEFINITION_STAGE_DELETING);
+        });
     }
 
     private static MetadataEntry move(String name, DefinitionStage stage) {

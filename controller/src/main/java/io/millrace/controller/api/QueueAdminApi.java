@@ -96,16 +96,12 @@ public final class QueueAdminApi extends QueueAdminServiceGrpc.QueueAdminService
 
     @Override
     public void deleteQueue(DeleteQueueRequest request, StreamObserver<Queue> caller) {
-        calls.later(
-                QueueAdminServiceGrpc.getDeleteQueueMethod(),
-                request,
-                caller,
-                it -> {
-                    if (!it.getId().isEmpty()) {
-                        var unused = find(it.getName(), it.getId());
-                    }
-                    return propose(QueueRequests.delete(it.getName()));
-                });
+        calls.later(QueueAdminServiceGrpc.getDeleteQueueMethod(), request, caller, it -> {
+            if (!it.getId().isEmpty()) {
+                var unused = find(it.getName(), it.getId());
+            }
+            return propose(QueueRequests.delete(it.getName()));
+        });
     }
 
     @Override

@@ -48,7 +48,8 @@ final class StreamDeletions {
                 .isEmpty()) {
             throw CommandRefusals.streamNotFound(request.getStreamName()).exception();
         }
-        // Controllers of earlier versions would ignore the UID, so until the upgrade is finalized, only the leader checks it.
+        // Controllers of earlier versions would ignore the UID, so until the upgrade is finalized, only the leader
+        // checks it.
         if (image.cluster().allows(FeatureLevels.FENCED_DELETIONS)) {
             command.setFeatureLevel(FeatureLevels.FENCED_DELETIONS)
                     .getDeleteStreamBuilder()

@@ -26,7 +26,9 @@ public final class GroupCommandCodec {
         boolean inherits = openings.stream().anyMatch(shard -> shard.getHeirOfShardUid() != 0);
         if (proto.getReshard().hasFence() || openings.stream().anyMatch(ShardOpening::hasFence)) {
             proto.setFeatureLevel(
-                    proto.getReshard().getFence().getDeleted() ? FeatureLevels.FENCED_DELETIONS : FeatureLevels.MIRROR_STREAMS);
+                    proto.getReshard().getFence().getDeleted()
+                            ? FeatureLevels.FENCED_DELETIONS
+                            : FeatureLevels.MIRROR_STREAMS);
         }
         return proto.setFeatureLevel(
                         Math.max(proto.getFeatureLevel(), inherits ? FeatureLevels.TOPICS : FeatureLevels.BASE))

@@ -81,7 +81,8 @@ public final class UndeleteCommands {
         }
         // A server with late metadata would take the name for that stream.
         Optional<StreamInfo> unfenced = DeletedStreams.beingFenced(image).stream()
-                .filter(other -> (other.uid() == stream.uid()) != DeletedStreams.publicName(other).equals(name))
+                .filter(other -> (other.uid() == stream.uid())
+                        != DeletedStreams.publicName(other).equals(name))
                 .findFirst();
         if (unfenced.isPresent()) {
             return CommandRefusals.inUse("The deletion of stream " + DeletedStreams.publicName(unfenced.get())

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 /** The shards of a deleted stream get a fence that no earlier image knows, before its name is in use again. */
 class NameFencesTest {
     private final World world = World.withGroups().stream("s", 3);
-    private final List<Long> shards = world.stream("s").allShards().stream().map(ShardInfo::uid).toList();
+    private final List<Long> shards =
+            world.stream("s").allShards().stream().map(ShardInfo::uid).toList();
     private final MetadataImage late = world.image();
 
     @Test
@@ -78,7 +79,8 @@ class NameFencesTest {
     void aMoveWhoseTargetHasCopiedTheUnfencedShardIsCanceled() {
         world.accept(MetadataCommands.raiseLevel(FeatureLevels.FENCED_DELETIONS));
         ShardInfo first = world.shard("s", 0);
-        world.accept(BalanceCommands.move(world.stream("s").uid(), 0, first.group().value() % 3 + 1));
+        world.accept(
+                BalanceCommands.move(world.stream("s").uid(), 0, first.group().value() % 3 + 1));
         world.accept(UndeleteCommands.keeping(MetadataCommands.deleteStream("s", false)));
 
         world.accept(BalanceCommands.switchGroup(world.image().balance().moves().lastKey(), 1, 1));
@@ -102,10 +104,12 @@ class NameFencesTest {
                 .filter(DataGroupCommand.Fence.class::isInstance)
                 .map(DataGroupCommand.Fence.class::cast)
                 .toList();
-        assertThat(fences.stream().flatMap(fence -> fence.shardUids().stream())).containsExactlyInAnyOrderElementsOf(shards);
+        assertThat(fences.stream().flatMap(fence -> fence.shardUids().stream()))
+                .containsExactlyInAnyOrderElementsOf(shards);
         assertThat(fences).allSatisfy(it -> {
             assertThat(it.fence().getMirror()).isFalse();
-            assertThat(it.fence().getDeleted()).isEqualTo(world.image().cluster().allows(FeatureLevels.FENCED_DELETIONS));
+            assertThat(it.fence().getDeleted())
+                    .isEqualTo(world.image().cluster().allows(FeatureLevels.FENCED_DELETIONS));
             assertThat(it.fence().getEpoch())
                     .isBetween(late.cluster().nextUid(), world.image().cluster().nextUid() - 1);
         });

@@ -19,12 +19,15 @@ public final class NameFences {
 
     /** Throws UNAVAILABLE if this node's replica shows that the image is too old to say which stream a shard's name means. */
     public static void check(ClusterView view, MetadataImage image, ShardInfo shard) {
-        view.replica(shard.group()).flatMap(replica -> replica.shard(shard.uid())).ifPresent(it -> check(image, it));
+        view.replica(shard.group())
+                .flatMap(replica -> replica.shard(shard.uid()))
+                .ifPresent(it -> check(image, it));
     }
 
     /** Throws UNAVAILABLE if the shard has a fence that the image does not know. */
     public static void check(MetadataImage image, ShardView shard) {
-        if (shard.mirror().fenceEpoch() > 0 && shard.mirror().fenceEpoch() >= image.cluster().nextUid()) {
+        if (shard.mirror().fenceEpoch() > 0
+                && shard.mirror().fenceEpoch() >= image.cluster().nextUid()) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
                     "The stream was deleted, promoted or demoted, and this server's metadata is behind. Try again.");

@@ -101,7 +101,8 @@ final class AppendCall implements StreamObserver<AppendBatchesRequest> {
         } else if (request.awaitsEarlierRequests(message, found) && !isFirst(request)) {
             after(QUEUE_PAUSE, () -> check(request, message, found));
         } else {
-            var unused = request.check(message, found).thenRun(() -> submit(request)).exceptionally(this::failed);
+            var unused =
+                    request.check(message, found).thenRun(() -> submit(request)).exceptionally(this::failed);
         }
     }
 

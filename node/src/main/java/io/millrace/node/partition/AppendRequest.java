@@ -42,7 +42,11 @@ final class AppendRequest {
 
     /** @param onDone runs once, on any thread, when every batch has its result */
     AppendRequest(
-            ServingContext context, BatchWriter.Connection writer, ResumingProducers resuming, int batches, Runnable onDone) {
+            ServingContext context,
+            BatchWriter.Connection writer,
+            ResumingProducers resuming,
+            int batches,
+            Runnable onDone) {
         this.context = context;
         this.resuming = resuming;
         this.onDone = onDone;
@@ -97,7 +101,8 @@ final class AppendRequest {
         List<Optional<Attempt>> attempts =
                 message.getBatchesList().stream().map(AppendRequest::attempt).toList();
         boolean[] resumes = new boolean[results.length];
-        // Below feature level 10, a shard would store such a producer's batch. Its batches for other partitions are rejected too,
+        // Below feature level 10, a shard would store such a producer's batch. Its batches for other partitions are
+        // rejected too,
         // because KafkaJS uses the sequences of a whole request again if any part of it fails.
         Set<Long> mustRetry = new HashSet<>(0);
         for (int i = 0; i < results.length; i++) {
@@ -116,8 +121,11 @@ final class AppendRequest {
                 LedPartition partition = lookups.get(i).get();
                 checkNotMirror(partition);
                 CheckedBatch checked = checks.check(
-                        partition, ByteViews.of(message.getBatches(i).getData()), resumes[i] ? resumeBeforeMillis() : 0);
-                if (attempt.isPresent() && mustRetry.contains(attempt.get().sender().producerId())) {
+                        partition,
+                        ByteViews.of(message.getBatches(i).getData()),
+                        resumes[i] ? resumeBeforeMillis() : 0);
+                if (attempt.isPresent()
+                        && mustRetry.contains(attempt.get().sender().producerId())) {
                     throw retryFromOldest("a partition of the request does not know this producer's earlier batches");
                 }
                 appends.add(checked, outcome -> set(index, result(partition, attempt, outcome)));

@@ -69,8 +69,7 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
 
     @Override
     public StreamObserver<AppendBatchesRequest> appendBatches(StreamObserver<AppendBatchesResponse> observer) {
-        return new AppendCall(context, appendLookups, writer, retries, (ServerCallStreamObserver<
-                                AppendBatchesResponse>)
+        return new AppendCall(context, appendLookups, writer, retries, (ServerCallStreamObserver<AppendBatchesResponse>)
                         observer)
                 .start();
     }

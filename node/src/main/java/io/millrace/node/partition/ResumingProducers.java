@@ -1,8 +1,8 @@
 package io.millrace.node.partition;
 
-import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.batch.InvalidBatchException;
 import io.millrace.common.batch.RecordBatch;
+import io.millrace.common.metadata.StreamInfo;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;

@@ -77,7 +77,10 @@ final class StateQueries implements ReplicaQueues, ReplicaTransactions {
 
     @Override
     public boolean remembers(long shardUid, ProducerId producer) {
-        return published.find(shardUid).filter(shard -> shard.remembers(producer)).isPresent();
+        return published
+                .find(shardUid)
+                .filter(shard -> shard.remembers(producer))
+                .isPresent();
     }
 
     @Override

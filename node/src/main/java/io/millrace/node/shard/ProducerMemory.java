@@ -37,7 +37,8 @@ public record ProducerMemory(List<ProducerBlock> recent, long lastIndex) {
 
     /** Returns the memory of the blocks from an offset on, if there are any. */
     Optional<ProducerMemory> from(long offset) {
-        List<ProducerBlock> kept = recent.stream().filter(block -> block.baseOffset() >= offset).toList();
+        List<ProducerBlock> kept =
+                recent.stream().filter(block -> block.baseOffset() >= offset).toList();
         return kept.isEmpty() ? Optional.empty() : Optional.of(new ProducerMemory(kept, lastIndex));
     }
 

@@ -119,7 +119,8 @@ public final class Shard {
             BlockOffer offer, int featureLevel, long leaderMillis, long logIndex, Consumer<ProducerId> changed) {
         // This rule lets a batch overtake a rejected one. Replicas must still agree with earlier versions, so until the
         // upgrade is finalized, only the leader keeps such batches out of the log.
-        boolean anyFirstSequence = featureLevel < FeatureLevels.FIRST_SEQUENCES && producers != null && producers.isFull();
+        boolean anyFirstSequence =
+                featureLevel < FeatureLevels.FIRST_SEQUENCES && producers != null && producers.isFull();
         Optional<AppendOutcome> known =
                 KafkaSequences.check(offer, kafkaProducer(offer.producer()).orElse(null), anyFirstSequence, spec);
         if (rejectsProducers()) {
@@ -155,7 +156,9 @@ public final class Shard {
     /** Returns the batches of a Kafka producer that count, if there are any. Any thread may call this method. */
     public Optional<ProducerMemory> kafkaProducer(ProducerId producer) {
         OptionalLong from = kafkaProducersFrom;
-        return from.isEmpty() ? producer(producer) : producer(producer).flatMap(memory -> memory.from(from.getAsLong()));
+        return from.isEmpty()
+                ? producer(producer)
+                : producer(producer).flatMap(memory -> memory.from(from.getAsLong()));
     }
 
     /**

@@ -84,7 +84,8 @@ public final class DiskGuard {
     }
 
     private MillraceException full(GroupId group, List<ReplicaDisk> replicas) {
-        return refusal(group, replicas, "writes are rejected until space is available").withRetryAfter(RETRY_FULL);
+        return refusal(group, replicas, "writes are rejected until space is available")
+                .withRetryAfter(RETRY_FULL);
     }
 
     private MillraceException refusal(GroupId group, List<ReplicaDisk> replicas, String what) {

@@ -133,7 +133,8 @@ public final class BatchWriter {
         }
 
         private void enqueue(GroupId group, EncodedBlock block, Consumer<AppendOutcome> callback) {
-            waiting.computeIfAbsent(group, any -> new ArrayList<>()).add(new PendingAppend.OfBlock(block, callback::accept));
+            waiting.computeIfAbsent(group, any -> new ArrayList<>())
+                    .add(new PendingAppend.OfBlock(block, callback::accept));
         }
 
         /**
@@ -154,7 +155,10 @@ public final class BatchWriter {
                 GroupId group = claimed.getKey().group();
                 List<Unverified> batches = claimed.getValue();
                 List<CompletableFuture<TransactionId>> ids = connection.verified.join(
-                        group, claimed.getKey().claim(), batches.stream().map(Unverified::batch).toList(), place);
+                        group,
+                        claimed.getKey().claim(),
+                        batches.stream().map(Unverified::batch).toList(),
+                        place);
                 for (int i = 0; i < ids.size(); i++) {
                     Unverified next = batches.get(i);
                     CompletableFuture<TransactionId> id = ids.get(i);

@@ -80,7 +80,8 @@ final class TransactionJoins {
     private CompletableFuture<TransactionId> join(GroupId group, TransactionClaim claim) {
         return open(group, claim)
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> ask(request(group, claim).build()).thenApply(found -> claim.numbered(found.getNumber())));
+                .orElseGet(
+                        () -> ask(request(group, claim).build()).thenApply(found -> claim.numbered(found.getNumber())));
     }
 
     /** Returns the transaction of the claim's epoch that is open in a group. */

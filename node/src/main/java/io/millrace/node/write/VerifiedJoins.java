@@ -85,12 +85,12 @@ final class VerifiedJoins {
             return Collections.nCopies(batches.size(), CompletableFuture.completedFuture(verified.get()));
         }
         JoinTransactionRequest.Builder request = TransactionJoins.request(group, claim);
-        batches.forEach(batch -> request.addPartitionsBuilder()
-                .setTopic(batch.stream().name())
-                .setPartition(batch.partition()));
-        place.order().ifPresent(it -> request.getPositionBuilder()
-                .setConnectionMicros(it.getConnectionMicros())
-                .setSequence(it.getSequence()));
+        batches.forEach(batch ->
+                request.addPartitionsBuilder().setTopic(batch.stream().name()).setPartition(batch.partition()));
+        place.order()
+                .ifPresent(it -> request.getPositionBuilder()
+                        .setConnectionMicros(it.getConnectionMicros())
+                        .setSequence(it.getSequence()));
         CompletableFuture<JoinTransactionResponse> response = joins.ask(request.build());
         return IntStream.range(0, batches.size())
                 .mapToObj(i -> response.thenApply(found -> accept(claim, batches.get(i), place, found, i)))
@@ -112,7 +112,9 @@ final class VerifiedJoins {
         }
         producer.challenged.values().removeIf(challenge -> challenge.abort() <= producer.confirmedAbort);
         return open.filter(id -> id.number() == producer.transaction
-                && batches.stream().allMatch(batch -> producer.shards.contains(batch.shard().uid())));
+                && batches.stream()
+                        .allMatch(
+                                batch -> producer.shards.contains(batch.shard().uid())));
     }
 
     private synchronized TransactionId accept(
@@ -120,8 +122,9 @@ final class VerifiedJoins {
         if (found.getNotAddedList().contains(index)) {
             throw new MillraceException(
                     ErrorCode.INVALID_TRANSACTION_STATE,
-                    "The transactional ID '" + claim.transactionalId() + "' has not added partition " + batch.partition()
-                            + " of " + batch.stream().name() + " to its transaction. Add it before writing to it.");
+                    "The transactional ID '" + claim.transactionalId() + "' has not added partition "
+                            + batch.partition() + " of " + batch.stream().name()
+                            + " to its transaction. Add it before writing to it.");
         }
         if (producers.size() >= MAX_PRODUCERS && !producers.containsKey(claim.producerId())) {
             producers.clear();

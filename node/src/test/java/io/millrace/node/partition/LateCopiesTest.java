@@ -23,9 +23,10 @@ class LateCopiesTest {
 
     @Test
     void onlyACopyThatFollowsTheRejectionConfirmsTheAbort(@TempDir Path directory) throws IOException {
-        try (PartitionRig rig = new PartitionRig(directory, PartitionRig.settings(DataPlaneSettings.DEFAULTS.batcher()))) {
-            rig.node.cluster.learn(
-                    MetadataRecords.cluster(new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.TRANSACTIONS)));
+        try (PartitionRig rig =
+                new PartitionRig(directory, PartitionRig.settings(DataPlaneSettings.DEFAULTS.batcher()))) {
+            rig.node.cluster.learn(MetadataRecords.cluster(
+                    new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.TRANSACTIONS)));
 
             assertThat(send(rig, 0)).isEqualTo(PartitionError.PARTITION_ERROR_NOT_ENOUGH_REPLICAS);
             assertThat(send(rig, 1)).as("pipelined").isEqualTo(PartitionError.PARTITION_ERROR_NOT_ENOUGH_REPLICAS);
@@ -39,11 +40,21 @@ class LateCopiesTest {
                 .setTransactionalId("app")
                 .setOrder(RequestOrder.newBuilder().setConnectionMicros(1))
                 .setUnanswered(unanswered)
-                .addBatches(PartitionRig.to(0, PartitionRig.withChecksum(PartitionRig.idempotent(1, 0, 0, 1).putShort(21, TRANSACTIONAL))))
+                .addBatches(PartitionRig.to(
+                        0,
+                        PartitionRig.withChecksum(
+                                PartitionRig.idempotent(1, 0, 0, 1).putShort(21, TRANSACTIONAL))))
                 .build());
         Await.until("the question to the coordinator", () -> rig.node.coordinator.joins.size() > asked);
-        rig.node.coordinator.joins.get(asked).response()
-                .complete(JoinTransactionResponse.newBuilder().setNumber(2).setUnconfirmedAbort(1).build());
+        rig.node
+                .coordinator
+                .joins
+                .get(asked)
+                .response()
+                .complete(JoinTransactionResponse.newBuilder()
+                        .setNumber(2)
+                        .setUnconfirmedAbort(1)
+                        .build());
         return rig.response().getResults(0).getError();
     }
 }

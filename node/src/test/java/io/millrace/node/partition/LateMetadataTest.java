@@ -92,8 +92,9 @@ class LateMetadataTest {
                 .setDryRun(true)
                 .build();
 
-        assertThat(GrpcErrors.fromStatus(catchThrowable(
-                        () -> ErasureServiceGrpc.newBlockingStub(rig.calls.getChannel()).withDeadlineAfter(Await.LIMIT).eraseKeys(erasure))))
+        assertThat(GrpcErrors.fromStatus(catchThrowable(() -> ErasureServiceGrpc.newBlockingStub(rig.calls.getChannel())
+                        .withDeadlineAfter(Await.LIMIT)
+                        .eraseKeys(erasure))))
                 .hasMessageContaining("metadata is behind");
     }
 
@@ -119,7 +120,12 @@ class LateMetadataTest {
         rig.node.cluster.learn(
                 MetadataRecords.stream(MetadataRecords.state(stream).setName(DeletedStreams.reservedName(stream, 1))));
 
-        rig.node.coordinator.joins.get(0).response().complete(JoinTransactionResponse.newBuilder().setNumber(1).build());
+        rig.node
+                .coordinator
+                .joins
+                .get(0)
+                .response()
+                .complete(JoinTransactionResponse.newBuilder().setNumber(1).build());
 
         assertThat(rig.response().getResults(0).getErrorMessage()).contains("not found");
     }
@@ -142,19 +148,23 @@ class LateMetadataTest {
         rig.apply(fence.build());
         rig.continueFirstPartition().run();
 
-        assertThat(rig.append(idempotent(1, 0, 0, 1)).getBaseOffset()).as("a real repetition").isEqualTo(3);
+        assertThat(rig.append(idempotent(1, 0, 0, 1)).getBaseOffset())
+                .as("a real repetition")
+                .isEqualTo(3);
         assertThat(rig.append(idempotent(1, 0, 1, 1)).getBaseOffset()).isEqualTo(4);
     }
 
     private void learn(long nextUid) {
-        rig.node.cluster.learn(
-                MetadataRecords.cluster(new ClusterInfo("cluster", Samples.TOKEN_KEY, nextUid, FeatureLevels.UNDELETE)));
+        rig.node.cluster.learn(MetadataRecords.cluster(
+                new ClusterInfo("cluster", Samples.TOKEN_KEY, nextUid, FeatureLevels.UNDELETE)));
     }
 
     private void put() {
-        var unused = rig.node.calls().putRecord(PutRecordRequest.newBuilder()
-                .setStreamName(Samples.STREAM)
-                .setPartitionKey("a")
-                .build());
+        var unused = rig.node
+                .calls()
+                .putRecord(PutRecordRequest.newBuilder()
+                        .setStreamName(Samples.STREAM)
+                        .setPartitionKey("a")
+                        .build());
     }
 }

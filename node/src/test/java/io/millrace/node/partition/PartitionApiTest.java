@@ -505,7 +505,9 @@ class PartitionApiTest {
         rig.send(to(0, batch(1, 1)));
 
         assertThat(rig.response().getResults(0).getBaseOffset()).isZero();
-        assertThat(rig.response().getResults(0).getBaseOffset()).as("the pauses of partitions do not add up").isZero();
+        assertThat(rig.response().getResults(0).getBaseOffset())
+                .as("the pauses of partitions do not add up")
+                .isZero();
         Await.until("the pause", () -> rig.env.timersWaiting() > timers);
         assertThat(rig.hasResponse()).isFalse();
 

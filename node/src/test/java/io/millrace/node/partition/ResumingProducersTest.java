@@ -176,7 +176,9 @@ class ResumingProducersTest {
 
         for (PartitionError expected : List.of(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER, PARTITION_ERROR_NONE)) {
             rig.send(to(0, idempotent(1, 0, 1, 1)), to(1, idempotent(1, 0, 7, 1)));
-            assertThat(rig.response().getResultsList()).extracting(PartitionAppend::getError).containsExactly(expected, expected);
+            assertThat(rig.response().getResultsList())
+                    .extracting(PartitionAppend::getError)
+                    .containsExactly(expected, expected);
         }
     }
 

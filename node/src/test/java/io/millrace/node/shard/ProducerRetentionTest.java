@@ -74,6 +74,7 @@ class ProducerRetentionTest {
                 0,
                 0,
                 ProducerRetention.maxPerShard(FeatureLevels.PRODUCERS_BY_TIME));
-        return ((AppendOutcome.Stored) shard.appendKafka(offer, FeatureLevels.KNOWN, nowMillis, ++index, changed -> {})).duplicate();
+        return ((AppendOutcome.Stored) shard.appendKafka(offer, FeatureLevels.KNOWN, nowMillis, ++index, changed -> {}))
+                .duplicate();
     }
 }

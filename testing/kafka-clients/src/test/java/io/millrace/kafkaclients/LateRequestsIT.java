@@ -50,7 +50,8 @@ class LateRequestsIT {
         name = test.getTestMethod().orElseThrow().getName();
         assertThat(error(abandoned, Requests.createTopic(name, 2, 1), 7)).isEqualTo(Errors.NONE);
         for (int partition : new int[] {0, 1}) {
-            Await.until("a leader", () -> error(abandoned, Requests.listOffsets(name, partition, -1), 7) == Errors.NONE);
+            Await.until(
+                    "a leader", () -> error(abandoned, Requests.listOffsets(name, partition, -1), 7) == Errors.NONE);
         }
         var granted = abandoned.call(Requests.initProducerId(name), 4, InitProducerIdResponseData.class);
         producer = new RawProducer(name, granted.producerId(), granted.producerEpoch());
@@ -118,7 +119,8 @@ class LateRequestsIT {
         accept(coordinator, producer.add(name, 0));
         accept(coordinator, producer.addGroup("another"));
 
-        assertThat(error(coordinator, producer.sendOffset(name, name, 7), VERSION)).isEqualTo(Errors.INVALID_TXN_STATE);
+        assertThat(error(coordinator, producer.sendOffset(name, name, 7), VERSION))
+                .isEqualTo(Errors.INVALID_TXN_STATE);
 
         accept(coordinator, producer.commit());
         assertThat(committedOffset()).isEqualTo(-1);
@@ -154,7 +156,8 @@ class LateRequestsIT {
         both.forEach(it -> accept(coordinator, it.add(name, 0)));
         both.forEach(it -> accept(coordinator, it.addGroup(name)));
 
-        both.forEach(it -> assertThat(error(leader, it.produce(name, 0, 0, "v"), VERSION)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS));
+        both.forEach(it ->
+                assertThat(error(leader, it.produce(name, 0, 0, "v"), VERSION)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS));
         both.forEach(it -> accept(leader, it.produce(name, 0, 0, "v")));
         both.forEach(it -> assertThat(error(leader, it.sendOffset(name, name, 1), VERSION))
                 .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS));

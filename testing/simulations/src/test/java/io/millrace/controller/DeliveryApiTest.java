@@ -168,7 +168,10 @@ class DeliveryApiTest {
         });
         refused(ErrorCode.RESOURCE_NOT_FOUND, "no delivery d", () -> {
             var unused = deliveries(2)
-                    .deleteDelivery(DeleteDeliveryRequest.newBuilder().setName("d").setId("former").build());
+                    .deleteDelivery(DeleteDeliveryRequest.newBuilder()
+                            .setName("d")
+                            .setId("former")
+                            .build());
         });
         assertThat(describe("d").getStatus()).isEqualTo(current.getStatus());
     }

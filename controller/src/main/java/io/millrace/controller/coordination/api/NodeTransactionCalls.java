@@ -45,10 +45,13 @@ public final class NodeTransactionCalls {
     }
 
     private static JoinTransactionResponse response(JoinTransactionRequest request, TransactionState open) {
-        JoinTransactionResponse.Builder response = JoinTransactionResponse.newBuilder().setNumber(open.getNumber());
+        JoinTransactionResponse.Builder response =
+                JoinTransactionResponse.newBuilder().setNumber(open.getNumber());
         BiPredicate<String, Integer> allowed = TransactionScopes.allowedPartitions(open);
         for (int i = 0; i < request.getPartitionsCount(); i++) {
-            if (!allowed.test(request.getPartitions(i).getTopic(), request.getPartitions(i).getPartition())) {
+            if (!allowed.test(
+                    request.getPartitions(i).getTopic(),
+                    request.getPartitions(i).getPartition())) {
                 response.addNotAdded(i);
             }
         }

@@ -121,7 +121,8 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
                 .orElseGet(() -> coordinator.submit(command).thenApply(TransactionApi::response)));
     }
 
-    private static Optional<TransactionResponse> unconfirmed(TransactionState state, TransactionCommand command, long confirmed) {
+    private static Optional<TransactionResponse> unconfirmed(
+            TransactionState state, TransactionCommand command, long confirmed) {
         long abort = TransactionScopes.unconfirmedAbort(state, command.getPosition());
         return abort <= confirmed
                 ? Optional.empty()
@@ -214,17 +215,18 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
     }
 
     private CompletableFuture<TransactionResponse> submit(TransactionCommand command) {
-        return backend.askTransactions(coordinator -> coordinator.submit(command)).thenApply(TransactionApi::response);
+        return backend.askTransactions(coordinator -> coordinator.submit(command))
+                .thenApply(TransactionApi::response);
     }
 
     private static TransactionResponse response(TransactionResult result) {
         return TransactionResponse.newBuilder()
-                        .setProducerId(result.state().getProducerId())
-                        .setEpoch(result.state().getEpoch())
-                        .addAllResults(result.command().offsets().stream()
-                                .map(GroupError::name)
-                                .toList())
-                        .build();
+                .setProducerId(result.state().getProducerId())
+                .setEpoch(result.state().getEpoch())
+                .addAllResults(result.command().offsets().stream()
+                        .map(GroupError::name)
+                        .toList())
+                .build();
     }
 
     /** Runs a producer's request, and turns a rejection by the protocol into a response. */

@@ -60,20 +60,29 @@ final class TransactionRequests {
             AddPartitionsToTransactionRequest request, Collection<Integer> groups, MetadataImage image) {
         TransactionScope.Builder scope = TransactionScope.newBuilder();
         request.getPartitionsList()
-                .forEach(added -> scope.addTopicsBuilder().setName(added.getTopicName())
-                        .addPartitions(added.getPartition()));
+                .forEach(added ->
+                        scope.addTopicsBuilder().setName(added.getTopicName()).addPartitions(added.getPartition()));
         return add(request.getProducer(), groups, scope, image);
     }
 
     static TransactionCommand add(AddOffsetsToTransactionRequest request, MetadataImage image) {
-        return add(request.getProducer(), List.of(), TransactionScope.newBuilder().addGroups(request.getGroupName()), image);
+        return add(
+                request.getProducer(),
+                List.of(),
+                TransactionScope.newBuilder().addGroups(request.getGroupName()),
+                image);
     }
 
     private static TransactionCommand add(
-            TransactionalProducer producer, Collection<Integer> groups, TransactionScope.Builder scope, MetadataImage image) {
-        TransactionAddition.Builder addition = TransactionAddition.newBuilder().addAllReplicaGroups(new TreeSet<>(groups));
+            TransactionalProducer producer,
+            Collection<Integer> groups,
+            TransactionScope.Builder scope,
+            MetadataImage image) {
+        TransactionAddition.Builder addition =
+                TransactionAddition.newBuilder().addAllReplicaGroups(new TreeSet<>(groups));
         if (image.cluster().allows(FeatureLevels.TRANSACTION_SCOPES)) {
-            TransactionScopes.union(scope.build(), TransactionScope.getDefaultInstance()).ifPresent(addition::setScope);
+            TransactionScopes.union(scope.build(), TransactionScope.getDefaultInstance())
+                    .ifPresent(addition::setScope);
         }
         return command(producer, true).setAdd(addition).build();
     }

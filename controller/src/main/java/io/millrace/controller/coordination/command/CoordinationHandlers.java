@@ -69,7 +69,8 @@ public final class CoordinationHandlers {
             return FeatureLevels.MIRROR_STREAMS;
         }
         if (command.hasTransactions()) {
-            return command.getTransactions().getCommandsList().stream().anyMatch(it -> it.getAdd().hasScope())
+            return command.getTransactions().getCommandsList().stream()
+                            .anyMatch(it -> it.getAdd().hasScope())
                     ? FeatureLevels.TRANSACTION_SCOPES
                     : FeatureLevels.TRANSACTIONS;
         }

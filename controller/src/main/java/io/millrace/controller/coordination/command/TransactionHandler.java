@@ -356,7 +356,9 @@ public final class TransactionHandler {
     }
 
     private void raiseEpoch(TransactionState.Builder next) {
-        next.setPreviousProducerId(next.getProducerId()).setPreviousEpoch(next.getEpoch()).clearLastAbort();
+        next.setPreviousProducerId(next.getProducerId())
+                .setPreviousEpoch(next.getEpoch())
+                .clearLastAbort();
         if (next.getEpoch() < TransactionLimits.MAX_EPOCH) {
             next.setEpoch(next.getEpoch() + 1);
         } else {

@@ -53,8 +53,8 @@ public final class TransactionRejections {
     }
 
     public static GroupException groupNotAdded(TransactionState state) {
-        return GroupError.INVALID_TXN_STATE.because(subject(state)
-                + " has not added the group to its transaction. Add it before committing its offsets.");
+        return GroupError.INVALID_TXN_STATE.because(
+                subject(state) + " has not added the group to its transaction. Add it before committing its offsets.");
     }
 
     public static GroupException unconfirmed(TransactionState state) {

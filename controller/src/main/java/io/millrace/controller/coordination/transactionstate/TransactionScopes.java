@@ -36,7 +36,8 @@ public final class TransactionScopes {
     public static Optional<TransactionScope> union(TransactionScope first, TransactionScope second) {
         TransactionScope.Builder union = TransactionScope.newBuilder();
         new TreeMap<>(partitions(first, second))
-                .forEach((name, partitions) -> union.addTopicsBuilder().setName(name).addAllPartitions(partitions));
+                .forEach((name, partitions) ->
+                        union.addTopicsBuilder().setName(name).addAllPartitions(partitions));
         Set<String> groups = new TreeSet<>(first.getGroupsList());
         groups.addAll(second.getGroupsList());
         return Optional.of(union.addAllGroups(groups).build())

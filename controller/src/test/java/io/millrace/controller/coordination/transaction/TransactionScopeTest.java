@@ -21,11 +21,13 @@ class TransactionScopeTest {
         rig.failOver(false);
         BiPredicate<String, Integer> allowed = TransactionScopes.allowedPartitions(rig.accept(add("in", 3, 4)));
 
-        assertThat(IntStream.range(0, 5).filter(partition -> allowed.test("in", partition))).containsExactly(0, 3);
+        assertThat(IntStream.range(0, 5).filter(partition -> allowed.test("in", partition)))
+                .containsExactly(0, 3);
         assertThat(rig.errorOf(rig.offset(producer, 0, 1))).isEqualTo(GroupError.INVALID_TXN_STATE);
 
         rig.accept(TransactionRig.end(producer, true, false));
-        assertThat(TransactionScopes.allowedPartitions(rig.accept(add("in", 1, 2))).test("in", 0))
+        assertThat(TransactionScopes.allowedPartitions(rig.accept(add("in", 1, 2)))
+                        .test("in", 0))
                 .isFalse();
     }
 
@@ -33,7 +35,8 @@ class TransactionScopeTest {
     void aTransactionThatBeganBeforeTheUpgradeWasFinalizedKeepsItsPartitions() {
         rig.accept(TransactionRig.add(producer, rig.replicaGroup));
 
-        assertThat(TransactionScopes.allowedPartitions(rig.accept(add("in", 1, 2))).test("in", 0))
+        assertThat(TransactionScopes.allowedPartitions(rig.accept(add("in", 1, 2)))
+                        .test("in", 0))
                 .isTrue();
     }
 
@@ -42,7 +45,8 @@ class TransactionScopeTest {
         assertThat(rig.accept(add("in", 0, 10_000)).hasScope()).isTrue();
 
         assertThat(rig.accept(add("out", 0, 10_000)).hasScope()).isFalse();
-        assertThat(TransactionScopes.allowedPartitions(rig.accept(add("more", 0, 1))).test("out", 0))
+        assertThat(TransactionScopes.allowedPartitions(rig.accept(add("more", 0, 1)))
+                        .test("out", 0))
                 .isTrue();
     }
 
@@ -52,7 +56,8 @@ class TransactionScopeTest {
                 .getScopeBuilder()
                 .addTopicsBuilder()
                 .setName(topic)
-                .addAllPartitions(IntStream.range(fromPartition, toPartition).boxed().toList());
+                .addAllPartitions(
+                        IntStream.range(fromPartition, toPartition).boxed().toList());
         return command;
     }
 }

@@ -104,8 +104,9 @@ final class Appender implements AutoCloseable {
         }
 
         void send(AppendBatchesRequest request, CompletableFuture<AppendBatchesResponse> response) {
-            AppendBatchesRequest placed =
-                    request.hasOrder() ? request.toBuilder().setUnanswered(unanswered.size()).build() : request;
+            AppendBatchesRequest placed = request.hasOrder()
+                    ? request.toBuilder().setUnanswered(unanswered.size()).build()
+                    : request;
             unanswered.add(response);
             requests.onNext(placed);
         }

@@ -59,7 +59,10 @@ final class TransactionOffsets {
     }
 
     private static CompletableFuture<TxnOffsetCommitResponseData> commit(
-            RequestContext context, TransactionalProducer producer, RepeatedOffsets repeats, TxnOffsetCommitRequestData request) {
+            RequestContext context,
+            TransactionalProducer producer,
+            RepeatedOffsets repeats,
+            TxnOffsetCommitRequestData request) {
         CommitOffsetsInTransactionRequest.Builder commit = CommitOffsetsInTransactionRequest.newBuilder()
                 .setProducer(producer)
                 .setGroupName(request.groupId())
@@ -98,7 +101,10 @@ final class TransactionOffsets {
         commit.setConfirmedAbort(repeats.arrived(commit));
         return CoordinatorCalls.translated(
                         context,
-                        ControllerCalls.retrying(context, TransactionServiceGrpc.getCommitOffsetsInTransactionMethod(), commit.build())
+                        ControllerCalls.retrying(
+                                        context,
+                                        TransactionServiceGrpc.getCommitOffsetsInTransactionMethod(),
+                                        commit.build())
                                 .thenApply(response -> repeats.answered(commit, response)),
                         Errors.GROUP_AUTHORIZATION_FAILED,
                         error -> translate(error, context.version()))

@@ -33,22 +33,34 @@ class ReusedQueueNameIT {
     void requestsForTheDeletedQueueLeaveTheNewOneAlone() {
         MillraceClient client = cluster.client();
         client.topics().create("orders", 1, Map.of());
-        ManagedChannel channel = Grpc.newChannelBuilder(cluster.endpoint(), InsecureChannelCredentials.create()).build();
+        ManagedChannel channel = Grpc.newChannelBuilder(cluster.endpoint(), InsecureChannelCredentials.create())
+                .build();
         try {
             var admin = QueueAdminServiceGrpc.newBlockingStub(channel);
             var messages = QueueServiceGrpc.newBlockingStub(channel);
             CreateQueueRequest creation = CreateQueueRequest.newBuilder()
                     .setName("jobs")
-                    .setSpec(QueueSpec.newBuilder().setStreamName("orders").setStart(QueueStart.QUEUE_START_TRIM_HORIZON))
+                    .setSpec(QueueSpec.newBuilder()
+                            .setStreamName("orders")
+                            .setStart(QueueStart.QUEUE_START_TRIM_HORIZON))
                     .build();
             String former = admin.createQueue(creation).getId();
-            DeleteQueueRequest deletion = DeleteQueueRequest.newBuilder().setName("jobs").setId(former).build();
+            DeleteQueueRequest deletion = DeleteQueueRequest.newBuilder()
+                    .setName("jobs")
+                    .setId(former)
+                    .build();
             assertThat(admin.deleteQueue(deletion).getId()).isEqualTo(former);
             String current = admin.createQueue(creation).getId();
-            ReceiveMessagesRequest.Builder receive = ReceiveMessagesRequest.newBuilder().setQueueName("jobs").setWaitMillis(0);
-            Await.until("the node to know the new queue", () -> catchThrowable(() -> messages.receiveMessages(receive.setQueueId(current).build())) == null);
+            ReceiveMessagesRequest.Builder receive =
+                    ReceiveMessagesRequest.newBuilder().setQueueName("jobs").setWaitMillis(0);
+            Await.until(
+                    "the node to know the new queue",
+                    () -> catchThrowable(() -> messages.receiveMessages(
+                                    receive.setQueueId(current).build()))
+                            == null);
 
-            assertNotFound(() -> messages.receiveMessages(receive.setQueueId(former).build()));
+            assertNotFound(
+                    () -> messages.receiveMessages(receive.setQueueId(former).build()));
             assertNotFound(() -> admin.updateQueue(UpdateQueueRequest.newBuilder()
                     .setName("jobs")
                     .setId(former)

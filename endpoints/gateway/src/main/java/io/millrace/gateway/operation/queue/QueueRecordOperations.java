@@ -66,7 +66,9 @@ public final class QueueRecordOperations {
                             queue -> backend.call(
                                     context,
                                     QueueServiceGrpc.getReceiveMessagesMethod(),
-                                    request.setQueueName(queue.getName()).setQueueId(queue.getId()).build()))
+                                    request.setQueueName(queue.getName())
+                                            .setQueueId(queue.getId())
+                                            .build()))
                     .thenApply(QueueRecordOperations::records);
         });
     }
