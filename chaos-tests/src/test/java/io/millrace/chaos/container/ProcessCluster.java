@@ -115,7 +115,13 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
     public void throttle(double share) {
         Map<String, String> thresholds = share == 0 ? Map.of() : DiskThrottle.settings(directory, share);
         servers.forEach(server -> server.writeSettings(controllers(), thresholds));
-        command(servers.get(0), "reload");
+        String config = servers.get(0).settingsFile().toString();
+        Await.until(
+                "all servers have reloaded their settings",
+                TIMEOUT,
+                HistoryCluster.POLL,
+                () -> Commands.run("cluster", "reload", "--config", config).startsWith("0:"),
+                () -> Commands.run("cluster", "reload", "--config", config));
     }
 
     private static void command(ProcessServer server, String... words) {

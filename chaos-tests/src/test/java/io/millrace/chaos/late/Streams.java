@@ -2,14 +2,12 @@ package io.millrace.chaos.late;
 
 import io.millrace.client.DeletedStream;
 import io.millrace.client.MillraceClient;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.Past;
+import io.millrace.testkit.cluster.TestStreams;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /** The streams of the history, including those that it has deleted. For one thread at a time. */
@@ -45,43 +43,17 @@ final class Streams {
     }
 
     static void create(MillraceClient client, Past past) {
-        client.topics().create(RENEWED, PARTITIONS, Map.of());
+        new TestStreams(client).createTopic(RENEWED, PARTITIONS);
         past.topic(AGED, PARTITIONS);
         past.stream(RESHARDED, PARTITIONS);
     }
 
     /** Deletes a topic, and creates another with its name. */
     void renew(MillraceClient client) {
-        Await.until(
-                RENEWED + " is deleted",
-                () -> ends(
-                        () -> client.admin().deleteStream(RENEWED),
-                        ErrorCode.RESOURCE_NOT_FOUND,
-                        ErrorCode.RESOURCE_IN_USE));
-        client.admin().awaitDeleted(RENEWED, Await.LIMIT);
-        Await.until(
-                RENEWED + " is created",
-                () -> ends(() -> client.topics().create(RENEWED, PARTITIONS, Map.of()), ErrorCode.RESOURCE_IN_USE));
-        client.admin().awaitActive(RENEWED, Await.LIMIT);
+        TestStreams streams = new TestStreams(client);
+        streams.delete(RENEWED);
+        streams.createTopic(RENEWED, PARTITIONS);
         replacements.add(journal.now());
-    }
-
-    /**
-     * Returns whether a call has had its effect.
-     *
-     * @param done the error that an earlier attempt causes
-     * @param busy the errors after which the call is to be repeated
-     */
-    private static boolean ends(Runnable call, ErrorCode done, ErrorCode... busy) {
-        try {
-            call.run();
-            return true;
-        } catch (MillraceException e) {
-            if (e.code() != done && !List.of(busy).contains(e.code())) {
-                throw e;
-            }
-            return e.code() == done;
-        }
     }
 
     /** Brings the deleted topics back under new names, so that every stored record can be read. Returns all streams. */
@@ -97,12 +69,10 @@ final class Streams {
         for (int i = 0; i < deleted.size(); i++) {
             String name = RENEWED + "-" + i;
             long uid = deleted.get(i).uid();
-            Await.until(
+            TestStreams.change(
                     name + " is back",
-                    () -> ends(
-                            () -> client.operations().undeleteStream(RENEWED, uid, name),
-                            ErrorCode.RESOURCE_NOT_FOUND,
-                            ErrorCode.RESOURCE_IN_USE));
+                    () -> client.operations().undeleteStream(RENEWED, uid, name),
+                    () -> new TestStreams(client).exists(name));
             former.add(new Incarnation(RENEWED, name, replacements.get(i)));
         }
         former.forEach(topic -> client.admin().awaitActive(topic.readableAs(), Await.LIMIT));

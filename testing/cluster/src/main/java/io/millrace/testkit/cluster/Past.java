@@ -3,8 +3,6 @@ package io.millrace.testkit.cluster;
 import io.millrace.client.BalanceDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.ShardDescription;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.node.shard.ProducerRetention;
 import io.millrace.testkit.Await;
@@ -41,10 +39,10 @@ public final class Past implements AutoCloseable {
 
     /** Creates a stream with fixed shards, to which Kafka clients can write. */
     public void topic(String name, int partitions) {
-        create(name, 1);
-        client.admin().deleteStream(name);
-        client.admin().awaitDeleted(name, Await.LIMIT);
-        create(name, partitions);
+        TestStreams streams = new TestStreams(client);
+        streams.createTopic(name, 1);
+        streams.delete(name);
+        streams.createTopic(name, partitions);
         Await.until("the former producers have written to " + name, () -> {
             // A server that has not heard of the deletion would describe the earlier stream.
             var described = join(admin.describeTopics(List.of(name)).allTopicNames()).values().stream()
@@ -65,22 +63,30 @@ public final class Past implements AutoCloseable {
     /** Creates a stream that can be resharded. Its last shard has been split and merged again, which has closed three shards. */
     public void stream(String name, int shards) {
         topic(name, shards);
-        client.topics().makeElastic(name);
+        TestStreams.change(name + " is elastic", () -> client.topics().makeElastic(name), () -> false);
         ShardDescription last = client.admin().listShards(name).get(shards - 1);
-        whenIdle(
+        reshard(
                 name,
+                last.shardId(),
                 () -> client.admin()
                         .splitShard(name, last.shardId(), last.range().middle()));
-        List<String> children = client.admin().listShards(name).stream()
-                .filter(shard -> shard.parents().contains(last.shardId()))
-                .map(ShardDescription::shardId)
-                .toList();
-        whenIdle(name, () -> client.admin().mergeShards(name, children.get(0), children.get(1)));
+        List<String> halves = children(name, last.shardId());
+        reshard(name, halves.get(0), () -> client.admin().mergeShards(name, halves.get(0), halves.get(1)));
     }
 
-    private void create(String name, int partitions) {
-        client.topics().create(name, partitions, Map.of());
+    private void reshard(String name, String parent, Runnable call) {
+        TestStreams.change(
+                parent + " of " + name + " is closed",
+                call,
+                () -> !children(name, parent).isEmpty());
         client.admin().awaitActive(name, Await.LIMIT);
+    }
+
+    private List<String> children(String name, String parent) {
+        return client.admin().listShards(name).stream()
+                .filter(shard -> shard.parents().contains(parent))
+                .map(ShardDescription::shardId)
+                .toList();
     }
 
     private void moveFirstPartition(String name) {
@@ -90,7 +96,10 @@ public final class Past implements AutoCloseable {
                 .map(BalanceDescription.Group::number)
                 .findFirst()
                 .ifPresent(to -> {
-                    whenIdle(name, () -> client.operations().movePartition(name, 0, to));
+                    TestStreams.change(
+                            name + " begins to move",
+                            () -> client.operations().movePartition(name, 0, to),
+                            () -> firstGroup(name) != from);
                     Await.until(
                             "the first partition of " + name + " has moved",
                             () -> firstGroup(name) != from
@@ -102,22 +111,6 @@ public final class Past implements AutoCloseable {
 
     private int firstGroup(String name) {
         return client.admin().listShards(name).get(0).group();
-    }
-
-    /** Makes a change as soon as no other one is in progress, and waits until the stream is active again. */
-    private void whenIdle(String name, Runnable change) {
-        Await.until(name + " can be changed", () -> {
-            try {
-                change.run();
-                return true;
-            } catch (MillraceException e) {
-                if (e.code() != ErrorCode.RESOURCE_IN_USE) {
-                    throw e;
-                }
-                return false;
-            }
-        });
-        client.admin().awaitActive(name, Await.LIMIT);
     }
 
     private static List<Integer> numbers(int count) {

@@ -9,10 +9,14 @@ import io.millrace.client.ReadRecord;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StartPosition;
 import io.millrace.client.StreamReader;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +37,44 @@ public final class TestStreams {
     public void create(String stream, int shards) {
         client.admin().createStream(stream, shards);
         client.admin().awaitActive(stream, Await.LIMIT);
+    }
+
+    /** Creates a topic even if the controllers' leader changes meanwhile, and waits until it accepts records. */
+    public void createTopic(String name, int partitions) {
+        change(name + " is created", () -> client.topics().create(name, partitions, Map.of()), () -> exists(name));
+        client.admin().awaitActive(name, Await.LIMIT);
+    }
+
+    /** Deletes a stream even if the controllers' leader changes meanwhile, and waits until its name is free. */
+    public void delete(String name) {
+        change(name + " is deleted", () -> client.admin().deleteStream(name), () -> !exists(name));
+        client.admin().awaitDeleted(name, Await.LIMIT);
+    }
+
+    public boolean exists(String name) {
+        return client.admin().listStreams().stream()
+                .anyMatch(stream -> stream.name().equals(name));
+    }
+
+    /**
+     * Makes a change as soon as the stream is not busy with another.
+     *
+     * @param isDone says whether an attempt with an unknown outcome has taken effect
+     */
+    public static void change(String what, Runnable call, BooleanSupplier isDone) {
+        Await.until(what, () -> {
+            try {
+                if (!isDone.getAsBoolean()) {
+                    call.run();
+                }
+                return true;
+            } catch (MillraceException e) {
+                if (e.code() != ErrorCode.RESOURCE_IN_USE) {
+                    throw e;
+                }
+                return false;
+            }
+        });
     }
 
     /** Creates a stream, and a schema with the same name. */
