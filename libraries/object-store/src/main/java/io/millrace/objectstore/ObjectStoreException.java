@@ -14,8 +14,12 @@ public final class ObjectStoreException extends RuntimeException {
     }
 
     public ObjectStoreException(String message, @Nullable Throwable cause) {
+        this(Problem.OTHER, message, cause);
+    }
+
+    public ObjectStoreException(Problem problem, String message, @Nullable Throwable cause) {
         super(message, cause);
-        problem = Problem.OTHER;
+        this.problem = problem;
     }
 
     ObjectStoreException(Problem problem, String description, Remedies remedies, @Nullable Throwable cause) {

@@ -4,6 +4,7 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.Problem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HexFormat;
@@ -39,13 +40,16 @@ final class RangeStager {
         Staging staging = range.plan().staging();
         if (staging != null && staging.complete() && !range.matchesStaging()) {
             String key = staging.key(range.plan());
-            Optional<InputStream> copy = store(range).read(key);
+            // Without the permission to list, S3 denies reading a missing object.
+            Optional<InputStream> copy = store(range).exists(key) ? store(range).read(key) : Optional.empty();
             if (copy.isPresent()) {
                 try (InputStream in = copy.get()) {
                     range.adopt(RangeOutcome.read(in));
                 } catch (IOException e) {
                     throw new ObjectStoreException("The object " + key + " cannot be read: " + e, e);
                 }
+            } else {
+                LOG.warn("The staged copy {} is missing or may not be read, so its files are made again.", key);
             }
         }
         return range.matchesStaging();
@@ -74,14 +78,32 @@ final class RangeStager {
             // The lease names the copy before it exists, so that the next holder can delete it if this one gets no
             // further.
             prepare.run();
-            RangePlan plan = range.plan();
+            if (write(range, staging.key(range.plan()))) {
+                range.staged(staging.completed());
+            }
+            prepare.run();
+        }
+    }
+
+    /** Returns false if that is denied. A delivery without failed records has never needed its error prefix, and must go on. */
+    private boolean write(Range range, String key) {
+        try {
             store(range)
                     .write(
-                            staging.key(plan),
+                            key,
                             range.outcome().toContent(),
-                            new ObjectStore.Traits(plan.bucketOwner(), ""));
-            range.staged(staging.completed());
-            prepare.run();
+                            new ObjectStore.Traits(range.plan().bucketOwner(), ""));
+            return true;
+        } catch (ObjectStoreException e) {
+            if (e.problem() != Problem.DENIED) {
+                throw e;
+            }
+            LOG.warn(
+                    "The staged copy {} cannot be written, so a frozen server could put its records into a second file. Allow"
+                            + " writing below the delivery's error prefix: {}",
+                    key,
+                    Reasons.of(e));
+            return false;
         }
     }
 
@@ -91,7 +113,7 @@ final class RangeStager {
         byte[] id = new byte[ID_BYTES];
         random.nextBytes(id);
         return new Staging(
-                (deadLetters.startsWith(common) ? common : Target.folder(deadLetters)).length(),
+                (!common.isEmpty() && deadLetters.startsWith(common) ? common : Target.folder(deadLetters)).length(),
                 HexFormat.of().formatHex(id),
                 false);
     }

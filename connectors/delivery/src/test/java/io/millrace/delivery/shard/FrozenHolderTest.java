@@ -98,12 +98,23 @@ class FrozenHolderTest {
         deliver(PLAIN, "aaa", Steps.NONE);
         assertThat(shard.store.objects.keySet()).singleElement().asString().startsWith("bad/");
         shard.store.objects.clear();
+        shard.store.deniesMissing = true;
         shard.store.refuses = key -> false;
 
         deliver(PLAIN, "b!a", Steps.NONE);
 
         assertThat(recordsInFiles()).containsExactlyInAnyOrderElementsOf(shard.payloads());
         assertThat(shard.store.objects).hasSize(2);
+    }
+
+    @Test
+    void aRoleThatMayNotWriteErrorsGoesOnDelivering() {
+        shard.store.denies = key -> !key.startsWith("data/");
+
+        deliver(PLAIN, "aaa", Steps.NONE);
+
+        assertThat(shard.store.lines("data/")).hasSize(3);
+        assertThat(shard.unread()).isEmpty();
     }
 
     @Test

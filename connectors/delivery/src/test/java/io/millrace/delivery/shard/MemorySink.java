@@ -5,6 +5,7 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.Problem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -28,6 +29,12 @@ final class MemorySink implements ObjectStore {
     /** Names that it does not take. */
     Predicate<String> refuses = key -> false;
 
+    /** Names that the delivery's role may not write. */
+    Predicate<String> denies = key -> false;
+
+    /** Whether reading a missing object is denied, as in S3 without the permission to list. */
+    boolean deniesMissing;
+
     int tries;
 
     @Override
@@ -35,6 +42,9 @@ final class MemorySink implements ObjectStore {
         tries++;
         if (away) {
             throw new ObjectStoreException("the store is away");
+        }
+        if (denies.test(key)) {
+            throw new ObjectStoreException(Problem.DENIED, "access is denied", null);
         }
         if (refuses.test(key)) {
             throw new ObjectStoreException("the name is invalid");
@@ -74,6 +84,9 @@ final class MemorySink implements ObjectStore {
 
     @Override
     public Optional<InputStream> read(String key, long offset, long length) {
+        if (deniesMissing && !exists(key)) {
+            throw new ObjectStoreException(Problem.DENIED, "access is denied", null);
+        }
         return exists(key)
                 ? Optional.of(stored(key).open(offset, Math.min(length, Integer.MAX_VALUE)))
                 : Optional.empty();
