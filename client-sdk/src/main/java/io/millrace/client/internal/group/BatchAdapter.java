@@ -85,6 +85,11 @@ final class BatchAdapter implements ProcessorAdapter {
     }
 
     @Override
+    public void givenUp(Position end) {
+        progress.givenUp(end);
+    }
+
+    @Override
     public void shardEnded() throws Exception {
         processor().shardEnded(checkpointer);
         if (checkpointer.mayHoldRecords()) {

@@ -24,6 +24,11 @@ final class BatchProgress {
         recordsSinceStored = isCovered() ? 0 : recordsSinceStored + records;
     }
 
+    /** Lets checkpoints pass a record that was parked or skipped. */
+    synchronized void givenUp(Position end) {
+        returned = Position.later(returned, Optional.of(end));
+    }
+
     /** Ends a call, whether it has returned or thrown. */
     synchronized void end() {
         current = Optional.empty();

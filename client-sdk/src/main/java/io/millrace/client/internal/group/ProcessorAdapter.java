@@ -31,6 +31,9 @@ interface ProcessorAdapter {
 
     void process(Given given) throws Exception;
 
+    /** Notes that the record before a position was parked or skipped. */
+    default void givenUp(Position end) {}
+
     void shardEnded() throws Exception;
 
     void handOver() throws Exception;

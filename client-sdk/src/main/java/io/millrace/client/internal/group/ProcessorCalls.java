@@ -50,6 +50,11 @@ final class ProcessorCalls {
         return thrown;
     }
 
+    /** The record was parked or skipped. */
+    void givenUp(LaneRecord item) {
+        processor.givenUp(item.entry().position());
+    }
+
     private ConsumerRecord opened(ConsumerRecord record) {
         return envelope.map(cipher -> record.withData(
                         cipher.open(record.partitionKey().getBytes(StandardCharsets.UTF_8), record.data())))

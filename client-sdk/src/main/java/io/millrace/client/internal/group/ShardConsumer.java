@@ -440,6 +440,9 @@ final class ShardConsumer implements ShardFeed.Listener {
 
     private void done(KeyLane lane, List<LaneRecord> items, Result result) {
         counters.done(result, items.size());
+        if (result != Result.PROCESSED) {
+            processor.givenUp(items.get(0));
+        }
         Optional<ShardFeed> resumed;
         synchronized (lock) {
             long free = lanes.finish(lane, items);

@@ -43,6 +43,7 @@ class FailingProcessorTest {
     private long checkpoint = -1;
 
     private int handOvers;
+    private FailurePolicy policy = FailurePolicy.stop();
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -68,6 +69,28 @@ class FailingProcessorTest {
 
         assertThat(shard.rested()).isCompleted();
         assertThat(checkpoint).isEqualTo(1);
+    }
+
+    @Test
+    void aCheckpointAtTheHandOverPassesASkippedRecord() {
+        policy = FailurePolicy.skip();
+        ShardConsumer shard = startBatches(ShardParts.Stores.APPLICATION, new ShardProcessor() {
+            @Override
+            public void process(List<ConsumerRecord> records, Checkpointer checkpointer) {
+                failAt(5, records);
+            }
+
+            @Override
+            public void handOver(Checkpointer checkpointer) {
+                checkpointer.checkpoint();
+            }
+        });
+        exhaustAttempts(); // of the batch
+        exhaustAttempts(); // of its last record
+        shard.drain();
+        work();
+
+        assertThat(checkpoint).isEqualTo(5);
     }
 
     @Test
@@ -212,7 +235,7 @@ class FailingProcessorTest {
                         ClientMetrics.NONE,
                         shape,
                         Optional.empty(),
-                        FailurePolicy.stop(),
+                        policy,
                         stores,
                         tasks::addLast,
                         env.timers(),
