@@ -117,7 +117,7 @@ final class LedGroups implements AutoCloseable {
         MetadataImage image = view.image();
         NameFences.check(image, shard);
         Optional<StreamInfo> stream = image.stream(shard.streamUid());
-        if (stream.filter(StreamInfo::isDeleted).isPresent()) {
+        if (stream.isPresent() && stream.get().isDeleted()) {
             throw Refusals.streamNotFound(DeletedStreams.publicName(stream.get()));
         }
         return stream;
