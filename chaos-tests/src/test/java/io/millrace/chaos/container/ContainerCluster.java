@@ -229,6 +229,11 @@ final class ContainerCluster implements HistoryCluster, AutoCloseable {
         return nodes().stream().map(ChaosServer::endpoint).toList();
     }
 
+    @Override
+    public boolean isAged() {
+        return image.equals(Images.SERVER);
+    }
+
     /** Cuts a zone off from the other zones. The test still reaches it. */
     void cutOff(int zone) {
         router.cut(Fault.around(this, zone, true, true));

@@ -15,6 +15,9 @@ interface HistoryCluster {
     /** Returns the gRPC endpoints at which clients begin. */
     List<String> endpoints();
 
+    /** Returns whether the streams of its histories begin with a past, which is not so on an earlier release. */
+    boolean isAged();
+
     /** One server that holds replicas. */
     interface Node {
         String id();

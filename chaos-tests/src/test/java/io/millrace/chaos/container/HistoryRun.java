@@ -89,7 +89,6 @@ final class HistoryRun {
 
     private void run(ContainerCluster cluster, List<Recorder> recorders) {
         List<Workload> workloads = new ArrayList<>();
-        CoverageWatch coverage = new CoverageWatch(cluster::logLines, plan.mustCover());
         try {
             for (int i = 0; i < recorders.size(); i++) {
                 Workload workload = plan.workloads().get(i).make(cluster, recorders.get(i), plan.seed());
@@ -98,6 +97,8 @@ final class HistoryRun {
                                 ? new MovingWorkload(workload, plan.seed())
                                 : workload);
             }
+            workloads.forEach(Workload::create);
+            CoverageWatch coverage = new CoverageWatch(cluster::logLines, plan.mustCover());
             workloads.forEach(Workload::prepare);
             long start = System.nanoTime();
             recorders.forEach(recorder -> recorder.begin(start));

@@ -29,7 +29,7 @@ final class KafkaFollower extends StreamFollower {
     void run() {
         try (KafkaConsumer<String, byte[]> consumer = topic.consumer(Map.of("auto.offset.reset", "none"))) {
             consumer.assign(topic.partitions());
-            topic.partitions().forEach(partition -> consumer.seek(partition, 0));
+            consumer.seekToBeginning(topic.partitions());
             while (threads().goOnAfter(PAUSE_MILLIS)) {
                 long from = recorder.now();
                 ConsumerRecords<String, byte[]> records = consumer.poll(Duration.ofMillis(200));

@@ -40,6 +40,11 @@ final class MovingWorkload implements Workload {
     }
 
     @Override
+    public void create() {
+        inner.create();
+    }
+
+    @Override
     public void prepare() {
         inner.prepare();
     }
@@ -67,6 +72,11 @@ final class MovingWorkload implements Workload {
     private boolean moves(BalanceDescription balance, int partition) {
         return balance.moves().stream()
                 .anyMatch(move -> move.stream().equals(label()) && move.partition() == partition);
+    }
+
+    @Override
+    public void awaitFirstWrites() {
+        inner.awaitFirstWrites();
     }
 
     @Override

@@ -51,6 +51,7 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
     private final Map<List<ProcessServer>, List<LinkProxy>> links = new HashMap<>();
     private final List<Recorder> recorders = new ArrayList<>();
     private Set<StorageEvent> mustCover = Set.of();
+    private boolean aged = true;
 
     /** Prepares servers whose logs and histories go to the {@linkplain HistoryDirectory directory} with this name. */
     public ProcessCluster(String name) {
@@ -82,6 +83,7 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
 
     /** Starts servers that are down with the classes of a version, and waits until they are ready. */
     public void start(List<ProcessServer> some, String classPath) {
+        aged &= classPath.equals(THIS_VERSION);
         some.forEach(server -> server.launch(classPath, controllers()));
         some.forEach(ProcessServer::awaitReady);
     }
@@ -93,6 +95,11 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
     /** Returns the directory of the servers' logs. */
     public Path directory() {
         return directory;
+    }
+
+    @Override
+    public boolean isAged() {
+        return aged;
     }
 
     /** Replaces the cluster with one that is restored from a new backup, at the same addresses. */
@@ -192,7 +199,6 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
     List<Summary> record(
             Map<String, BiFunction<HistoryCluster, Recorder, Workload>> kinds, Consumer<List<Workload>> course) {
         List<Workload> workloads = new ArrayList<>();
-        CoverageWatch coverage = new CoverageWatch(() -> servers.stream().flatMap(ProcessServer::logLines), mustCover);
         try {
             new TreeMap<>(kinds).forEach((label, kind) -> {
                 Recorder recorder = HistoryRun.recorder(
@@ -209,10 +215,16 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
                 recorders.add(recorder);
                 workloads.add(kind.apply(this, recorder));
             });
+            workloads.forEach(Workload::create);
+            if (aged) {
+                restore();
+            }
+            CoverageWatch coverage =
+                    new CoverageWatch(() -> servers.stream().flatMap(ProcessServer::logLines), mustCover);
             workloads.forEach(Workload::prepare);
             long start = System.nanoTime();
             recorders.forEach(recorder -> recorder.begin(start));
-            workloads.forEach(Workload::start);
+            begin(workloads);
             course.accept(workloads);
             coverage.awaitWanted();
             workloads.forEach(Workload::stopWriting);
@@ -232,6 +244,24 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
             workloads.forEach(Workload::close);
             recorders.clear();
         }
+    }
+
+    /** Only the first writes are throttled, because a nearly full disk also stops the moves and packs that a history must cover. */
+    private void begin(List<Workload> workloads) {
+        if (!aged) {
+            workloads.forEach(Workload::start);
+            return;
+        }
+        throttle(DiskThrottle.SLIGHT);
+        workloads.forEach(Workload::start);
+        Await.until(
+                "the status reports throttled writes",
+                TIMEOUT,
+                HistoryCluster.POLL,
+                () -> status().toString().contains("throttled"),
+                () -> status().toString());
+        workloads.forEach(Workload::awaitFirstWrites);
+        throttle(0);
     }
 
     private boolean isLevel(GroupStatus group) {

@@ -4,6 +4,7 @@ import io.millrace.chaos.ConstantResharding;
 import io.millrace.client.Producer;
 import io.millrace.client.ProducerOptions;
 import io.millrace.client.ReaderOptions;
+import io.millrace.testkit.cluster.Past;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -70,6 +71,11 @@ final class ProducerWorkload extends StreamWorkload {
         return List.of(
                 new Follower("polling-reader", client(), stream(), ReaderOptions.polling(), recorder()),
                 new Follower("pushed-reader", client(), stream(), ReaderOptions.subscribed(), recorder()));
+    }
+
+    @Override
+    void create(Past past) {
+        past.stream(stream(), SHARDS);
     }
 
     @Override

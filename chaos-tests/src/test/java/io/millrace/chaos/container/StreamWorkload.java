@@ -7,6 +7,8 @@ import io.millrace.chaos.history.Op;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.ShardDescription;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.KafkaClients;
+import io.millrace.testkit.cluster.Past;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +24,7 @@ abstract class StreamWorkload implements Workload {
     private static final Duration REQUEST = Duration.ofSeconds(3);
     private static final Duration ACTIVE = Duration.ofSeconds(60);
     private static final Duration PROGRESS = Duration.ofMinutes(3);
+    private static final int FIRST_RECORDS = 200;
     private static final int PROGRESS_RECORDS = 1000 / Writers.SLOWDOWN;
 
     private final String label;
@@ -48,6 +51,11 @@ abstract class StreamWorkload implements Workload {
 
     /** Readers of the stream, which exists. */
     abstract List<StreamFollower> followers();
+
+    /** Creates the stream with a past. A workload whose readers follow closed shards gives it some. */
+    void create(Past past) {
+        past.topic(stream(), SHARDS);
+    }
 
     /** After the stream was made and before anything is written. */
     void prepared() {}
@@ -113,9 +121,20 @@ abstract class StreamWorkload implements Workload {
     }
 
     @Override
+    public void create() {
+        if (!cluster.isAged()) {
+            client.admin().createStream(stream(), SHARDS);
+            client.admin().awaitActive(stream(), ACTIVE);
+            return;
+        }
+        try (Past past =
+                new Past(client, new KafkaClients(cluster.nodes().get(0).kafkaAddress()))) {
+            create(past);
+        }
+    }
+
+    @Override
     public void prepare() {
-        client.admin().createStream(stream(), SHARDS);
-        client.admin().awaitActive(stream(), ACTIVE);
         prepared();
         followers = followers();
     }
@@ -124,6 +143,16 @@ abstract class StreamWorkload implements Workload {
     public void start() {
         followers.forEach(StreamFollower::start);
         writers.start();
+    }
+
+    @Override
+    public void awaitFirstWrites() {
+        Await.until(
+                "writers of " + label + " have stored records",
+                PROGRESS,
+                HistoryCluster.POLL,
+                () -> writers.acknowledged().size() >= FIRST_RECORDS,
+                () -> "");
     }
 
     @Override

@@ -8,11 +8,17 @@ interface Workload extends AutoCloseable {
     /** For names of files and tables. */
     String label();
 
-    /** Makes what it needs; the cluster is healthy. */
+    /** Creates its streams. The cluster may be restored from a backup afterward. */
+    default void create() {}
+
+    /** Makes what else it needs; the cluster is healthy. */
     void prepare();
 
     /** Begins. */
     void start();
+
+    /** Waits until its writers have stored some records. */
+    default void awaitFirstWrites() {}
 
     /** Waits until the clients are ready for the first fault. */
     default void awaitWarmUp() {}

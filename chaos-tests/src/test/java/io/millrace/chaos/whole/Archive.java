@@ -148,7 +148,8 @@ final class Archive {
     }
 
     private boolean isDeleted() {
-        return !cluster.client().operations().deletedStreams().isEmpty();
+        return cluster.client().operations().deletedStreams().stream()
+                .anyMatch(stream -> stream.name().equals(KEPT));
     }
 
     /** Reads both topics. A restore may bring back the keys that were erased after its backup began. */

@@ -3,10 +3,12 @@ package io.millrace.chaos.whole;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.QueueSettings;
 import io.millrace.client.StartPosition;
+import io.millrace.testkit.cluster.Past;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The streams of the history. The servers encrypt all of them. */
 final class Streams {
@@ -29,15 +31,20 @@ final class Streams {
 
     private Streams() {}
 
-    static void create(MillraceClient client, Waits waits) {
+    /** @param past gives the tiered streams a past, if it is present */
+    static void create(MillraceClient client, Waits waits, Optional<Past> past) {
         Map<String, String> compacted =
                 Map.of("cleanup.policy", "compact", "segment.ms", "5000", "min.cleanable.dirty.ratio", "0.1");
-        waits.create(ORDERS, () -> client.topics().create(ORDERS, 2, Map.of()));
+        past.ifPresentOrElse(
+                aged -> aged.topic(ORDERS, 2),
+                () -> waits.create(ORDERS, () -> client.topics().create(ORDERS, 2, Map.of())));
         waits.create(BALANCES, () -> client.topics().create(BALANCES, 2, compacted));
         Map<String, String> expiring = new HashMap<>(compacted);
         expiring.put("delete.retention.ms", "120000");
         waits.create(SESSIONS, () -> client.topics().create(SESSIONS, 1, expiring));
-        waits.create(CLICKS, () -> client.admin().createStream(CLICKS, 2));
+        past.ifPresentOrElse(
+                aged -> aged.stream(CLICKS, 2),
+                () -> waits.create(CLICKS, () -> client.admin().createStream(CLICKS, 2)));
         MOVED.forEach(stream -> client.admin().awaitActive(stream, Waits.LIMIT));
         QueueSettings ordered = QueueSettings.defaults()
                 .withOrdered(true)

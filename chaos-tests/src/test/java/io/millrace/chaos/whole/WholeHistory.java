@@ -9,6 +9,8 @@ import io.millrace.client.TierDescription;
 import io.millrace.local.LocalCluster;
 import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.FileSearch;
+import io.millrace.testkit.cluster.KafkaClients;
+import io.millrace.testkit.cluster.Past;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,7 +126,10 @@ final class WholeHistory {
         cluster.awaitHealthy();
         journal.note("The cluster has started.");
         disks.ifPresent(archive::fill);
-        Streams.create(cluster.client(), waits);
+        try (Past past = new Past(
+                cluster.client(), new KafkaClients(cluster.controllers().get(0).broker()))) {
+            Streams.create(cluster.client(), waits, plan.release().isPresent() ? Optional.empty() : Optional.of(past));
+        }
         destinations.startFunctions();
         destinations.startPostgres();
         try (Readers readers = new Readers(cluster, journal)) {
