@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestInfo;
  * In Kafka's older transaction protocol, a producer keeps its epoch after an abort. Here, it gives up a connection and aborts, and
  * a request on that connection arrives during its next transaction.
  */
-class LateRequestsIT {
+class AbortedWritesIT {
     private static final int PRODUCE_VERSION = 9;
     private static final int VERSION = 3;
 
