@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One append call. It takes the next request only when the previous one is in the batchers' queues, so requests enter the log in
- * order, and it responds in the same order. It takes none while the queues are full, a shard's rate is exceeded, a disk is nearly full, or the caller does
- * not read its responses. Thread-safe.
+ * order, and it responds in the same order. It takes none while the queues are full, a shard's rate is exceeded, a request waits
+ * for a nearly full disk, or the caller does not read its responses. Thread-safe.
  */
 final class AppendCall implements StreamObserver<AppendBatchesRequest> {
     private static final int MAX_UNANSWERED = 64;

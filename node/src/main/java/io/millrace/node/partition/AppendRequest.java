@@ -101,8 +101,7 @@ final class AppendRequest {
         List<Optional<Attempt>> attempts =
                 message.getBatchesList().stream().map(AppendRequest::attempt).toList();
         boolean[] resumes = new boolean[results.length];
-        // Below feature level 10, a shard would store such a producer's batch. Its batches for other partitions are
-        // rejected too,
+        // The producers that a partition does not know and that may not resume yet. All their batches are rejected,
         // because KafkaJS uses the sequences of a whole request again if any part of it fails.
         Set<Long> mustRetry = new HashSet<>(0);
         for (int i = 0; i < results.length; i++) {
