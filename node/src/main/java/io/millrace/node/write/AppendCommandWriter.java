@@ -25,6 +25,7 @@ final class AppendCommandWriter {
     private static final int APPEND_ARRIVAL = tag(1, 0);
     private static final int APPEND_BLOCKS = tag(2, 2);
     private static final int APPEND_QUEUE_STEPS = tag(3, 2);
+    private static final int APPEND_NEXT_UID = tag(4, 0);
     private static final int BLOCK_SHARD = tag(1, 1);
     private static final int BLOCK_PRODUCER_HIGH = tag(2, 1);
     private static final int BLOCK_PRODUCER_LOW = tag(3, 1);
@@ -48,13 +49,19 @@ final class AppendCommandWriter {
      *     so that a replica of an earlier version stops instead of deciding otherwise
      */
     static ByteBuffer write(List<EntryBlock> blocks, long arrivalMillis, int clusterLevel) {
-        return write(blocks, List.of(), arrivalMillis, clusterLevel);
+        return write(blocks, List.of(), arrivalMillis, clusterLevel, 0);
     }
 
-    /** The same command, with steps of queues after the blocks. */
-    static ByteBuffer write(List<EntryBlock> blocks, List<QueueStep> steps, long arrivalMillis, int clusterLevel) {
+    /**
+     * The same command, with steps of queues after the blocks.
+     *
+     * @param nextUid that of the metadata with which the blocks were admitted
+     */
+    static ByteBuffer write(
+            List<EntryBlock> blocks, List<QueueStep> steps, long arrivalMillis, int clusterLevel, long nextUid) {
+        long statedUid = clusterLevel >= FeatureLevels.FENCED_DELETIONS ? nextUid : 0;
         int featureLevel = steps.isEmpty() ? clusterLevel : Math.max(clusterLevel, FeatureLevels.QUEUES);
-        long append = field(APPEND_ARRIVAL, arrivalMillis);
+        long append = field(APPEND_ARRIVAL, arrivalMillis) + field(APPEND_NEXT_UID, statedUid);
         for (QueueStep step : steps) {
             append += 1 + varintSize(step.getSerializedSize()) + step.getSerializedSize();
         }
@@ -81,6 +88,7 @@ final class AppendCommandWriter {
             varint(out.put((byte) APPEND_QUEUE_STEPS), step.getSerializedSize());
             out.put(step.toByteArray());
         }
+        varintField(out, APPEND_NEXT_UID, statedUid);
         varintField(out, GROUP_COMMAND_FEATURE_LEVEL, featureLevel);
         return out.flip();
     }

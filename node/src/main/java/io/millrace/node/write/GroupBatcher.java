@@ -7,6 +7,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.Committed;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.shard.AppendOutcome;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ final class GroupBatcher implements AutoCloseable {
     private final CommandLog<GroupResult> log;
     private final BatcherSettings settings;
     private final TimeSource time;
-    private final IntSupplier featureLevel;
+    private final Supplier<ClusterInfo> cluster;
     private final ShardCiphers ciphers;
     private final Executor replies;
     private final Supplier<MillraceException> notLeader;
@@ -49,7 +49,7 @@ final class GroupBatcher implements AutoCloseable {
             BatcherSettings settings,
             TimeSource time,
             Supplier<Duration> linger,
-            IntSupplier featureLevel,
+            Supplier<ClusterInfo> cluster,
             ShardCiphers ciphers,
             Executor replies,
             Supplier<MillraceException> notLeader,
@@ -57,7 +57,7 @@ final class GroupBatcher implements AutoCloseable {
         this.log = log;
         this.settings = settings;
         this.time = time;
-        this.featureLevel = featureLevel;
+        this.cluster = cluster;
         this.ciphers = ciphers;
         this.replies = replies;
         this.notLeader = notLeader;
@@ -88,7 +88,9 @@ final class GroupBatcher implements AutoCloseable {
         try {
             List<PendingAppend> appends = queue.take();
             while (!appends.isEmpty()) {
-                submit(EntryDraft.of(appends, settings.blockBytes(), ciphers));
+                // The entry must not claim newer metadata than its blocks are checked with.
+                ClusterInfo known = cluster.get();
+                submit(EntryDraft.of(appends, settings.blockBytes(), ciphers), known);
                 appends = queue.take();
             }
         } catch (InterruptedException e) {
@@ -115,7 +117,7 @@ final class GroupBatcher implements AutoCloseable {
         }
     }
 
-    private void submit(EntryDraft entry) {
+    private void submit(EntryDraft entry, ClusterInfo known) {
         if (entry.hasRejections()) {
             replies.execute(entry::reject);
         }
@@ -126,7 +128,7 @@ final class GroupBatcher implements AutoCloseable {
         metrics.entry(entry.charged(), entry.appends());
         CompletableFuture<Committed<GroupResult>> applied;
         try {
-            applied = propose(entry);
+            applied = propose(entry, known);
         } catch (RuntimeException e) {
             applied = CompletableFuture.failedFuture(e);
         }
@@ -136,11 +138,11 @@ final class GroupBatcher implements AutoCloseable {
         });
     }
 
-    private CompletableFuture<Committed<GroupResult>> propose(EntryDraft entry) {
+    private CompletableFuture<Committed<GroupResult>> propose(EntryDraft entry, ClusterInfo known) {
         long stamp = stamps.begin(this::now);
         try {
-            CompletableFuture<Committed<GroupResult>> applied = log.propose(
-                    AppendCommandWriter.write(entry.blocks(), entry.steps(), stamp, featureLevel.getAsInt()));
+            CompletableFuture<Committed<GroupResult>> applied = log.propose(AppendCommandWriter.write(
+                    entry.blocks(), entry.steps(), stamp, known.featureLevel(), known.nextUid()));
             var unused = applied.whenComplete((committed, failure) -> stamps.end(stamp));
             return applied;
         } catch (RuntimeException e) {

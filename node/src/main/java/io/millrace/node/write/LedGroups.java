@@ -98,7 +98,7 @@ final class LedGroups implements AutoCloseable {
                 settings,
                 env.time(),
                 linger,
-                () -> view.image().cluster().featureLevel(),
+                () -> view.image().cluster(),
                 shardUid -> replica.shard(shardUid)
                         .flatMap(this::writableStream)
                         .map(stream -> keys.forWriting(stream, shardUid))

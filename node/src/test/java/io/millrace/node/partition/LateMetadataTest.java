@@ -135,17 +135,11 @@ class LateMetadataTest {
         learn(NEXT_UID + 2);
         assertThat(rig.append(idempotent(1, 0, 0, 1)).getBaseOffset()).isEqualTo(1);
         assertThat(rig.append(idempotent(1, 0, 1, 1)).getBaseOffset()).isEqualTo(2);
-        GroupCommand.Builder fence = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.FENCED_DELETIONS);
-        fence.getReshardBuilder()
-                .addFenceShardUids(PartitionRig.FIRST.uid())
-                .getFenceBuilder()
-                .setEpoch(NEXT_UID + 1)
-                .setDeleted(true);
-        rig.apply(fence.build());
+        rig.apply(deletion());
         rig.restart();
 
         assertThat(rig.append(idempotent(1, 0, 0, 1)).getBaseOffset()).isEqualTo(3);
-        rig.apply(fence.build());
+        rig.apply(deletion());
         rig.continueFirstPartition().run();
 
         assertThat(rig.append(idempotent(1, 0, 0, 1)).getBaseOffset())
@@ -154,9 +148,35 @@ class LateMetadataTest {
         assertThat(rig.append(idempotent(1, 0, 1, 1)).getBaseOffset()).isEqualTo(4);
     }
 
+    @Test
+    void aRetryThatTheFenceOvertakesIsNotStoredAgain() {
+        learn(NEXT_UID + 1);
+        assertThat(rig.append(idempotent(1, 0, 0, 1)).getBaseOffset()).isEqualTo(1);
+        rig.log.hold();
+        rig.send(to(0, idempotent(1, 0, 0, 1)));
+        Await.until("the entry", () -> rig.log.heldCount() == 1);
+
+        rig.apply(deletion());
+        rig.log.releaseAll();
+
+        assertThat(rig.response().getResults(0).getError()).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
+        learn(NEXT_UID + 2);
+        assertThat(rig.offset(-1).getOffset()).isEqualTo(2);
+    }
+
+    private static GroupCommand deletion() {
+        GroupCommand.Builder fence = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.FENCED_DELETIONS);
+        fence.getReshardBuilder()
+                .addFenceShardUids(PartitionRig.FIRST.uid())
+                .getFenceBuilder()
+                .setEpoch(NEXT_UID + 1)
+                .setDeleted(true);
+        return fence.build();
+    }
+
     private void learn(long nextUid) {
         rig.node.cluster.learn(MetadataRecords.cluster(
-                new ClusterInfo("cluster", Samples.TOKEN_KEY, nextUid, FeatureLevels.UNDELETE)));
+                new ClusterInfo("cluster", Samples.TOKEN_KEY, nextUid, FeatureLevels.FENCED_DELETIONS)));
     }
 
     private void put() {

@@ -9,6 +9,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ProducerId;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.node.fake.FakeLog;
@@ -288,7 +289,7 @@ class GroupBatcherTest {
                 settings,
                 time,
                 () -> linger,
-                () -> 1,
+                () -> new ClusterInfo("cluster", "", 1, 1),
                 ShardCiphers.NONE,
                 Runnable::run,
                 () -> notLeader,

@@ -217,7 +217,14 @@ public final class GroupState {
                 block.getResumeBeforeMillis(),
                 ProducerRetention.maxPerShard(featureLevel));
         Consumer<ProducerId> changed = id -> changes.producer(shard, id);
-        AppendOutcome outcome = header.isBatch() && KafkaSequences.isKafka(producer)
+        boolean isKafka = header.isBatch() && KafkaSequences.isKafka(producer);
+        if (isKafka
+                && shard.kafkaProducersFrom().isPresent()
+                && entry.getNextUid() <= shard.mirror().fenceEpoch()) {
+            // The fence has overtaken this batch, which the shard would no longer recognize as a repeated one.
+            return new AppendOutcome.Refused(ErrorCode.UNAVAILABLE, "The stream was deleted meanwhile. Try again.");
+        }
+        AppendOutcome outcome = isKafka
                 ? shard.appendKafka(offer, featureLevel, entry.getArrivalMillis(), logIndex, changed)
                 : shard.append(offer, entry.getArrivalMillis(), logIndex, changed);
         if (outcome instanceof AppendOutcome.Stored stored && !stored.duplicate()) {
