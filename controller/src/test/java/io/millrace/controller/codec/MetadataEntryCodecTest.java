@@ -198,6 +198,7 @@ class MetadataEntryCodecTest {
                 CommandCase.ADOPT_TIER,
                 CommandCase.UNDELETE_STREAM,
                 CommandCase.PURGE_STREAM,
+                CommandCase.STREAM_FENCED,
                 CommandCase.ANNOUNCE_BACKUP,
                 CommandCase.EXPECT_BACKUPS,
                 CommandCase.TOPIC,
