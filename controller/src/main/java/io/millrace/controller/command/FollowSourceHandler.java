@@ -1,6 +1,7 @@
 package io.millrace.controller.command;
 
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.MetadataDelta;
@@ -177,7 +178,7 @@ public final class FollowSourceHandler {
                     MetadataRecords.state(stream()).setNextShardNumber(nextShardNumber(stream())))));
         }
         StreamInfo stream = stream();
-        List<SourceShards.Step> steps = source.steps(stream);
+        List<SourceShards.Step> steps = source.steps(stream, image.cluster().allows(FeatureLevels.ORDERED_COPIES));
         int children = steps.stream().mapToInt(step -> step.children().size()).sum();
         List<GroupId> groups = ShardPlacer.place(image, stamp.loads(), Math.max(1, children));
         MirrorPartitions partitions =

@@ -117,8 +117,13 @@ final class SourceShards {
                 || roots.stream().map(LayoutShard::getPartition).distinct().count() == roots.size();
     }
 
-    /** Returns the splits and merges whose parents have all been copied. */
-    List<Step> steps(StreamInfo stream) {
+    /**
+     * Returns the splits and merges whose parents have all been copied.
+     *
+     * @param inOrder whether they also wait for the source's earlier ones. Readers whose shard map is behind rely on this, because
+     *     they take a missing shard below the highest number for an expired one.
+     */
+    List<Step> steps(StreamInfo stream, boolean inOrder) {
         Set<Integer> copied = new HashSet<>(request.getCopiedShardsList());
         Map<List<Integer>, List<LayoutShard>> families = new LinkedHashMap<>();
         byNumber.values().stream()
@@ -127,7 +132,8 @@ final class SourceShards {
                         .add(shard));
         List<Step> steps = new ArrayList<>();
         Set<Integer> closing = new HashSet<>();
-        families.forEach((numbers, children) -> {
+        for (List<LayoutShard> children : families.values()) {
+            List<Integer> numbers = children.get(0).getParentsList();
             List<ShardInfo> parents = numbers.stream()
                     .flatMap(number -> local(stream, number).stream())
                     .toList();
@@ -144,8 +150,10 @@ final class SourceShards {
             if (ready) {
                 closing.addAll(numbers);
                 steps.add(new Step(parents, children));
+            } else if (inOrder && children.get(0).getNumber() > stream.shards().highest()) {
+                break;
             }
-        });
+        }
         return steps;
     }
 

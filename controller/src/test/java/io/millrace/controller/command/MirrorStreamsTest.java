@@ -2,6 +2,7 @@ package io.millrace.controller.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.collection.NumberedMap;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ShardId;
@@ -85,6 +86,30 @@ class MirrorStreamsTest {
                                     .group()
                                     .equals(partition.group())));
             copy.ignore(entry(request(name, shard -> true)));
+        }
+    }
+
+    /** Readers take a missing shard below the highest number for an expired one. */
+    @Test
+    void opensShardsInTheOrderOfTheirNumbers() {
+        for (int seed = 0; seed < 30; seed++) {
+            Random random = new Random(seed);
+            String name = "s" + seed;
+            int count = 2 + random.nextInt(6);
+            source.stream(name, count);
+            for (int change = 0; change < 3; change++) {
+                count = Math.max(2, count + (random.nextBoolean() ? 1 : -1) * (1 + random.nextInt(count / 2)));
+                if (count != source.stream(name).openShards().size()) {
+                    source.accept(MetadataCommands.updateShardCount(name, count));
+                    finish(source, name);
+                }
+            }
+            for (int round = 0; round < 100; round++) {
+                follow(name, shard -> random.nextInt(4) > 0);
+                NumberedMap<ShardInfo> shards = copy.stream(name).shards();
+                assertThat(shards.highest()).as("seed %d", seed).isEqualTo(shards.size() - 1);
+            }
+            assertThat(shape(layout(copy, name))).as("seed %d", seed).isEqualTo(shape(layout(source, name)));
         }
     }
 

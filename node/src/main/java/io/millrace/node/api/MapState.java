@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,7 +102,7 @@ final class MapState {
         });
         List<ShardInfo> opened = new ArrayList<>();
         for (ShardInfo shard : news(before.stream, stream)) {
-            if (shard.id().number() <= before.stream.shards().highest()) {
+            if (before.stream.shard(shard.id()).isPresent()) {
                 first.addClosed(shard.id().number());
             } else {
                 opened.add(shard);
@@ -139,23 +138,19 @@ final class MapState {
             now.shard(id).filter(shard -> !shard.isOpen()).ifPresent(news::add);
         }
         news.sort(Comparator.comparing(ShardInfo::id));
-        after(before, now).forEach(news::add);
+        now.shardsAddedSince(before).forEach(news::add);
         return news;
     }
 
     /** Numbers of shards that are no more. */
     private static List<Integer> gone(StreamInfo before, StreamInfo now) {
-        if (before.shards().size() + after(before, now).count() == now.shards().size()) {
+        if (before.shards().size() + now.shardsAddedSince(before).count() == now.shards().size()) {
             return List.of();
         }
         return before.allShards().stream()
                 .map(shard -> shard.id().number())
                 .filter(number -> now.shards().get(number) == null)
                 .toList();
-    }
-
-    private static Stream<ShardInfo> after(StreamInfo before, StreamInfo now) {
-        return now.shards().above(before.shards().highest());
     }
 
     private StreamMap.Builder header(long baseVersion) {

@@ -4,45 +4,53 @@ import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shards of one stream by unique number and by parent. It holds for all versions of the stream: who a shard is and who its
- * parents are never changes, and numbers only grow, so a newer version adds the shards above the highest number so far and
- * a look-up takes the rest from the version that is asked for. Thread-safe.
+ * parents are never changes, so a newer version only adds its new shards, and a look-up takes the rest from the version that
+ * is asked for. Thread-safe.
  */
 final class ShardIndex {
 
-    private static final int NONE = -1;
     private static final int SLACK = 1024;
 
     private final Map<Long, ShardId> ids = new ConcurrentHashMap<>();
     private final Map<ShardId, List<ShardId>> children = new ConcurrentHashMap<>();
-    private volatile int highest = NONE;
+    private volatile @Nullable StreamInfo followed;
 
     /** Takes in the shards that this version of the stream has and earlier ones had not. */
+    @SuppressWarnings("ReferenceEquality") // Versions with the same shards share the map.
     void follow(StreamInfo stream) {
-        if (highest(stream) > highest) {
-            synchronized (this) {
-                if (ids.size() > 2 * stream.shards().size() + SLACK) {
-                    // Most of them have expired.
-                    ids.clear();
-                    children.clear();
-                    highest = NONE;
-                }
-                if (highest(stream) > highest) {
-                    stream.shards().above(highest).forEach(this::add);
-                    highest = highest(stream);
-                }
-            }
+        StreamInfo known = followed;
+        if (known == null || known.shards() != stream.shards()) {
+            addNewShards(stream);
         }
     }
 
-    private static int highest(StreamInfo stream) {
-        return (int) stream.shards().highest();
+    private synchronized void addNewShards(StreamInfo stream) {
+        StreamInfo known = followed;
+        if (known != null && stream.shards().highest() < known.shards().highest()) {
+            return;
+        }
+        Collection<ShardInfo> added = known == null
+                ? stream.allShards()
+                : stream.shardsAddedSince(known)
+                        .filter(shard -> !ids.containsKey(shard.uid()))
+                        .toList();
+        if (!added.isEmpty() && ids.size() > 2 * stream.shards().size() + SLACK) {
+            // Most of them have expired.
+            ids.clear();
+            children.clear();
+            added = stream.allShards();
+        }
+        added.forEach(this::add);
+        followed = stream;
     }
 
     private void add(ShardInfo shard) {

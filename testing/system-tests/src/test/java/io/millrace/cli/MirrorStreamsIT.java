@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.MillraceClient;
+import io.millrace.client.ReadRecord;
+import io.millrace.client.ReaderOptions;
+import io.millrace.client.ShardDescription;
+import io.millrace.client.StreamReader;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.ShardId;
@@ -29,9 +33,13 @@ import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.SharedCluster;
 import io.millrace.testkit.cluster.TestCluster;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** One stream of a server copies another through the public calls, and then takes its place. */
@@ -43,9 +51,46 @@ class MirrorStreamsIT {
     @SharedCluster
     private static TestCluster cluster;
 
+    @AfterEach
+    void deleteStreams() {
+        List.of(SOURCE, COPY).forEach(cluster.streams()::delete);
+    }
+
     @Test
     void aCopyKeepsSequenceNumbersAcrossAReshardAndTakesOver() throws Exception {
         copyAndTakeOver(cluster.client());
+    }
+
+    @Test
+    void aRunningReaderGetsShardsThatOpenAfterThoseWithHigherNumbers() {
+        MillraceClient client = cluster.client();
+        ClusterCalls calls = ClusterCalls.of(client);
+        client.admin().createStream(SOURCE, 2);
+        client.admin().awaitActive(SOURCE, Await.LIMIT);
+        for (ShardDescription shard : client.admin().listShards(SOURCE)) {
+            client.admin().splitShard(SOURCE, shard.shardId(), shard.range().middle());
+            ready(calls, SOURCE);
+        }
+        List<String> keys = IntStream.range(0, 40).mapToObj(i -> "key-" + i).toList();
+        keys.forEach(key -> client.put(SOURCE, key, new byte[] {1}));
+        // Shard 1 has expired, so the copy begins with the shards 0, 4 and 5.
+        StreamLayout source = ready(calls, SOURCE).toBuilder().removeShards(1).build();
+        follow(calls, source, List.of());
+        copy(calls, 4);
+        copy(calls, 5);
+
+        try (StreamReader reader = client.reader(COPY, ReaderOptions.subscribed())) {
+            List<ReadRecord> read = new ArrayList<>();
+            Await.until("the reader has begun", () -> read.addAll(reader.poll(Duration.ofMillis(100))));
+            follow(calls, source, List.of(0));
+            copy(calls, 2);
+            copy(calls, 3);
+            Await.until("the reader has all records", () -> {
+                read.addAll(reader.poll(Duration.ofMillis(100)));
+                return read.size() >= keys.size();
+            });
+            assertThat(read).extracting(ReadRecord::partitionKey).containsExactlyInAnyOrderElementsOf(keys);
+        }
     }
 
     private static void copyAndTakeOver(MillraceClient client) {

@@ -281,6 +281,9 @@ public final class FeatureLevels {
     /** The lease of a delivery names a staged copy of a range's objects, which binds its later holders. */
     public static final int STAGED_RANGES = 10;
 
+    /** A mirror stream repeats the reshards of its source in the order of their shard numbers. */
+    public static final int ORDERED_COPIES = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 

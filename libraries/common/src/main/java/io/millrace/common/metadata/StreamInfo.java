@@ -7,6 +7,7 @@ import io.millrace.proto.storage.v1.MirrorStreamState;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.pcollections.PMap;
 import org.pcollections.TreePMap;
 
@@ -133,5 +134,16 @@ public record StreamInfo(
 
     public Collection<ShardInfo> allShards() {
         return shards.values();
+    }
+
+    /**
+     * Returns the shards that an earlier version of this stream lacks, by number. New shards have the highest numbers, except in a
+     * mirror stream: it may begin with young shards whose parents have expired, and open older ones later.
+     */
+    public Stream<ShardInfo> shardsAddedSince(StreamInfo earlier) {
+        boolean wasMirrorSince = isMirror() || mirror.getFenceEpoch() != earlier.mirror.getFenceEpoch();
+        return wasMirrorSince
+                ? allShards().stream().filter(shard -> earlier.shard(shard.id()).isEmpty())
+                : shards.above(earlier.shards.highest());
     }
 }
