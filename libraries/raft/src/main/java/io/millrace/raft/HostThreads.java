@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The host's own threads: {@code raft-events-…} for short things (leadership events, the watchdog), {@code raft-flush-…} for
  * what waits for disks and other servers, and {@code raft-connect-…} for what waits for a connection and must not wait for disks.
- * {@code raft-probe-…} only measures the disk.
+ * {@code raft-probe-…} only measures the disk, and {@code raft-disconnect-…} closes dead connections.
  */
 final class HostThreads {
 
@@ -32,6 +32,7 @@ final class HostThreads {
     private final ExecutorService flush;
     private final ExecutorService connect;
     private final ExecutorService probe;
+    private final ExecutorService disconnect;
     private final List<Timer> rounds = new ArrayList<>();
     private volatile boolean stopped;
 
@@ -41,6 +42,7 @@ final class HostThreads {
         flush = Executors.newSingleThreadExecutor(DaemonThreads.named("raft-flush-" + self));
         connect = Executors.newSingleThreadExecutor(DaemonThreads.named("raft-connect-" + self));
         probe = Executors.newSingleThreadExecutor(DaemonThreads.named("raft-probe-" + self));
+        disconnect = Executors.newCachedThreadPool(DaemonThreads.named("raft-disconnect-" + self));
     }
 
     /** For short tasks, in order. */
@@ -51,6 +53,11 @@ final class HostThreads {
     /** For tasks that connect to other servers; a lost leader waits for them. */
     Executor connecting() {
         return task -> execute(connect, task);
+    }
+
+    /** For closing dead connections. A peer has at most two such tasks, and they must not hold up those of another. */
+    Executor disconnecting() {
+        return task -> execute(disconnect, task);
     }
 
     /** For the task that measures the disk. */
@@ -116,5 +123,6 @@ final class HostThreads {
         flush.shutdownNow();
         connect.shutdownNow();
         probe.shutdownNow();
+        disconnect.shutdownNow();
     }
 }

@@ -380,6 +380,7 @@ public final class RaftHost implements AutoCloseable {
         threads.everySecond(health::run);
         threads.everySecond(watchdog::run);
         threads.everySecond(nudge::run);
+        threads.everySecond(() -> server.replaceDeadConnections(threads.disconnecting()));
         threads.everySecondSlowly(this::dropUnneededCopies);
         threads.everySecondSlowly(keeper::run);
         threads.everySecondSlowly(this::retryWaiting);

@@ -1,6 +1,7 @@
 package io.millrace.raft.transport;
 
 import io.millrace.raft.replica.LeadershipCheck;
+import io.millrace.raft.transport.SilentPeers.Kind;
 import java.util.List;
 import java.util.Map;
 import org.apache.ratis.conf.Parameters;
@@ -21,16 +22,17 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Ratis' gRPC transport, with a {@link LeadershipCheck} that sees which appends a leader makes and which are accepted. Ratis
+ * Ratis' gRPC transport, in which a {@link LeadershipCheck} and {@link SilentPeers} see a leader's appends and their responses. Ratis
  * creates it by its name, {@code raft.rpc.type}.
  */
 final class ObservedGrpc implements RpcType {
 
     private static final String CHECKS = "millrace.leadership-checks";
 
-    /** The check of each group that runs and the gate, for the factory that Ratis makes with these parameters. */
-    static void checks(Parameters parameters, Map<RaftGroupId, LeadershipCheck> checks, PeerGate gate) {
-        parameters.put(CHECKS, new Checks(checks, gate), Checks.class);
+    /** Passes the observers to the factory that Ratis makes with these parameters. */
+    static void checks(
+            Parameters parameters, Map<RaftGroupId, LeadershipCheck> checks, PeerGate gate, SilentPeers silent) {
+        parameters.put(CHECKS, new Checks(checks, gate, silent), Checks.class);
     }
 
     @Override
@@ -43,7 +45,7 @@ final class ObservedGrpc implements RpcType {
         return new Factory(parameters, parameters.getNonNull(CHECKS, Checks.class));
     }
 
-    private record Checks(Map<RaftGroupId, LeadershipCheck> ofGroups, PeerGate gate) {}
+    private record Checks(Map<RaftGroupId, LeadershipCheck> ofGroups, PeerGate gate, SilentPeers silent) {}
 
     private static final class Factory extends GrpcFactory {
 
@@ -56,7 +58,7 @@ final class ObservedGrpc implements RpcType {
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            return new StampedRpc((GrpcServicesImpl) super.newRaftServerRpc(server), checks.gate());
+            return new StampedRpc((GrpcServicesImpl) super.newRaftServerRpc(server), checks.gate(), checks.silent());
         }
 
         @Override
@@ -66,24 +68,28 @@ final class ObservedGrpc implements RpcType {
                 return new StampedRpc.Appender(division, leader, follower); // The group is being removed.
             }
             LeadershipCheck.Member member = check.follows(leader, follower.getId());
-            LogAppender appender = new StampedRpc.Appender(division, new ObservedLeader(leader, member), follower);
+            LogAppender appender =
+                    new StampedRpc.Appender(division, new ObservedLeader(leader, member, checks.silent()), follower);
             member.askBy(appender::triggerHeartbeat);
             return appender;
         }
     }
 
     /** What the appender of one member calls. */
-    private record ObservedLeader(LeaderState leader, LeadershipCheck.Member member) implements LeaderState {
+    private record ObservedLeader(LeaderState leader, LeadershipCheck.Member member, SilentPeers silent)
+            implements LeaderState {
 
         @Override
         public AppendEntriesRequestProto newAppendEntriesRequestProto(
                 FollowerInfo follower, List<LogEntryProto> entries, TermIndex previous, long callId) {
             member.sends(callId);
+            silent.sent(follower.getId(), entries.isEmpty() ? Kind.HEARTBEATS : Kind.ENTRIES);
             return leader.newAppendEntriesRequestProto(follower, entries, previous, callId);
         }
 
         @Override
         public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
+            silent.responded(appender.getFollowerId(), reply.getIsHearbeat() ? Kind.HEARTBEATS : Kind.ENTRIES);
             if (reply.getResult() == AppendResult.SUCCESS) {
                 member.accepted(reply.getServerReply().getCallId());
             }
@@ -102,6 +108,9 @@ final class ObservedGrpc implements RpcType {
 
         @Override
         public boolean onFollowerTerm(FollowerInfo follower, long followerTerm) {
+            // A follower of a later leader has responded, and the appender drops the response.
+            silent.responded(follower.getId(), Kind.HEARTBEATS);
+            silent.responded(follower.getId(), Kind.ENTRIES);
             return leader.onFollowerTerm(follower, followerTerm);
         }
 

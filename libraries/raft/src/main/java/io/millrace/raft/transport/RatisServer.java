@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.ratis.conf.Parameters;
@@ -29,6 +31,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.ExitUtils;
@@ -54,7 +57,7 @@ public final class RatisServer {
     private final GroupUuid uuids;
     private final ClientId admin = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
-    private @Nullable RaftServer server;
+    private volatile @Nullable RaftServer server;
 
     public RatisServer(RaftHostConfig config, Function<GroupId, StateMachine> machines) {
         this.config = config;
@@ -93,7 +96,9 @@ public final class RatisServer {
                 strangers,
                 new EndedStreams(ended, this::monitor),
                 new LeaderGate((id, message) -> objection(id, message, forks)));
-        ObservedGrpc.checks(parameters, checks, strangers);
+        // Each kind of request gets a second attempt on the same connection.
+        int patience = 2 * RaftServerConfigKeys.Rpc.requestTimeout(properties).toIntExact(TimeUnit.SECONDS);
+        ObservedGrpc.checks(parameters, checks, strangers, new SilentPeers(patience));
         RaftServer built = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().value()))
                 .setStateMachineRegistry(id -> machines.apply(group(id)))
@@ -109,6 +114,18 @@ public final class RatisServer {
             throw new IOException("cannot listen for Raft on " + config.listenHost() + ":" + config.listenPort(), e);
         }
         server = built;
+    }
+
+    /**
+     * Replaces the connections to peers that have stopped responding. Call this once a second; it does not block.
+     *
+     * @param closing runs tasks that wait for some seconds, in parallel
+     */
+    public void replaceDeadConnections(Executor closing) {
+        RaftServer running = server;
+        if (running != null) {
+            ((StampedRpc) running.getServerRpc()).replaceDeadConnections(closing);
+        }
     }
 
     private @Nullable LagMonitor monitor(RaftGroupId id) {

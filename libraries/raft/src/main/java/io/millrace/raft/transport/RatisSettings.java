@@ -32,6 +32,8 @@ public final class RatisSettings {
     /** Ratis' own back-pressure blocks under its locks: this module's budget is lower, so that it never acts. */
     private static final int ELEMENT_LIMIT = 4096;
 
+    private static final long PING_SECONDS = 10;
+
     private RatisSettings() {}
 
     public static RaftProperties properties(RaftHostConfig config) {
@@ -67,6 +69,8 @@ public final class RatisSettings {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             // The last one is asked first.
             builder.intercept(gate).intercept(appends).intercept(strangers).intercept(peers);
+            // The pings keep firewalls from forgetting idle connections, and end those of peers that have vanished.
+            builder.keepAliveTime(PING_SECONDS, SECONDS).keepAliveTimeout(2 * PING_SECONDS, SECONDS);
             return aged(builder, tls);
         });
         if (tls != null) {

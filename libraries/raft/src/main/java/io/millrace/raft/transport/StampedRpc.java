@@ -1,8 +1,10 @@
 package io.millrace.raft.transport;
 
+import io.millrace.raft.transport.SilentPeers.Kind;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
+import java.util.concurrent.Executor;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -25,14 +27,23 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
-/** Ratis' calls to other servers, with the stamp of the {@link PeerGate} on each request. */
-record StampedRpc(GrpcServicesImpl ratis, PeerGate gate) implements GrpcServices {
+/** Ratis' calls to other servers, with the stamp of the {@link PeerGate} on each request. {@link SilentPeers} hears of them. */
+record StampedRpc(GrpcServicesImpl ratis, PeerGate gate, SilentPeers silent) implements GrpcServices {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return ratis.requestVote(request.toBuilder()
+        RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+        silent.sent(voter, Kind.VOTES);
+        RequestVoteReplyProto reply = ratis.requestVote(request.toBuilder()
                 .setServerRequest(gate.stamped(request.getServerRequest()))
                 .build());
+        silent.responded(voter, Kind.VOTES);
+        return reply;
+    }
+
+    /** Connects anew to each silent peer, which also looks up its address again. Closing a dead connection takes seconds. */
+    void replaceDeadConnections(Executor closing) {
+        silent.round().forEach(peer -> closing.execute(() -> ratis.getProxies().resetProxy(peer)));
     }
 
     @Override
@@ -91,6 +102,9 @@ record StampedRpc(GrpcServicesImpl ratis, PeerGate gate) implements GrpcServices
     /** A leader's requests go through streams of their own, and not through the methods above. */
     static final class Appender extends GrpcLogAppender {
 
+        /** Whether the appender's thread has told the follower to install a checkpoint since its last append. */
+        private boolean notified;
+
         Appender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
             super(division, leader, follower);
         }
@@ -108,6 +122,11 @@ record StampedRpc(GrpcServicesImpl ratis, PeerGate gate) implements GrpcServices
         @Override
         public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
+            if (notified) {
+                // Ratis hides the response to a notification, but waits for it without a limit before it comes here.
+                notified = false;
+                rpc().silent().responded(getFollowerId(), Kind.NOTIFICATIONS);
+            }
             AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
             return request == null
                     ? null
@@ -118,6 +137,8 @@ record StampedRpc(GrpcServicesImpl ratis, PeerGate gate) implements GrpcServices
 
         @Override
         public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
+            notified = true;
+            rpc().silent().sent(getFollowerId(), Kind.NOTIFICATIONS);
             InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstAvailable);
             return request.toBuilder()
                     .setServerRequest(rpc().gate().stamped(request.getServerRequest()))
