@@ -144,7 +144,8 @@ final class MapState {
 
     /** Numbers of shards that are no more. */
     private static List<Integer> gone(StreamInfo before, StreamInfo now) {
-        if (before.shards().size() + now.shardsAddedSince(before).count() == now.shards().size()) {
+        if (before.shards().size() + now.shardsAddedSince(before).count()
+                == now.shards().size()) {
             return List.of();
         }
         return before.allShards().stream()

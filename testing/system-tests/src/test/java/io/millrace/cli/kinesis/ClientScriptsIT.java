@@ -70,7 +70,7 @@ class ClientScriptsIT {
         cluster.close();
     }
 
-    /** The script starts the AWS CLI about 40 times. ManualIT runs the manual's calls of it in every build. */
+    /** The script starts the AWS CLI about 40 times. ManualIT runs the manual's calls of it. */
     @Test
     @Tag("long")
     void awsCli(@TempDir Path directory) throws Exception {
