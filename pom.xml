@@ -212,6 +212,9 @@
     <!-- When the bundle of the Flink connector is built, and when SQL copies it. -->
     <flink-bundle.phase>package</flink-bundle.phase>
     <flink-bundle.copy-phase>prepare-package</flink-bundle.copy-phase>
+    <!-- The build directory of the two programs that the launcher starts, with copies of their libraries. The launcher's builds have
+         another one, so that a test run does not replace the jars of a running process. All builds share the other modules' classes. -->
+    <program.directory>target</program.directory>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- The *IT classes that run besides those of released data. The profile system-tests selects all. -->
     <it.classes>**/*SmokeIT.java</it.classes>
@@ -1182,7 +1185,7 @@
   </build>
 
   <profiles>
-    <!-- Adds the system tests, all seeds of the simulations, and their planted bugs. -->
+    <!-- Adds the slow tests, all seeds of the simulations, and their planted bugs. -->
     <profile>
       <id>system-tests</id>
       <modules>
@@ -1223,7 +1226,7 @@
         <test.timeout-seconds>3600</test.timeout-seconds>
       </properties>
     </profile>
-    <!-- For .ci/test: trusts the classes of the build that has just ended. The SDK's jar is always new, so Maven would compile again. -->
+    <!-- For .ci/test: trusts the classes of the build that has just ended. -->
     <profile>
       <id>compiled</id>
       <properties>
@@ -1257,11 +1260,8 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <maven.source.skip>true</maven.source.skip>
+        <program.directory>target/quick</program.directory>
       </properties>
-      <build>
-        <!-- Its own directory, so that a test run does not replace the jars of a running development cluster. -->
-        <directory>${project.basedir}/target/quick</directory>
-      </build>
     </profile>
     <!-- -Pdist package: the archive for plain servers, deploy/target/millrace-VERSION-dist.tar.gz. It is built, not tested. -->
     <profile>

@@ -172,6 +172,7 @@
   </dependencies>
 
   <build>
+    <directory>${project.basedir}/${program.directory}</directory>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -152,7 +152,8 @@
           </execution>
         </executions>
       </plugin>
-      <!-- ModiTect replaces the jar with a temporary file, which only its owner can read. -->
+      <!-- ModiTect replaces the jar with a temporary file, which only its owner can read. The jar also gets the time of its newest
+           input, or every build would compile its dependents again. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -166,6 +167,15 @@
             <configuration>
               <target>
                 <chmod file="${project.build.directory}/${project.build.finalName}.jar" perm="644" />
+                <touch>
+                  <last>
+                    <sort>
+                      <fileset dir="${project.basedir}" includes="pom.xml,src/main/module/*,target/classes/**" />
+                      <date />
+                    </sort>
+                  </last>
+                  <mergemapper to="${project.build.directory}/${project.build.finalName}.jar" />
+                </touch>
               </target>
             </configuration>
           </execution>

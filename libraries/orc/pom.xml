@@ -223,6 +223,33 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The jar gets the time of its newest input, or every build would compile its dependents again. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>dated-jar</id>
+            <phase>compile</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <touch>
+                  <last>
+                    <sort>
+                      <filelist dir="${project.basedir}" files="pom.xml,../../pom.xml" />
+                      <date />
+                    </sort>
+                  </last>
+                  <mergemapper to="${project.build.directory}/${project.build.finalName}.jar" />
+                </touch>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>
