@@ -218,6 +218,8 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- The *IT classes that run besides those of released data. The profile system-tests selects all. -->
     <it.classes>**/*SmokeIT.java</it.classes>
+    <!-- Names the test classes that do not run, unless -Dtest or -Dit.test asks for them. The other words of the table match no class. -->
+    <tests.left-out>${maven.multiModuleProjectDirectory}/.ci/slow-tests</tests.left-out>
     <!-- The tags of tests that run only in profiles. -->
     <test.excluded-tags>planted-bugs,long,external-tools</test.excluded-tags>
     <seeds.all>false</seeds.all>
@@ -1138,6 +1140,7 @@
             <exclude>**/*SimTest.java</exclude>
             <exclude>**/ReshardModelTest.java</exclude>
           </excludes>
+          <excludesFile>${tests.left-out}</excludesFile>
           <argLine>${test.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens} ${test.jvm.extra} ${test.jvm.jqwik} ${test.jvm.checks} ${test.jvm.pages}</argLine>
           <excludedGroups>${test.excluded-tags}</excludedGroups>
           <forkedProcessTimeoutInSeconds>${test.timeout-seconds}</forkedProcessTimeoutInSeconds>
@@ -1161,6 +1164,7 @@
             <include>**/*SimTest.java</include>
             <include>**/ReshardModelTest.java</include>
           </includes>
+          <excludesFile>${tests.left-out}</excludesFile>
           <argLine>${it.jvm.memory} ${test.jvm.compiler} ${test.jvm.opens} ${test.jvm.extra} ${test.jvm.jqwik} ${test.jvm.checks} ${test.jvm.pages}</argLine>
           <excludedGroups>${test.excluded-tags}</excludedGroups>
           <forkedProcessTimeoutInSeconds>${test.timeout-seconds}</forkedProcessTimeoutInSeconds>
@@ -1196,6 +1200,7 @@
       </modules>
       <properties>
         <it.classes>**/*IT.java</it.classes>
+        <tests.left-out />
         <test.excluded-tags>long,external-tools</test.excluded-tags>
         <seeds.all>true</seeds.all>
       </properties>

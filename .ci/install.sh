@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Installs the JDK and the programs that the system tests need, as far as a Debian or Ubuntu machine lacks them, and starts Docker.
-# Scripts source this file in the root of the repository, because it unsets a JAVA_HOME that is too old.
+# Scripts source this file in the root of the repository, because it unsets a JAVA_HOME that is too old, and extends PATH.
 
 as_root() {
     if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo "$@"; fi
@@ -82,7 +82,17 @@ install_missing() {
     as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}"
 }
 
+# Debian and Ubuntu have no package of Helm, and often none of a recent kubectl, so these come from conda-forge.
+install_kubernetes_clients() {
+    local home=${XDG_CACHE_HOME:-$HOME/.cache}/millrace/kubernetes
+    PATH=$PATH:$home/bin
+    if ! { command -v helm && command -v kubectl; } >/dev/null && command -v micromamba >/dev/null; then
+        micromamba create --quiet --yes --prefix "$home" --override-channels --channel conda-forge kubernetes-helm=4.2 kubernetes-client=1.34
+    fi
+}
+
 install_missing
 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version
 .ci/docker
 .ci/tools
+install_kubernetes_clients

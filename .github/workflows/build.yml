@@ -5,6 +5,11 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      all:
+        description: Run all slow tests, instead of those that fit the budget
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -12,17 +17,19 @@ permissions:
 jobs:
   verify:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ inputs.all && 180 || 90 }}
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+          # The history determines which tests run.
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: .ci/run
+      - run: .ci/run ${{ inputs.all && '--all' || '' }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
@@ -33,7 +40,7 @@ jobs:
 
   other-machines:
     # No release claims these platforms, so they do not hold one up.
-    if: github.ref_type != 'tag'
+    if: ${{ !inputs.all }}
     strategy:
       fail-fast: false
       matrix:

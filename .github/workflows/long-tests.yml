@@ -9,6 +9,11 @@ permissions:
   contents: read
 
 jobs:
+  all:
+    uses: ./.github/workflows/build.yml
+    with:
+      all: true
+
   parts:
     runs-on: ubuntu-24.04
     outputs:

@@ -31,6 +31,8 @@ jobs:
   verify:
     needs: version
     uses: ./.github/workflows/build.yml
+    with:
+      all: true
 
   # The class-data archive of the server's image must be made on the processor that runs it.
   arm64:

@@ -13,8 +13,9 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /**
- * Sums up the test reports of a build: {@code java TestReport.java DIRECTORY START [--no-skips]}. It prints the slowest classes,
- * the skipped tests and the failed ones, and saves the time and result of every test in {@code target/tests.tsv}.
+ * Sums up the test reports of a build: {@code java TestReport.java DIRECTORY START [--no-skips | --costs]}. It prints the slowest
+ * classes, the skipped tests and the failed ones, and saves the time and result of every test in {@code target/tests.tsv}. With
+ * {@code --costs}, it also names the classes that took much longer than {@code .ci/slow-tests} says.
  *
  * <p>START is a time such as 2026-01-31T12:00:00Z, and older reports are ignored. The exit status is 1 if a test failed, if none
  * passed, or if one was skipped despite {@code --no-skips}.
@@ -23,6 +24,8 @@ public final class TestReport {
     private static final int SLOWEST_SHOWN = 25;
     private static final int MAX_DEPTH = 6;
     private static final int MAX_DETAIL_LINES = 12;
+    /** The first class of a JVM pays for its start, and others may compete for the processors. */
+    private static final int TOLERATED_SECONDS = 30;
 
     private enum Result {
         PASSED,
@@ -47,6 +50,9 @@ public final class TestReport {
                     .getDocumentElement());
         }
         report.save(Files.createDirectories(root.resolve("target")).resolve("tests.tsv"));
+        if (List.of(args).contains("--costs")) {
+            report.printUnderestimated(Files.readAllLines(root.resolve(".ci/slow-tests")));
+        }
         report.print();
         boolean isGood = report.with(Result.FAILED).isEmpty()
                 && !report.with(Result.PASSED).isEmpty()
@@ -97,6 +103,19 @@ public final class TestReport {
                 tests.stream()
                         .map(it -> it.name().replaceAll("\\s", " ") + "\t" + it.result() + "\t" + it.seconds())
                         .toList());
+    }
+
+    private void printUnderestimated(List<String> table) {
+        for (TestClass test : classes) {
+            String row = test.name().substring(test.name().lastIndexOf('.') + 1) + ", ";
+            int recorded = table.stream()
+                    .filter(line -> line.startsWith(row))
+                    .mapToInt(line -> Integer.parseInt(line.substring(row.length())))
+                    .sum();
+            if (test.seconds() > 2 * recorded + TOLERATED_SECONDS) {
+                System.out.println("Record in .ci/slow-tests: " + row + Math.round(test.seconds()));
+            }
+        }
     }
 
     private void print() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * All servers stand still in the middle of writes for five minutes, as with {@code docker pause} or a frozen machine, and go on: the same
- * processes serve within 30 seconds. What Ratis does after a pause is in every build's RaftHostIT.
+ * processes serve within 30 seconds. What Ratis does after a pause is in RaftHostIT.
  */
 @Tag("long")
 class StandstillIT {

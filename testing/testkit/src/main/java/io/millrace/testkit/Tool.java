@@ -30,7 +30,7 @@ public enum Tool {
             List.of("docker", "version"),
             List.of("gcc", "--version")),
     GCC("gcc", "gcc libc6-dev", 0, List.of("gcc", "--version")),
-    HELM("Helm (.ci/external-tools installs it)", "", 0, List.of("helm", "version")),
+    HELM("Helm (.ci/run installs it)", "", 0, List.of("helm", "version")),
     JQ("jq", "jq", 0, List.of("jq", "--version")),
     KAFKA_PYTHON("kafka-python", "python3-kafka", 0, List.of("/usr/bin/python3", "-c", "import kafka")),
     KCAT("kcat", "kcat", 0, List.of("kcat", "-V")),

@@ -2,11 +2,8 @@ package io.millrace.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -16,37 +13,26 @@ import org.junit.jupiter.api.Test;
 
 /** Maven ignores the name of a test that does not exist, so {@code .ci/long-parts} is compared with the sources. */
 class LongPartsTest {
-    private static final Path ROOT = Path.of("..", "..");
     /** The tag, and then the class or the method that has it. */
     private static final Pattern LONG =
             Pattern.compile("@Tag\\(\"long\"\\).*?^ *(?:class|void) (\\w+)", Pattern.DOTALL | Pattern.MULTILINE);
 
-    private static final Map<String, String> SOURCES = new HashMap<>();
+    private static Map<String, String> sources;
     private static List<String> listed;
 
     @BeforeAll
     static void read() throws IOException {
-        readSources(ROOT.toFile());
-        listed = Files.readAllLines(ROOT.resolve(".ci/long-parts")).stream()
+        sources = RepositoryFiles.testSources();
+        listed = Files.readAllLines(RepositoryFiles.ROOT.resolve(".ci/long-parts")).stream()
                 .filter(line -> !line.startsWith("#"))
                 .flatMap(line -> Stream.of(line.split(" +", -1)).skip(1))
                 .filter(word -> !word.startsWith("-D"))
                 .toList();
     }
 
-    private static void readSources(File directory) throws IOException {
-        for (File file : directory.listFiles()) {
-            if (file.getName().matches(".*(IT|Test)\\.java")) {
-                SOURCES.merge(file.getName().replace(".java", ""), Files.readString(file.toPath()), String::concat);
-            } else if (file.isDirectory() && !file.getName().matches("target|node_modules|\\..*")) {
-                readSources(file);
-            }
-        }
-    }
-
     @Test
     void everyLongTestIsInAPart() {
-        Stream<String> tagged = SOURCES.entrySet().stream()
+        Stream<String> tagged = sources.entrySet().stream()
                 .flatMap(source ->
                         LONG.matcher(source.getValue()).results().map(match -> source.getKey() + "#" + match.group(1)));
 
@@ -65,8 +51,8 @@ class LongPartsTest {
     void everyListedTestExists() {
         assertThat(listed).isNotEmpty().allMatch(test -> {
             String[] names = test.split("#", -1);
-            return SOURCES.containsKey(names[0])
-                    && (names.length == 1 || SOURCES.get(names[0]).contains("void " + names[1] + "("));
+            return sources.containsKey(names[0])
+                    && (names.length == 1 || sources.get(names[0]).contains("void " + names[1] + "("));
         });
     }
 }

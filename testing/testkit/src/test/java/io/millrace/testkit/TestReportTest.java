@@ -17,6 +17,7 @@ class TestReportTest {
     @CsvSource(delimiter = '|', textBlock = """
             <skipped/>             | 2000 | ''         | 0 | 1 passed, 0 failed, 1 skipped
             <skipped/>             | 2000 | --no-skips | 1 | SKIPPED A#second
+            ''                     | 2000 | --costs    | 0 | Record in .ci/slow-tests: A, 1002
             <failure>why</failure> | 2000 | ''         | 1 | FAILED A#second
             <error>why</error>     | 2000 | ''         | 1 | 1 passed, 1 failed, 0 skipped
             ''                     | 2999 | ''         | 1 | 0 passed, 0 failed, 0 skipped
@@ -31,6 +32,7 @@ class TestReportTest {
                   <testcase classname="A" name="second" time="2">%s</testcase>
                 </testsuite>
                 """.formatted(result));
+        Files.writeString(Files.createDirectories(root.resolve(".ci")).resolve("slow-tests"), "A, 400\nAB, 900\n");
         List<String> command = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",

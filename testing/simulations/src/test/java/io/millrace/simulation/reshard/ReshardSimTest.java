@@ -78,7 +78,7 @@ class ReshardSimTest {
     }
 
     /**
-     * These seeds lie beyond those that every build runs. In the first three, a rejected call was delivered again,
+     * These seeds lie beyond those of the regular test. In the first three, a rejected call was delivered again,
      * which the simulation no longer does. In the others, a late command reopened a shard that retention had dropped,
      * and it was mistaken for a shard of the map.
      */

@@ -1,0 +1,5 @@
+/** Chooses the tests that a run of {@code .ci/run} has time for. */
+@NullMarked
+package io.millrace.testkit.plan;
+
+import org.jspecify.annotations.NullMarked;
