@@ -33,14 +33,18 @@ final class ForgetfulFirewall implements AutoCloseable {
     /** A connection to a member. */
     static final class Connection {
         final RaftMember to;
-        private final StringBuffer received = new StringBuffer();
+        private final StringBuilder received = new StringBuilder();
         private volatile boolean forgotten;
 
         Connection(RaftMember to) {
             this.to = to;
         }
 
-        boolean hasCarried(String text) {
+        synchronized void carries(String text) {
+            received.append(text);
+        }
+
+        synchronized boolean hasCarried(String text) {
             return received.indexOf(text) >= 0;
         }
     }
@@ -115,7 +119,7 @@ final class ForgetfulFirewall implements AutoCloseable {
             to.setTcpNoDelay(true);
             for (int size; (size = from.getInputStream().read(buffer)) >= 0; ) {
                 if (!connection.forgotten) {
-                    connection.received.append(new String(buffer, 0, size, ISO_8859_1));
+                    connection.carries(new String(buffer, 0, size, ISO_8859_1));
                     String fatal = fatalTexts.peek();
                     if (fatal != null && connection.hasCarried(fatal) && fatalTexts.remove(fatal)) {
                         connection.forgotten = true;

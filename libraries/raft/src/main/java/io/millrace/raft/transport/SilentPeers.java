@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * <p>A connection dies without a sign if its peer vanishes or a firewall forgets it. TCP gives up only after a quarter of an hour,
  * and Ratis' timeouts end a request but keep its connection. Pings cannot tell, because earlier versions reject frequent ones. So a
  * peer counts as silent when requests of one kind have had no response for a while. The kinds are counted apart, because
- * heartbeats have a connection of their own, and either connection can die alone.
+ * heartbeats have a connection of their own, and either connection can die alone. Ratis hides rejections, so they count as silence
+ * too; a needless replacement costs only a new handshake.
  *
  * <p>Time is counted in rounds, so that a pause of this process is not held against its peers. Thread-safe; nothing blocks.
  */
@@ -95,6 +96,9 @@ final class SilentPeers {
             reported = false;
             if (kind == Kind.ENTRIES) {
                 backoff = 1;
+                // Votes use the same connection. A distant peer may never respond to one before the election is
+                // decided.
+                waits[Kind.VOTES.ordinal()] = 0;
             }
         }
 

@@ -18,17 +18,15 @@ class SilentPeersTest {
 
     private final SilentPeers silent = new SilentPeers(PATIENCE);
 
-    /** Returns how many whole rounds the peer is given, while everything else gets its responses. */
+    /** Returns how many whole rounds the peer is given, while its other connection and another peer respond. */
     private int roundsUntilReplaced(Kind unanswered) {
         for (int rounds = 0; rounds < 1000; rounds++) {
             for (Kind kind : Kind.values()) {
-                silent.sent(PEER, kind);
                 silent.sent(OTHER, kind);
                 silent.responded(OTHER, kind);
-                if (kind != unanswered) {
-                    silent.responded(PEER, kind);
-                }
             }
+            silent.sent(PEER, unanswered);
+            silent.responded(PEER, unanswered == Kind.HEARTBEATS ? Kind.ENTRIES : Kind.HEARTBEATS);
             List<RaftPeerId> found = silent.round();
             if (!found.isEmpty()) {
                 assertThat(found).containsExactly(PEER);
@@ -52,6 +50,15 @@ class SilentPeersTest {
         silent.responded(PEER, Kind.ENTRIES);
 
         assertThat(roundsUntilReplaced(Kind.ENTRIES)).isEqualTo(PATIENCE);
+    }
+
+    @Test
+    void aPeerThatAcceptsEntriesMayBeTooLateForEveryVote() {
+        for (int election = 0; election < 20; election++) {
+            silent.sent(PEER, Kind.VOTES);
+            assertThat(silent.round()).isEmpty();
+            silent.responded(PEER, Kind.ENTRIES);
+        }
     }
 
     @Test
