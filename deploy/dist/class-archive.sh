@@ -39,7 +39,7 @@ create_class_archive() {
 }
 
 # Sets archive_option to the JVM option that selects the archive, or to nothing while there is none. A missing archive is
-# created in the background. The commands that start several servers wait for it, which costs less than it saves them.
+# created in the background. A benchmark waits for it, because that work would distort its figures.
 #   use_class_archive COMMAND DIRECTORY JAVA_HOME CLASS_PATH CLASS_LIST JAR...
 use_class_archive() {
     archive_option=
@@ -56,13 +56,13 @@ use_class_archive() {
     archive=$2/classes-$installation-${contents%% *}.jsa
     if [ ! -e "$archive" ] && [ -w "$2" ]; then
         case $1 in
-            demo | bench) [ ! -t 2 ] || [ -e "$archive.attempt" ] || echo 'Preparing a class-data archive, which shortens every later start.' >&2 ;;
+            bench) [ ! -t 2 ] || [ -e "$archive.attempt" ] || echo 'Preparing a class-data archive, which shortens every later start.' >&2 ;;
         esac
         # The job must not hold the caller's pipes and locks open, nor remain a child of the JVM.
         (
             exec </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
             case $1 in
-                demo | bench) create_class_archive "$3" "$4" "$5" 0 & wait ;;
+                bench) create_class_archive "$3" "$4" "$5" 0 & wait ;;
                 *) create_class_archive "$3" "$4" "$5" 10 & ;;
             esac
         ) || true

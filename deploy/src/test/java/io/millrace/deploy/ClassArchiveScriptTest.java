@@ -18,10 +18,10 @@ class ClassArchiveScriptTest {
 
     private static final FileTime LONG_AGO = FileTime.fromMillis(1_000_000);
 
-    /** The command "demo" waits for the archive. */
+    /** The command "bench" waits for the archive. */
     private static final String START = """
             start() {
-                use_class_archive demo "$ROOT/the cache" "$ROOT/jdk" "$ROOT/a.jar" "$ROOT/classes.list" "$ROOT/a.jar"
+                use_class_archive bench "$ROOT/the cache" "$ROOT/jdk" "$ROOT/a.jar" "$ROOT/classes.list" "$ROOT/a.jar"
                 printf %s "$archive_option"
             }
             """;
