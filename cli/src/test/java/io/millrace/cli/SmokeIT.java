@@ -63,7 +63,7 @@ import software.amazon.awssdk.services.kinesis.KinesisClient;
 import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.Message;
 
-/** One record through each protocol and each connector, on one shared server. The system tests cover the details. */
+/** One record through each protocol and each connector, on three shared servers. The system tests cover the details. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SmokeIT {
 
@@ -75,7 +75,7 @@ class SmokeIT {
 
     private Path directory;
 
-    @SharedCluster
+    @SharedCluster(SharedCluster.Kind.REPLICATED)
     private static TestCluster cluster;
 
     private MillraceClient client;
@@ -120,9 +120,15 @@ class SmokeIT {
                             r -> r.streamName(stream).shardId(shard).shardIteratorType("TRIM_HORIZON"))
                     .shardIterator();
 
-            assertThat(kinesis.getRecords(r -> r.shardIterator(iterator)).records())
-                    .extracting(record -> record.data().asUtf8String())
-                    .containsExactly(RECORD);
+            // A follower may be behind.
+            List<String> read = new ArrayList<>();
+            Await.until("the record can be read", () -> {
+                kinesis.getRecords(r -> r.shardIterator(iterator))
+                        .records()
+                        .forEach(record -> read.add(record.data().asUtf8String()));
+                return !read.isEmpty();
+            });
+            assertThat(read).containsExactly(RECORD);
         }
     }
 
