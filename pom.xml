@@ -23,6 +23,7 @@
     </developer>
   </developers>
 
+  <!-- Profiles add the modules of the system tests, and analytics, which needs Apache Flink. -->
   <modules>
     <module>libraries/bom</module>
     <module>proto</module>
@@ -58,9 +59,6 @@
     <module>cli</module>
     <module>testing/simulations</module>
     <module>deploy</module>
-    <module>analytics</module>
-    <module>analytics/flink-connector</module>
-    <module>analytics/sql</module>
   </modules>
 
   <!-- The same for all modules: no directory of one is a repository. -->
@@ -216,8 +214,9 @@
          another one, so that a test run does not replace the jars of a running process. All builds share the other modules' classes. -->
     <program.directory>target</program.directory>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- The *IT classes that run besides those of released data. The profile system-tests selects all. -->
-    <it.classes>**/*SmokeIT.java</it.classes>
+    <japicmp.skip>true</japicmp.skip>
+    <!-- The *IT classes that run. The profile system-tests selects all. -->
+    <it.classes>**/SmokeIT.java</it.classes>
     <!-- Names the test classes that do not run, unless -Dtest or -Dit.test asks for them. The other words of the table match no class. -->
     <tests.left-out>${maven.multiModuleProjectDirectory}/.ci/slow-tests</tests.left-out>
     <!-- The tags of tests that run only in profiles. -->
@@ -1160,7 +1159,6 @@
         <configuration>
           <includes>
             <include>${it.classes}</include>
-            <include>**/Released*IT.java</include>
             <include>**/*SimTest.java</include>
             <include>**/ReshardModelTest.java</include>
           </includes>
@@ -1197,6 +1195,7 @@
         <module>chaos-tests</module>
         <module>testing/kafka-clients</module>
         <module>testing/kinesis-libs</module>
+        <module>analytics</module>
       </modules>
       <properties>
         <it.classes>**/*IT.java</it.classes>
@@ -1235,7 +1234,6 @@
     <profile>
       <id>compiled</id>
       <properties>
-        <japicmp.skip>true</japicmp.skip>
         <protobuf.skip>true</protobuf.skip>
         <flink-bundle.phase>none</flink-bundle.phase>
         <flink-bundle.copy-phase>none</flink-bundle.copy-phase>
@@ -1262,6 +1260,9 @@
           <name>quick</name>
         </property>
       </activation>
+      <modules>
+        <module>analytics</module>
+      </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <maven.source.skip>true</maven.source.skip>
@@ -1271,6 +1272,9 @@
     <!-- -Pdist package: the archive for plain servers, deploy/target/millrace-VERSION-dist.tar.gz. It is built, not tested. -->
     <profile>
       <id>dist</id>
+      <modules>
+        <module>analytics</module>
+      </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <maven.javadoc.skip>false</maven.javadoc.skip>
@@ -1306,7 +1310,7 @@
       </build>
     </profile>
 
-    <!-- The static checks of all modules: Error Prone, NullAway, the format, Javadoc, licenses and dependencies. -->
+    <!-- The static checks of all modules: Error Prone, NullAway, the format, Javadoc, licenses, dependencies and the released APIs. -->
     <profile>
       <id>checks</id>
       <modules>
@@ -1314,8 +1318,10 @@
         <module>chaos-tests</module>
         <module>testing/kafka-clients</module>
         <module>testing/kinesis-libs</module>
+        <module>analytics</module>
       </modules>
       <properties>
+        <japicmp.skip>false</japicmp.skip>
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <third-party.skip>false</third-party.skip>
       </properties>

@@ -13,6 +13,11 @@
   <name>Millrace :: Analytics</name>
   <description>Versions for the modules that use Apache Flink. No server module depends on them.</description>
 
+  <modules>
+    <module>flink-connector</module>
+    <module>sql</module>
+  </modules>
+
   <properties>
     <flink.version>2.3.0</flink.version>
     <!-- The version on which flink-statebackend-rocksdb depends. -->

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,16 +26,23 @@ import java.util.stream.Stream;
  * No clock and no earlier run is consulted, so a commit always has the same plan.
  *
  * <p>{@code .ci/plan} starts this file without a build, so it may use only the JDK.
+ *
+ * @param affected all tests of changed files, including those that do not fit
  */
-public record TestPlan(List<SlowTest> core, List<SlowTest> changed, List<SlowTest> rotating, List<SlowTest> leftOut) {
+public record TestPlan(
+        List<SlowTest> core,
+        List<SlowTest> changed,
+        List<SlowTest> rotating,
+        List<SlowTest> leftOut,
+        Set<SlowTest> affected) {
     /** Several classes run at a time, so a run takes less than the sum of its recorded seconds. */
-    static final int MAX_CORE_SECONDS = 2000;
+    static final int MAX_CORE_SECONDS = 1600;
 
-    static final int CHANGED_SECONDS = 1200;
-    static final int ROTATING_SECONDS = 400;
+    static final int CHANGED_SECONDS = 1350;
+    static final int ROTATING_SECONDS = 450;
 
     private static final String CORE = "core";
-    private static final Pattern HEADING = Pattern.compile("\\[([\\w./ -]+)]");
+    private static final Pattern HEADING = Pattern.compile("\\[([\\w./^$ -]+)]");
     private static final Pattern ROW = Pattern.compile("(\\w+), ([1-9]\\d{0,3})");
 
     /**
@@ -48,8 +56,12 @@ public record TestPlan(List<SlowTest> core, List<SlowTest> changed, List<SlowTes
         }
 
         boolean guards(Collection<String> files) {
-            return guards.stream().anyMatch(guard -> files.stream().anyMatch(file -> file.contains(guard)));
+            return guards.stream().anyMatch(guard -> files.stream().anyMatch(file -> matches(guard, file)));
         }
+    }
+
+    static boolean matches(String guard, String file) {
+        return ("^" + file + "$").contains(guard);
     }
 
     /**
@@ -66,7 +78,10 @@ public record TestPlan(List<SlowTest> core, List<SlowTest> changed, List<SlowTes
         print("The core", plan.core);
         print("The tests of changed files", plan.changed);
         print("In rotation", plan.rotating);
-        print("Left out", plan.leftOut);
+        Map<Boolean, List<SlowTest>> leftOut =
+                plan.leftOut.stream().collect(Collectors.partitioningBy(plan.affected::contains));
+        print("Left out although their files have changed", leftOut.getOrDefault(true, List.of()));
+        print("Left out", leftOut.getOrDefault(false, List.of()));
         Files.write(
                 Path.of(arguments[2]), plan.leftOut.stream().map(SlowTest::name).toList());
     }
@@ -118,7 +133,8 @@ public record TestPlan(List<SlowTest> core, List<SlowTest> changed, List<SlowTes
                 rotating,
                 others.stream()
                         .filter(test -> !changed.contains(test) && !rotating.contains(test))
-                        .toList());
+                        .toList(),
+                affected);
     }
 
     /** Returns the tests from a commit's place on. The order mixes the modules, because Maven runs several of those at a time. */

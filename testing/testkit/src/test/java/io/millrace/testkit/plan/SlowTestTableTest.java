@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps {@code .ci/slow-tests} equal to the sources. A class without a row would run in every build, outside the budget. */
 class SlowTestTableTest {
-    private static final Pattern SLOW_BY_NAME = Pattern.compile("(?!SmokeIT|ReleasedDataIT).*(IT|SimTest)");
+    private static final Pattern SLOW_BY_NAME = Pattern.compile("(?!SmokeIT).*(IT|SimTest)");
     private static final Pattern TEST = Pattern.compile("@(Parameterized)?Test\\b");
     /** Without indentation, the tag belongs to the class. */
     private static final Pattern OTHER_PROFILE = Pattern.compile("(?m)^( *)@Tag\\(\"(long|external-tools)\"\\)");
@@ -59,7 +59,7 @@ class SlowTestTableTest {
     void everyHeadingNamesFilesThatExist() {
         assertThat(table.stream().flatMap(test -> test.guards().stream()).distinct())
                 .isNotEmpty()
-                .filteredOn(guard -> files.stream().noneMatch(file -> file.contains(guard)))
+                .filteredOn(guard -> files.stream().noneMatch(file -> TestPlan.matches(guard, file)))
                 .isEmpty();
     }
 

@@ -51,11 +51,23 @@ class TestPlanTest {
     }
 
     @Test
+    void aHeadingCanNameAWholePath() {
+        List<SlowTest> table = TestPlan.parse(List.of("[^millrace$]", "LauncherIT, 80"));
+
+        assertThat(TestPlan.of(table, List.of(List.of("millrace")), 1).changed())
+                .hasSize(1);
+        assertThat(TestPlan.of(table, List.of(List.of("io/millrace", "millrace/a")), 1)
+                        .changed())
+                .isEmpty();
+    }
+
+    @Test
     void theNewestChangeComesFirstAndTheRotationKeepsItsShare() {
         TestPlan plan = TestPlan.of(table(50), changesOfAreas(50), 1);
 
         assertThat(plan.changed().subList(0, 10)).allMatch(test -> test.name().startsWith("Area0Test"));
         assertThat(plan.changed()).noneMatch(test -> test.name().startsWith("Area49Test"));
+        assertThat(plan.affected()).anyMatch(test -> test.name().startsWith("Area49Test"));
         assertThat(TestPlan.seconds(plan.rotating())).isGreaterThanOrEqualTo(TestPlan.ROTATING_SECONDS);
     }
 
