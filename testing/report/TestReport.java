@@ -112,7 +112,8 @@ public final class TestReport {
                     .filter(line -> line.startsWith(row))
                     .mapToInt(line -> Integer.parseInt(line.substring(row.length())))
                     .sum();
-            if (test.seconds() > 2 * recorded + TOLERATED_SECONDS) {
+            // A row would take the smoke test out of a plain build.
+            if (test.seconds() > 2 * recorded + TOLERATED_SECONDS && !row.equals("SmokeIT, ")) {
                 System.out.println("Record in .ci/slow-tests: " + row + Math.round(test.seconds()));
             }
         }
