@@ -97,8 +97,8 @@ public final class RatisServer {
                 new EndedStreams(ended, this::monitor),
                 new LeaderGate((id, message) -> objection(id, message, forks)));
         // Each kind of request gets a second attempt on the same connection.
-        int patience = 2 * RaftServerConfigKeys.Rpc.requestTimeout(properties).toIntExact(TimeUnit.SECONDS);
-        ObservedGrpc.checks(parameters, checks, strangers, new SilentPeers(patience));
+        int timeout = 2 * RaftServerConfigKeys.Rpc.requestTimeout(properties).toIntExact(TimeUnit.SECONDS);
+        ObservedGrpc.checks(parameters, checks, strangers, new SilentPeers(timeout));
         RaftServer built = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().value()))
                 .setStateMachineRegistry(id -> machines.apply(group(id)))

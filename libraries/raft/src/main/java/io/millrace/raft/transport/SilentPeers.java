@@ -41,11 +41,11 @@ final class SilentPeers {
         VOTES
     }
 
-    private final int roundsOfPatience;
+    private final int timeoutRounds;
     private final Map<RaftPeerId, Peer> peers = new ConcurrentHashMap<>();
 
-    SilentPeers(int roundsOfPatience) {
-        this.roundsOfPatience = roundsOfPatience;
+    SilentPeers(int timeoutRounds) {
+        this.timeoutRounds = timeoutRounds;
     }
 
     void sent(RaftPeerId peer, Kind kind) {
@@ -118,8 +118,8 @@ final class SilentPeers {
         private boolean isOverdue(Kind kind) {
             long wait = waits[kind.ordinal()];
             return switch (kind) {
-                case HEARTBEATS, NOTIFICATIONS -> wait > roundsOfPatience;
-                case ENTRIES -> wait > (long) roundsOfPatience * backoff;
+                case HEARTBEATS, NOTIFICATIONS -> wait > timeoutRounds;
+                case ENTRIES -> wait > (long) timeoutRounds * backoff;
                 case VOTES -> wait > VOTING_ROUNDS && askedForVote;
             };
         }

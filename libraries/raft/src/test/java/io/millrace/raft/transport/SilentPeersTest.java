@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SilentPeersTest {
     private static final RaftPeerId PEER = RaftPeerId.valueOf("n1");
     private static final RaftPeerId OTHER = RaftPeerId.valueOf("n2");
-    private static final int PATIENCE = 6;
+    private static final int TIMEOUT_ROUNDS = 6;
 
-    private final SilentPeers silent = new SilentPeers(PATIENCE);
+    private final SilentPeers silent = new SilentPeers(TIMEOUT_ROUNDS);
 
     /** Returns how many whole rounds the peer is given, while its other connection and another peer respond. */
     private int roundsUntilReplaced(Kind unanswered) {
@@ -49,7 +49,7 @@ class SilentPeersTest {
 
         silent.responded(PEER, Kind.ENTRIES);
 
-        assertThat(roundsUntilReplaced(Kind.ENTRIES)).isEqualTo(PATIENCE);
+        assertThat(roundsUntilReplaced(Kind.ENTRIES)).isEqualTo(TIMEOUT_ROUNDS);
     }
 
     @Test
