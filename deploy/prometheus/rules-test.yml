@@ -766,6 +766,26 @@ tests:
             exp_annotations:
               summary: "consumer group g is 10m 0s behind"
               runbook: docs/operate/alerts.md#millracegroupbehind
+  - name: MillraceGroupFailing
+    interval: 15s
+    input_series:
+      - series: 'millrace_consumer_group_leases_failing{group="g",instance="a"}'
+        values: '2x10 0 2x30'
+      - series: 'millrace_consumer_group_leases_failing{group="recovered",instance="a"}'
+        values: '1x8 0x32'
+      - series: 'millrace_consumer_group_leases_failing{group="delivery.archive",instance="a"}'
+        values: '1x40'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MillraceGroupFailing
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: MillraceGroupFailing
+        exp_alerts:
+          - exp_labels: {severity: page, group: g}
+            exp_annotations:
+              summary: "consumer group g cannot process 2 of its shards"
+              runbook: docs/operate/alerts.md#millracegroupfailing
   - name: MillraceGroupNeverCommitted
     interval: 15s
     input_series:

@@ -204,6 +204,14 @@ groups:
         annotations:
           summary: "consumer group {{ $labels.group }} is {{ $value | humanizeDuration }} behind"
           runbook: docs/operate/alerts.md#millracegroupbehind
+      # Deliveries and functions have alerts of their own. A shard that moves to another worker is briefly not failing.
+      - alert: MillraceGroupFailing
+        expr: max by (group) (max_over_time(millrace_consumer_group_leases_failing{group!~"(delivery|function)[.].+"}[1m])) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "consumer group {{ $labels.group }} cannot process {{ $value }} of its shards"
+          runbook: docs/operate/alerts.md#millracegroupfailing
       # Kafka's console consumer invents a group and never commits.
       - alert: MillraceGroupNeverCommitted
         expr: max by (group) (millrace_consumer_group_uncommitted_topics{group!~"console-consumer-[0-9]+"}) > 0

@@ -68,7 +68,8 @@ function Shards({ group }) {
       {group.shards.length ? (
         <Table label="Lag of each shard" head={[...(several ? ['Stream'] : []), 'Shard', 'State', '->Unread records', '>Lag', '-Worker', 'Details']}>
           {group.shards.map((shard) => {
-            const [level, state] = LEASES[shard.state] ?? ['', ''];
+            const { failure } = shard;
+            const [level, state] = failure ? ['bad', failure.retrying ? 'retrying' : 'stopped'] : (LEASES[shard.state] ?? ['', '']);
             return (
               <tr key={`${shard.stream} ${shard.shard}`}>
                 {several && (
@@ -81,7 +82,10 @@ function Shards({ group }) {
                 <td class="number extra">{shard.records === undefined ? '–' : count(shard.records)}</td>
                 <td class="number">{shard.millis === undefined ? '–' : <Behind millis={shard.millis} />}</td>
                 <td class="mono extra">{shard.worker}</td>
-                <td class="why">{shard.why?.replace(/, at sequence number \d+/, '')}</td>
+                <td class="why">
+                  {shard.why?.replace(/, at sequence number \d+/, '').replace(/(record| from) \d{20,}/, (_, noun) => (noun === 'record' ? 'a record' : ''))}{' '}
+                  {failure?.sequenceNumber && <a href={streamPath(shard.stream, `/records?${new URLSearchParams({ start: 'sequence', sequence: failure.sequenceNumber })}`)}>Show the record</a>}
+                </td>
               </tr>
             );
           })}

@@ -85,6 +85,7 @@ export function GroupRows({ groups, withStreams }) {
 
 export function GroupState({ group }) {
   if (group.state === 'GROUP_STOPPED') return <State level="warn">stopped</State>;
+  if (group.failing) return <State level="bad">{plural(group.failing, 'shard')} failing</State>;
   if (group.unheld) return <State level="bad">{plural(group.unheld, 'shard')} unread</State>;
   return group.state === 'GROUP_STABLE' ? (
     <State level="good">{plural(group.workers, 'worker')}</State>

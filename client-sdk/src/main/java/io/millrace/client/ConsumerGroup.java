@@ -19,6 +19,7 @@ import java.util.function.Consumer;
  * <pre>{@code
  * try (ConsumerGroup group = client.consumerGroup("billing")
  *         .stream("orders", StartPosition.trimHorizon())
+ *         .onFailure(FailurePolicy.retry())
  *         .start(record -> bill(record.partitionKey(), record.data()))) {
  *     group.awaitEnd();
  * }
@@ -34,6 +35,16 @@ public interface ConsumerGroup extends AutoCloseable {
 
     /** {@return the shards that this worker currently holds, sorted by stream and shard number} */
     List<HeldShard> shards();
+
+    /**
+     * Returns what keeps this worker from processing records, for use in a health check. It does not block. A record that
+     * still has attempts left is no problem, and neither is a processor that is merely slow; {@link #shards} has the lag.
+     *
+     * @return the problems, or an empty list if the worker is healthy
+     */
+    default List<Problem> problems() {
+        throw new UnsupportedOperationException("this worker cannot report its problems");
+    }
 
     /** {@return {@code true} until the worker leaves the group because it was closed or rejected by the servers} */
     boolean isRunning();
@@ -59,10 +70,11 @@ public interface ConsumerGroup extends AutoCloseable {
      *
      * @param stream the name of the stream
      * @param shardId the ID of the shard
-     * @param failure the failure that stopped the shard (see {@link FailurePolicy.Action#STOP}), or empty if the shard
-     *     is being processed
+     * @param failure the failure that has stopped the shard, or that is being retried beyond the attempts of the
+     *     {@link FailurePolicy}; empty if the shard is being processed
      * @param processedRecords the number of records processed since the worker acquired the shard
-     * @param millisBehindLatest the most recently reported lag behind the tip of the shard, in milliseconds
+     * @param millisBehindLatest the age of the oldest unprocessed record in milliseconds, and at least the duration of
+     *     the failure; 0 only if the shard is known to have no unprocessed record
      */
     record HeldShard(
             String stream,
@@ -70,6 +82,34 @@ public interface ConsumerGroup extends AutoCloseable {
             Optional<Throwable> failure,
             long processedRecords,
             long millisBehindLatest) {}
+
+    /**
+     * Something that keeps a worker from processing records.
+     *
+     * @param kind what is affected, and whether it recovers by itself
+     * @param description a sentence for people, which never quotes a record or the message of a processor's exception
+     * @param cause the latest exception, if there is one
+     */
+    record Problem(Kind kind, String description, Optional<Throwable> cause) {
+
+        /** The kinds of problems. */
+        public enum Kind {
+            /** A shard cannot be read or processed, and is being retried. */
+            SHARD_FAILING,
+            /** A shard has stopped, and stays stopped until the worker is restarted. */
+            SHARD_STOPPED,
+            /** The coordinator has not answered for the failover time. The worker keeps trying to join again. */
+            NO_SESSION,
+            /** The worker was closed, or rejected by the servers, and does not join again. */
+            WORKER_ENDED
+        }
+
+        /** Returns the description. */
+        @Override
+        public String toString() {
+            return description;
+        }
+    }
 
     /** Configures a worker. Every setting except the streams has a default. This class is not thread-safe. */
     final class Builder {
@@ -242,7 +282,8 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Sets how records that fail processing are handled. The default is {@link FailurePolicy#stop()}.
+         * Sets how records that fail processing are handled. The default is {@link FailurePolicy#stop()}, but most services
+         * want {@link FailurePolicy#retry()}.
          *
          * @param policy the number of attempts, the backoff, and the action after the last attempt
          * @return this builder
@@ -254,7 +295,8 @@ public interface ConsumerGroup extends AutoCloseable {
 
         /**
          * Sets a callback that is invoked for each shard that stops because of a failed record (see
-         * {@link FailurePolicy.Action#STOP}). The callback must not block. The worker also logs the failure.
+         * {@link FailurePolicy.Action#STOP}), or that begins to be {@linkplain FailurePolicy#retry() retried} without end.
+         * The callback must not block. The worker also logs the failure.
          *
          * @param callback the callback, which receives the shard and its failure
          * @return this builder

@@ -3,6 +3,7 @@ package io.millrace.client;
 import io.millrace.common.error.ExponentialBackoff;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Determines how a consumer group handles a record whose processing throws an exception. The group retries the record
@@ -10,16 +11,22 @@ import java.util.Optional;
  * retries, other shards continue, as do records with other keys in the same shard if the group processes keys in
  * parallel.
  *
- * <p>Instances are immutable. Start with {@link #stop()}, {@link #park(String)} or {@link #skip()}.
+ * <p>Instances are immutable. Start with {@link #retry()}, {@link #stop()}, {@link #park(String)} or {@link #skip()}.
  *
  * @param action the action to take after the last attempt
  * @param deadLetterStream the stream in which records are parked; present only with {@link Action#PARK}
  * @param attempts the total number of attempts per record, at least 1
  * @param firstPause the delay before the second attempt, which doubles for each further attempt
  * @param longestPause the maximum delay between attempts
+ * @param filter the exceptions to which the action applies (see {@link #onlyFor}), or empty for all
  */
 public record FailurePolicy(
-        Action action, Optional<String> deadLetterStream, int attempts, Duration firstPause, Duration longestPause) {
+        Action action,
+        Optional<String> deadLetterStream,
+        int attempts,
+        Duration firstPause,
+        Duration longestPause,
+        Optional<Predicate<Throwable>> filter) {
 
     /** The action to take after the last attempt fails. */
     public enum Action {
@@ -30,7 +37,9 @@ public record FailurePolicy(
         /** The record is written to a dead-letter stream as a {@link DeadLetter}, and the shard continues. */
         PARK,
         /** The record is counted and logged, and the shard continues. */
-        SKIP
+        SKIP,
+        /** The shard is reported as failing, and is retried until it succeeds. See {@link FailurePolicy#retry()}. */
+        RETRY
     }
 
     /**
@@ -41,6 +50,7 @@ public record FailurePolicy(
      * @param attempts the total number of attempts per record, at least 1
      * @param firstPause the delay before the second attempt, which doubles for each further attempt
      * @param longestPause the maximum delay between attempts
+     * @param filter the exceptions to which the action applies, or empty for all
      * @throws IllegalArgumentException if a value is out of range; the message names the value
      */
     public FailurePolicy {
@@ -55,6 +65,42 @@ public record FailurePolicy(
         if (deadLetterStream.isPresent() != (action == Action.PARK)) {
             throw new IllegalArgumentException("a dead-letter stream is required with PARK and not allowed otherwise");
         }
+    }
+
+    /**
+     * Creates a policy whose action applies to all exceptions.
+     *
+     * @param action the action to take after the last attempt
+     * @param deadLetterStream the stream in which records are parked; present only with {@link Action#PARK}
+     * @param attempts the total number of attempts per record, at least 1
+     * @param firstPause the delay before the second attempt, which doubles for each further attempt
+     * @param longestPause the maximum delay between attempts
+     * @throws IllegalArgumentException if a value is out of range; the message names the value
+     */
+    public FailurePolicy(
+            Action action,
+            Optional<String> deadLetterStream,
+            int attempts,
+            Duration firstPause,
+            Duration longestPause) {
+        this(action, deadLetterStream, attempts, firstPause, longestPause, Optional.empty());
+    }
+
+    /**
+     * Returns a policy that never gives up, so that a shard recovers by itself after an outage. After five attempts, the
+     * shard is reported as failing, and the pauses keep doubling up to 30 seconds.
+     *
+     * <p>A {@link RecordProcessor} then receives the failed record again. A {@link ShardProcessor} may hold a broken
+     * connection, so it is replaced: it receives {@code handOver}, and a new processor resumes after the checkpoint,
+     * possibly on another worker. That also happens if {@code started} or {@code shardEnded} throws. An {@link Error}
+     * stops the shard, as with every policy.
+     *
+     * @return the policy
+     */
+    public static FailurePolicy retry() {
+        FailurePolicy base = stop();
+        return new FailurePolicy(
+                Action.RETRY, Optional.empty(), base.attempts, base.firstPause, Duration.ofSeconds(30));
     }
 
     /** {@return the default policy, which makes five attempts within about 1.5 seconds and then stops the shard} */
@@ -81,13 +127,26 @@ public record FailurePolicy(
     }
 
     /**
+     * Returns a copy of this policy whose action applies only to some exceptions. All other failures, including a failure
+     * to park a record, are handled as by {@link #retry()}, with the pauses of this policy. This keeps an outage from
+     * parking or skipping good records.
+     *
+     * @param isBadRecord receives the exception exactly as it was thrown. If it throws too, the record is retried.
+     * @return the modified copy
+     */
+    public FailurePolicy onlyFor(Predicate<Throwable> isBadRecord) {
+        return new FailurePolicy(
+                action, deadLetterStream, attempts, firstPause, longestPause, Optional.of(isBadRecord));
+    }
+
+    /**
      * Returns a copy of this policy with the given number of attempts.
      *
      * @param count the total number of attempts per record, at least 1
      * @return the modified copy
      */
     public FailurePolicy withAttempts(int count) {
-        return new FailurePolicy(action, deadLetterStream, count, firstPause, longestPause);
+        return new FailurePolicy(action, deadLetterStream, count, firstPause, longestPause, filter);
     }
 
     /**
@@ -98,7 +157,7 @@ public record FailurePolicy(
      * @return the modified copy
      */
     public FailurePolicy withPauses(Duration first, Duration longest) {
-        return new FailurePolicy(action, deadLetterStream, attempts, first, longest);
+        return new FailurePolicy(action, deadLetterStream, attempts, first, longest, filter);
     }
 
     /**

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param leases the leases, sorted by stream and shard; empty in listings
  * @param kafkaProtocol {@code classic}, {@code consumer} or {@code share} for a Kafka group, whose members appear as workers; empty for
  *     other groups
+ * @param failingLeases the number of shards whose workers report a failure, which {@link GroupAdmin#explainGroup} describes
  */
 public record GroupDescription(
         String name,
@@ -36,7 +37,8 @@ public record GroupDescription(
         Duration drain,
         List<Worker> workers,
         List<Lease> leases,
-        Optional<String> kafkaProtocol) {
+        Optional<String> kafkaProtocol,
+        int failingLeases) {
 
     /**
      * Creates a description, copying the map and the lists.
@@ -54,11 +56,58 @@ public record GroupDescription(
      * @param workers the workers, sorted by ID; empty in listings
      * @param leases the leases, sorted by stream and shard; empty in listings
      * @param kafkaProtocol the protocol of a Kafka group; empty for other groups
+     * @param failingLeases the number of shards whose workers report a failure
      */
     public GroupDescription {
         streams = Map.copyOf(streams);
         workers = List.copyOf(workers);
         leases = List.copyOf(leases);
+    }
+
+    /**
+     * Creates the description of a group without failures.
+     *
+     * @param name the name of the group
+     * @param state the state of the group
+     * @param workerCount the number of workers that have a session
+     * @param heldLeases the number of leases that are held
+     * @param unheldLeases the number of shards that are ready to be read but are not held by any worker
+     * @param created the time at which the first worker joined
+     * @param streams the start position of the group in each stream, by stream name; the positions are empty in
+     *     listings
+     * @param failover how long a worker may go without a heartbeat before it is considered dead; zero in listings
+     * @param drain how long a worker may keep a revoked lease; zero in listings
+     * @param workers the workers, sorted by ID; empty in listings
+     * @param leases the leases, sorted by stream and shard; empty in listings
+     * @param kafkaProtocol the protocol of a Kafka group; empty for other groups
+     */
+    public GroupDescription(
+            String name,
+            State state,
+            int workerCount,
+            int heldLeases,
+            int unheldLeases,
+            Instant created,
+            Map<String, Optional<StartPosition>> streams,
+            Duration failover,
+            Duration drain,
+            List<Worker> workers,
+            List<Lease> leases,
+            Optional<String> kafkaProtocol) {
+        this(
+                name,
+                state,
+                workerCount,
+                heldLeases,
+                unheldLeases,
+                created,
+                streams,
+                failover,
+                drain,
+                workers,
+                leases,
+                kafkaProtocol,
+                0);
     }
 
     /**

@@ -113,7 +113,7 @@ public interface ShardProcessor {
      *
      * @param stream the name of the stream
      * @param shardId the ID of the shard
-     * @throws Exception if the processor cannot start; the shard then stops, as with {@link FailurePolicy.Action#STOP}
+     * @throws Exception if the processor cannot start; the shard then stops, or restarts with {@link FailurePolicy#retry()}
      */
     default void started(String stream, String shardId) throws Exception {}
 
@@ -149,8 +149,8 @@ public interface ShardProcessor {
      * {@link ConsumerGroup.Builder#manualCheckpoints} and records lie beyond the last checkpoint.
      *
      * @param checkpointer the checkpointer for storing progress
-     * @throws Exception if the processor cannot finish; the shard then remains incomplete and stops, as with
-     *     {@link FailurePolicy.Action#STOP}
+     * @throws Exception if the processor cannot finish; the shard then remains incomplete, and stops or restarts as in
+     *     {@link #started(String, String)}
      */
     default void shardEnded(Checkpointer checkpointer) throws Exception {
         if (checkpointer instanceof HeldRecords held && held.mayHoldRecords()) {

@@ -84,6 +84,11 @@ final class GroupMetrics extends Collector {
                 it -> it.view().unheldLeases()));
         samples.add(gauge(
                 now,
+                "leases_failing",
+                "Shards that a worker reports it cannot read or process.",
+                it -> it.view().failingLeases()));
+        samples.add(gauge(
+                now,
                 "lag_records",
                 "Records after the checkpoints, summed over all shards.",
                 it -> it.lag().records()));

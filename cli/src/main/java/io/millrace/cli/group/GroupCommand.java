@@ -77,21 +77,30 @@ public final class GroupCommand {
 
     @Command(
             name = "explain",
-            description = "Explain for each shard why a worker holds its lease, or why none does.",
+            description =
+                    "Explain for each shard which worker holds its lease and whether it fails, or why none holds it.",
             footer = {"", "Examples:", "  millrace group explain billing", "  millrace group explain billing --unheld"})
     int explain(
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
             @Mixin GroupArgument group,
             @Option(names = "--unheld", description = "Show only shards that should be read but that no worker holds.")
-                    boolean unheld)
+                    boolean unheld,
+            @Option(
+                            names = "--failing",
+                            description =
+                                    "Show only shards that their workers cannot read or process. With --unheld, show both kinds.")
+                    boolean failing)
             throws IOException {
         return connection.run(cluster -> {
             List<ShardExplanation> shards = cluster.groups().explainGroup(group.name()).stream()
-                    .filter(shard -> !unheld || GroupViews.isUnheld(shard))
+                    .filter(shard -> (!unheld && !failing)
+                            || (unheld && GroupViews.isUnheld(shard))
+                            || (failing && shard.failure().isPresent()))
                     .toList();
             if (shards.isEmpty()) {
-                connection.remark(unheld ? "Every readable shard is held by a worker." : "The group reads no shards.");
+                String none = unheld ? "Every readable shard is held by a worker." : "The group reads no shards.";
+                connection.remark(failing ? (unheld ? none + " " : "") + "No worker reports a failure." : none);
             }
             return output.print(
                     shards.stream().map(GroupViews::json).toList(),

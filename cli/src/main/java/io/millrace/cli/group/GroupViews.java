@@ -36,6 +36,10 @@ final class GroupViews {
                 : first;
     }
 
+    private static String state(GroupDescription group) {
+        return group.failingLeases() > 0 ? "FAILING" : group.state().name();
+    }
+
     static List<String> table(List<GroupDescription> groups) {
         boolean withKind =
                 groups.stream().anyMatch(group -> group.kafkaProtocol().isPresent());
@@ -47,7 +51,7 @@ final class GroupViews {
         for (GroupDescription group : groups) {
             List<String> cells = new ArrayList<>(List.of(
                     group.name(),
-                    group.state().name(),
+                    state(group),
                     Human.count(group.workerCount()),
                     Human.count(group.heldLeases()),
                     Human.count(group.unheldLeases()),
@@ -65,7 +69,7 @@ final class GroupViews {
     /** Shows the partitions of a Kafka group in place of its shards. */
     static List<String> page(GroupDescription group, List<GroupPartition> partitions) {
         List<String> page = new ArrayList<>();
-        String since = group.name() + ", " + group.state() + ", since " + Times.of(group.created());
+        String since = group.name() + ", " + state(group) + ", since " + Times.of(group.created());
         page.add(group.kafkaProtocol()
                 .map(protocol -> "Kafka group " + since + ", " + protocol + " protocol")
                 .orElse("group " + since + ", failover " + Human.duration(group.failover()) + ", drain "
@@ -76,6 +80,10 @@ final class GroupViews {
             new TreeMap<>(group.streams())
                     .forEach((stream, start) -> page.add("reads " + stream
                             + start.map(it -> " from " + words(it)).orElse("")));
+        }
+        if (group.failingLeases() > 0) {
+            page.add("cannot process " + Human.count(group.failingLeases(), "shard")
+                    + "; to see why, run: millrace group explain " + group.name() + " --failing");
         }
         page.add("");
         Table workers = Table.of("WORKER", "HOST", ">LEASES", ">HEARD", "SESSION");
@@ -168,6 +176,7 @@ final class GroupViews {
         json.put("workerCount", group.workerCount());
         json.put("heldLeases", group.heldLeases());
         json.put("unheldLeases", group.unheldLeases());
+        json.put("failingLeases", group.failingLeases());
         json.put("created", group.created().toString());
         Map<String, Object> streams = Json.object();
         new TreeMap<>(group.streams())
@@ -245,6 +254,16 @@ final class GroupViews {
         json.put("state", shard.state());
         json.put("worker", shard.worker().orElse(""));
         json.put("reason", shard.reason());
+        shard.failure().ifPresent(failure -> json.put("failure", json(failure)));
+        return json;
+    }
+
+    private static Map<String, Object> json(ShardExplanation.Failure failure) {
+        Map<String, Object> json = Json.object();
+        json.put("sequenceNumber", failure.sequenceNumber().orElse(""));
+        json.put("exceptionClass", failure.exceptionClass());
+        json.put("since", failure.since().toString());
+        json.put("retried", failure.isRetried());
         return json;
     }
 }

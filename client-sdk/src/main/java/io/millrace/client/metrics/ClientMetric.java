@@ -30,14 +30,14 @@ public enum ClientMetric {
     GROUP_STOPPED_SHARDS(
             Kind.GAUGE,
             "millrace_group_stopped_shards",
-            "Shards whose processing has stopped after failures.",
+            "Shards whose processing has stopped after failures, or is being retried without end.",
             "group",
             "stream"),
     /** The most recently reported lag behind the tip of a shard. */
     GROUP_LAG_SECONDS(
             Kind.GAUGE,
             "millrace_group_lag_seconds",
-            "How far reading is behind the shard's tip.",
+            "Age of the oldest unprocessed record.",
             "group",
             "stream",
             "shard"),

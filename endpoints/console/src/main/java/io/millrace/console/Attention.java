@@ -90,7 +90,7 @@ final class Attention {
                                         + 2 * stream.getOpenShardCount()));
     }
 
-    /** Shards that nobody reads, and groups that are long behind. */
+    /** Shards that fail or that nobody reads, and groups that are long behind. */
     static Optional<Finding> ofGroup(GroupSummary group, Snapshot.Lag lag) {
         String name = group.getGroupName();
         // The name of a Kafka group may contain any character.
@@ -104,6 +104,12 @@ final class Attention {
                             "Consumer group " + name + " has no workers and " + lag.records() + " records to read.",
                             page,
                             "group describe " + word));
+        }
+        if (group.getFailingLeaseCount() > 0) {
+            return Optional.of(new Finding(
+                    "Consumer group " + name + " cannot process " + group.getFailingLeaseCount() + " of its shards.",
+                    page,
+                    "group explain " + word + " --failing"));
         }
         if (group.getUnheldLeaseCount() > 0) {
             return Optional.of(new Finding(

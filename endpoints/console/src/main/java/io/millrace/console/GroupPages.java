@@ -13,6 +13,7 @@ import io.millrace.proto.api.v1.GroupState;
 import io.millrace.proto.api.v1.GroupStream;
 import io.millrace.proto.api.v1.GroupSummary;
 import io.millrace.proto.api.v1.GroupWorker;
+import io.millrace.proto.api.v1.LeaseFailure;
 import io.millrace.proto.api.v1.LeaseState;
 import io.millrace.proto.api.v1.ShardExplanation;
 import io.millrace.proto.api.v1.ShardLag;
@@ -60,7 +61,8 @@ final class GroupPages {
                 .put("kafkaProtocol", group.getKafkaProtocol())
                 .put("workers", group.getWorkerCount())
                 .put("held", group.getHeldLeaseCount())
-                .put("unheld", group.getUnheldLeaseCount());
+                .put("unheld", group.getUnheldLeaseCount())
+                .put("failing", group.getFailingLeaseCount());
         json.set("streams", Json.texts(group.getStreamNamesList()));
         visible.lag(group.getGroupName()).ifPresent(lag -> json.set("lag", lag(lag)));
         return json;
@@ -80,6 +82,10 @@ final class GroupPages {
 
         long millis() {
             return lag.map(ShardLag::getMillisBehind).orElse(0L);
+        }
+
+        Optional<LeaseFailure> failure() {
+            return why.filter(ShardExplanation::hasFailure).map(ShardExplanation::getFailure);
         }
 
         boolean isOver() {
@@ -163,7 +169,7 @@ final class GroupPages {
         return json;
     }
 
-    /** Shards that are still read, the one that is furthest behind first. */
+    /** Shards that are still read, the failing ones first, and then those that are furthest behind. */
     private static List<Row> rows(Optional<GroupLagResponse> lag, Optional<ExplainGroupResponse> why) {
         Map<String, ShardLag> lags = lag.map(GroupLagResponse::getShardsList).orElse(List.of()).stream()
                 .collect(Collectors.toMap(
@@ -175,7 +181,9 @@ final class GroupPages {
                                 Optional.of(shard)))
                 : lags.values().stream().map(shard -> new Row(Optional.of(shard), Optional.empty()));
         return rows.filter(row -> !row.isOver())
-                .sorted(Comparator.comparingLong(Row::millis).reversed())
+                .sorted(Comparator.comparing((Row row) -> row.failure().isPresent())
+                        .thenComparingLong(Row::millis)
+                        .reversed())
                 .toList();
     }
 
@@ -203,6 +211,10 @@ final class GroupPages {
                         .put("worker", shard.getWorkerId())
                         .put("state", shard.getState().name())
                         .put("why", shard.getReason()));
+        row.failure()
+                .ifPresent(failure -> json.putObject("failure")
+                        .put("sequenceNumber", failure.getSequenceNumber())
+                        .put("retrying", failure.getRetrying()));
         row.lag().ifPresent(shard -> {
             json.put("stream", shard.getStreamName())
                     .put("shard", shard.getShardId())

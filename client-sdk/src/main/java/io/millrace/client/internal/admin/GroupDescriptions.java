@@ -10,7 +10,9 @@ import io.millrace.proto.api.v1.GroupLagResponse;
 import io.millrace.proto.api.v1.GroupState;
 import io.millrace.proto.api.v1.GroupSummary;
 import io.millrace.proto.api.v1.LeaseDescription;
+import io.millrace.proto.api.v1.LeaseFailure;
 import io.millrace.proto.api.v1.LeasePosition;
+import io.millrace.proto.api.v1.LeaseState;
 import io.millrace.proto.api.v1.ShardLag;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
@@ -71,7 +73,8 @@ final class GroupDescriptions {
                                 worker.getConnected()))
                         .toList(),
                 group.getLeasesList().stream().map(GroupDescriptions::lease).toList(),
-                Optional.of(summary.getKafkaProtocol()).filter(protocol -> !protocol.isEmpty()));
+                Optional.of(summary.getKafkaProtocol()).filter(protocol -> !protocol.isEmpty()),
+                summary.getFailingLeaseCount());
     }
 
     private static GroupDescription.State state(GroupState state) {
@@ -165,13 +168,22 @@ final class GroupDescriptions {
     }
 
     static ShardExplanation explanation(io.millrace.proto.api.v1.ShardExplanation shard) {
-        String state = shard.getState().name();
+        LeaseFailure failure = shard.getFailure();
+        String state = shard.hasFailure() && shard.getState() == LeaseState.LEASE_HELD
+                ? "FAILING"
+                : shard.getState().name();
         return new ShardExplanation(
                 shard.getStreamName(),
                 named(shard.getShardId()),
                 state.startsWith(STATE_PREFIX) ? state.substring(STATE_PREFIX.length()) : state,
                 named(shard.getWorkerId()),
-                shard.getReason());
+                shard.getReason(),
+                Optional.of(new ShardExplanation.Failure(
+                                named(failure.getSequenceNumber()),
+                                failure.getExceptionClass(),
+                                Instant.ofEpochMilli(failure.getSinceMillis()),
+                                failure.getRetrying()))
+                        .filter(reported -> shard.hasFailure()));
     }
 
     private static Optional<String> named(String text) {

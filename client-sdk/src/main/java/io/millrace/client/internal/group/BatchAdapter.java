@@ -51,6 +51,11 @@ final class BatchAdapter implements ProcessorAdapter {
     }
 
     @Override
+    public boolean isPerLease() {
+        return true;
+    }
+
+    @Override
     public void started() throws Exception {
         ShardProcessor processor = factory.create();
         made = processor;

@@ -72,6 +72,11 @@ final class CoordinatorSession extends StreamingCall<WorkerMessage, CoordinatorM
 
     @Override
     public void onNext(CoordinatorMessage message) {
+        long serverMillis = Math.max(
+                message.getJoined().getServerMillis(), message.getHeartbeatAck().getServerMillis());
+        if (serverMillis > 0) {
+            events.accept(new WorkerEvent.ServerTime(serverMillis));
+        }
         GroupMessages.events(number, joinSentAt, message).forEach(events);
     }
 

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -156,7 +157,7 @@ public final class GroupWorker implements ConsumerGroup {
                     checkServers();
                 }
             }
-        } catch (InterruptedException | RuntimeException e) {
+        } catch (InterruptedException | RuntimeException | Error e) {
             LOG.error("The worker {} of group {} has failed", identity.id(), settings.application(), e);
             finish(Optional.of(new MillraceException(ErrorCode.INTERNAL, "the worker has failed: " + e, e)));
         }
@@ -167,6 +168,10 @@ public final class GroupWorker implements ConsumerGroup {
             if (event instanceof WorkerEvent.SessionEnded over) {
                 lastEnd = String.valueOf(over.cause().getMessage());
                 LOG.debug("Session of {} in {} ended: {}", identity.id(), settings.application(), over);
+            } else if (event instanceof WorkerEvent.Joined) {
+                shards.reportAgain();
+            } else if (event instanceof WorkerEvent.ServerTime time) {
+                gate.serverMillis(time.millis());
             } else if (event instanceof WorkerEvent.CheckpointAnswered answer) {
                 stored(answer);
             } else if (event instanceof WorkerEvent.Committed committed) {
@@ -238,12 +243,15 @@ public final class GroupWorker implements ConsumerGroup {
     }
 
     private void finish(Optional<MillraceException> failure) {
-        shards.abandon();
-        gate.actUntil(0);
-        link.cancel();
-        shardParts.pendingCheckpoints().close();
-        parts.close();
-        failure.ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null));
+        try {
+            gate.actUntil(0);
+            link.cancel();
+            shardParts.pendingCheckpoints().close();
+            shards.abandon();
+            parts.close();
+        } finally {
+            failure.ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null));
+        }
     }
 
     // ---- any thread
@@ -260,10 +268,36 @@ public final class GroupWorker implements ConsumerGroup {
 
     @Override
     public List<HeldShard> shards() {
+        return sortedShards().map(ShardConsumer::held).toList();
+    }
+
+    private Stream<ShardConsumer> sortedShards() {
         return shards.all().stream()
                 .sorted(Comparator.comparing((ShardConsumer shard) -> shard.lease().stream())
-                        .thenComparing(shard -> shard.lease().shardNumber()))
-                .map(ShardConsumer::held)
+                        .thenComparing(shard -> shard.lease().shardNumber()));
+    }
+
+    @Override
+    public List<Problem> problems() {
+        String worker = "Worker " + identity.id() + " of group " + settings.application();
+        if (!isRunning()) {
+            Optional<Throwable> cause = ended.handle((done, failure) -> Optional.ofNullable(failure))
+                    .getNow(Optional.empty());
+            String why = cause.map(failure -> ": " + failure.getMessage()).orElse(", because it was closed.");
+            return List.of(new Problem(Problem.Kind.WORKER_ENDED, worker + " has ended" + why, cause));
+        }
+        if (!gate.isOpen()) {
+            return List.of(new Problem(
+                    Problem.Kind.NO_SESSION,
+                    worker + " cannot reach the coordinator, and processes nothing. The last error was: " + lastEnd,
+                    Optional.empty()));
+        }
+        return sortedShards()
+                .flatMap(shard -> shard.problem().stream()
+                        .map(failure -> new Problem(
+                                failure.isRetried() ? Problem.Kind.SHARD_FAILING : Problem.Kind.SHARD_STOPPED,
+                                failure.describe(shard.lease()),
+                                Optional.of(failure.cause()))))
                 .toList();
     }
 

@@ -5,6 +5,7 @@ import io.millrace.client.internal.lease.Lease;
 import io.millrace.client.internal.lease.Position;
 import io.millrace.client.internal.lease.WorkerCommand;
 import io.millrace.proto.api.v1.LeaseProgress;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -24,10 +25,17 @@ final class LeasedShards {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeasedShards.class);
 
+    /** A shard that restarts comes back at once, unless another worker gets it. */
+    private static final Duration FAILURE_MEMORY = Duration.ofMinutes(1);
+
+    /** The failure of a lease that has ended, and the monotonic time until which the next lease continues it. */
+    private record EarlierFailure(ShardFailure failure, long untilNanos) {}
+
     private final Function<Lease, ShardParts> parts;
     private final Map<FencingToken, ShardConsumer> shards = new ConcurrentHashMap<>();
     private final Map<FencingToken, ShardGauges> gauges = new HashMap<>();
     private final Map<Long, CompletableFuture<Void>> restingByShard = new HashMap<>();
+    private final Map<Long, EarlierFailure> failuresByShard = new HashMap<>();
     private final ProgressReports reports = new ProgressReports();
 
     /** @param parts what a shard works with */
@@ -58,6 +66,9 @@ final class LeasedShards {
     private void start(Lease lease) {
         ShardParts its = parts.apply(lease);
         ShardConsumer shard = new ShardConsumer(lease, its);
+        failuresByShard.values().removeIf(earlier -> its.gate().now() > earlier.untilNanos());
+        Optional.ofNullable(failuresByShard.remove(lease.token().shardUid()))
+                .ifPresent(earlier -> shard.inherit(earlier.failure()));
         shards.put(lease.token(), shard);
         CompletableFuture<Void> before = restingByShard.put(lease.token().shardUid(), shard.rested());
         shard.start(before == null ? CompletableFuture.completedFuture(null) : before);
@@ -66,9 +77,17 @@ final class LeasedShards {
     }
 
     private void forget(FencingToken lease) {
-        shards.remove(lease);
+        Optional.ofNullable(shards.remove(lease)).ifPresent(this::rememberFailure);
         reports.forget(lease);
         Optional.ofNullable(gauges.remove(lease)).ifPresent(ShardGauges::close);
+    }
+
+    private void rememberFailure(ShardConsumer shard) {
+        long until = parts.apply(shard.lease()).gate().now() + FAILURE_MEMORY.toNanos();
+        shard.problem()
+                .filter(ShardFailure::isRetried)
+                .ifPresent(
+                        failure -> failuresByShard.put(shard.token().shardUid(), new EarlierFailure(failure, until)));
     }
 
     Optional<ShardConsumer> find(FencingToken lease) {
@@ -90,6 +109,11 @@ final class LeasedShards {
     /** What has changed since this was asked last. */
     List<LeaseProgress> news() {
         return reports.since(shards.values());
+    }
+
+    /** Makes everything news again. */
+    void reportAgain() {
+        reports.forgetAll();
     }
 
     /** Stops all at once: the worker has no lease any more. */

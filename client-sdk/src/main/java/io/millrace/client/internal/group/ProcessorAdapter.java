@@ -27,6 +27,11 @@ interface ProcessorAdapter {
     /** Records and the position behind each of them. */
     record Given(List<ConsumerRecord> records, List<Position> positions) {}
 
+    /** Returns whether each lease gets a new processor of the application. */
+    default boolean isPerLease() {
+        return false;
+    }
+
     void started() throws Exception;
 
     void process(Given given) throws Exception;

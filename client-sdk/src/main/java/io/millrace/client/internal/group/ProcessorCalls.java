@@ -35,6 +35,10 @@ final class ProcessorCalls {
         this.envelope = parts.decryption().map(keys -> new Envelope(keys, lease.stream()));
     }
 
+    boolean isPerLease() {
+        return processor.isPerLease();
+    }
+
     /** What the application has thrown; null = nothing. */
     @Nullable Throwable started() {
         return thrown(processor::started);

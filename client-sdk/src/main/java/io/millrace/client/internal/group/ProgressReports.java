@@ -24,14 +24,20 @@ final class ProgressReports {
         return news;
     }
 
+    /** Reports every shard again, because a new session may be with another controller. */
+    void forgetAll() {
+        said.clear();
+    }
+
     void forget(FencingToken lease) {
         said.remove(lease);
     }
 
     private static LeaseProgress progress(ShardConsumer shard) {
         ShardCounters counters = shard.counters();
-        return LeaseProgress.newBuilder()
-                .setLease(GroupMessages.token(shard.token()))
+        LeaseProgress.Builder progress = LeaseProgress.newBuilder();
+        shard.problem().map(ShardFailure::toProto).ifPresent(progress::setFailure);
+        return progress.setLease(GroupMessages.token(shard.token()))
                 .setSequenceNumber(counters.lastGiven().map(Object::toString).orElse(""))
                 .setMillisBehindLatest(shard.millisBehind())
                 .setRecords(counters.records())

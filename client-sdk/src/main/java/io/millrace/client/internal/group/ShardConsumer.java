@@ -10,9 +10,11 @@ import io.millrace.client.internal.lease.WorkerEvent;
 import io.millrace.client.internal.read.ShardFeed;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKeyRange;
+import io.millrace.proto.api.v1.FailedStep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * <p>One lock guards all mutable state. The work is done by tasks on the thread pool. {@link #active} counts these
  * tasks, and the last one to finish checks whether the shard is finished. The application is never called with the lock
  * held. Neither are feeds, because they call this class while holding their own locks.
+ *
+ * <p>To restart after a failure, a shard releases its lease. The next lease brings the stored checkpoint and prepared
+ * range, and fences whatever the old processor still does.
  */
 final class ShardConsumer implements ShardFeed.Listener {
 
@@ -42,7 +47,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         RUNNING,
         /** Work in progress is being finished, after which the application may store a checkpoint. */
         DRAINING,
-        /** The application has failed permanently. */
+        /** The application has failed, and receives no more records under this lease. */
         STOPPED,
         /** Other workers may be processing the shard, so no more records are delivered. */
         ABORTED
@@ -63,7 +68,8 @@ final class ShardConsumer implements ShardFeed.Listener {
     private int checksWithoutMemory;
     private boolean distributing;
     private boolean finishing;
-    private @Nullable Throwable failure;
+    private boolean hasStopped;
+    private @Nullable ShardFailure failure;
 
     ShardConsumer(Lease lease, ShardParts parts) {
         this.lease = lease;
@@ -106,16 +112,48 @@ final class ShardConsumer implements ShardFeed.Listener {
         }
     }
 
-    /** Returns the failure that stopped the shard, if any. */
-    Optional<Throwable> failure() {
+    /** Returns what keeps the shard from making progress, if anything. */
+    Optional<ShardFailure> problem() {
         synchronized (lock) {
-            return Optional.ofNullable(failure);
+            return lastingFailure().filter(ShardFailure::isReported);
         }
     }
 
-    /** Returns the lag in milliseconds, which is at least 1 until a server reports that no records remain. */
+    /** Returns the exception of a shard that has stopped or is being retried, unless it is merely unreadable. */
+    Optional<Throwable> failure() {
+        return problem().filter(it -> !it.isRead()).map(ShardFailure::cause);
+    }
+
+    /** The caller must hold the lock. */
+    private Optional<ShardFailure> lastingFailure() {
+        if (failure != null && !hasStopped && failure.isOver(lanes.processed(), backlogMillis() == 0)) {
+            failure = null;
+        }
+        return Optional.ofNullable(failure);
+    }
+
+    /**
+     * Returns the age of the oldest unprocessed record in milliseconds. It is at least 1 until a server reports that no
+     * records remain. A failing shard may not even know its records, so it is at least as far behind as its failure is old.
+     */
     long millisBehind() {
-        return feed().map(ShardFeed::millisBehind).orElse(1L);
+        synchronized (lock) {
+            return Math.max(
+                    backlogMillis(),
+                    lastingFailure().map(it -> age(it.sinceMillis())).orElse(0L));
+        }
+    }
+
+    /** The caller must hold the lock. A feed returns its lag without a lock of its own. */
+    private long backlogMillis() {
+        OptionalLong arrival = lanes.isDone() ? intake.oldestArrival() : lanes.oldestArrival();
+        return arrival.isPresent()
+                ? age(arrival.getAsLong())
+                : intake.feed().map(ShardFeed::millisBehind).orElse(1L);
+    }
+
+    private long age(long millis) {
+        return Math.max(1, parts.gate().serverMillis() - millis);
     }
 
     /** Returns the state of the shard as it is reported to the application. */
@@ -140,6 +178,13 @@ final class ShardConsumer implements ShardFeed.Listener {
     }
 
     // ---- Commands from the worker
+
+    /** Continues the failure of the shard's previous lease, until this one gets past it. */
+    void inherit(ShardFailure earlier) {
+        synchronized (lock) {
+            failure = earlier;
+        }
+    }
 
     /**
      * Starts processing the shard once the application has finished with its earlier lease. The wait counts as a task, so
@@ -171,7 +216,7 @@ final class ShardConsumer implements ShardFeed.Listener {
                 leave();
             });
         } else {
-            stop(thrown);
+            stop(FailedStep.STEP_START, List.of(), thrown);
             leave();
         }
     }
@@ -212,8 +257,10 @@ final class ShardConsumer implements ShardFeed.Listener {
         closeFeed();
     }
 
-    /** Stops a shard that cannot be processed. It remains stopped until the group takes it back. */
-    private void stop(Throwable cause) {
+    /** Stops a shard that cannot be processed, until it restarts or the group takes it back. */
+    private void stop(FailedStep step, List<LaneRecord> items, Throwable cause) {
+        boolean restarts = rule.isRetried(cause);
+        ShardFailure noted;
         Optional<Position> processed;
         synchronized (lock) {
             if (state != State.RUNNING && state != State.DRAINING) {
@@ -221,7 +268,8 @@ final class ShardConsumer implements ShardFeed.Listener {
             }
             lanes.clear();
             intake.releaseMemory();
-            failure = cause;
+            noted = note(step, items, cause, restarts);
+            hasStopped = true;
             if (state == State.DRAINING) {
                 return; // the next holder retries the record
             }
@@ -230,13 +278,52 @@ final class ShardConsumer implements ShardFeed.Listener {
             processed = lanes.processed();
         }
         closeFeed();
-        LOG.error(
-                "Shard {}/{} is stalled, because its records cannot be processed",
-                lease.stream(),
-                lease.shardId(),
-                cause);
         parts.events().accept(new WorkerEvent.Stopped(token(), parts.storable(processed)));
-        parts.stopped().accept(held());
+        if (restarts) {
+            parts.timers().after(rule.pauseBeforeRestart(noted.times()), this::restart);
+        }
+        report(noted, cause);
+    }
+
+    private void restart() {
+        synchronized (lock) {
+            if (state == State.STOPPED) {
+                state = State.DRAINING;
+                finishIfIdle();
+            }
+        }
+    }
+
+    /** Notes an occurrence of a failure. The caller must hold the lock. */
+    private ShardFailure note(FailedStep step, List<LaneRecord> items, Throwable cause, boolean isRetried) {
+        ShardFailure occurrence = new ShardFailure(
+                step,
+                cause,
+                items.stream().findFirst().map(item -> item.record().sequenceNumber()),
+                items.size(),
+                lanes.processed(),
+                parts.gate().serverMillis(),
+                1,
+                isRetried);
+        ShardFailure noted =
+                lastingFailure().map(earlier -> earlier.followedBy(occurrence)).orElse(occurrence);
+        failure = noted;
+        return noted;
+    }
+
+    /** Logs a failure. The application is told when it begins, and when it becomes final. */
+    private void report(ShardFailure noted, Throwable cause) {
+        String problem = noted.describe(lease);
+        if (noted.isRetried() && noted.times() > 1) {
+            LOG.warn("{} The latest failure is {}", problem, String.valueOf(cause));
+            return;
+        }
+        LOG.error(noted.isRetried() ? "{}" : "{} To keep retrying instead, use FailurePolicy.retry().", problem, cause);
+        try {
+            parts.stopped().accept(held());
+        } catch (RuntimeException | Error e) {
+            LOG.warn("The callback for the failing shard {}/{} has failed too", lease.stream(), lease.shardId(), e);
+        }
     }
 
     // ---- Reading
@@ -325,6 +412,7 @@ final class ShardConsumer implements ShardFeed.Listener {
             if (state != State.RUNNING) {
                 return;
             }
+            var unused = note(FailedStep.STEP_READ, List.of(), cause, true);
         }
         LOG.warn("Cannot read {}/{}, trying again: {}", lease.stream(), lease.shardId(), cause.getMessage());
         parts.timers().after(FEED_PAUSE, this::reopenFeed);
@@ -361,7 +449,7 @@ final class ShardConsumer implements ShardFeed.Listener {
                 resumed = distribute(piece, piece.records());
             }
         } catch (RuntimeException | OutOfMemoryError e) { // a block that is malformed, or too large to decode
-            stop(e);
+            stop(FailedStep.STEP_DECODE, List.of(), e);
         }
         synchronized (lock) {
             distributing = false;
@@ -458,34 +546,48 @@ final class ShardConsumer implements ShardFeed.Listener {
     private void failed(KeyLane lane, List<LaneRecord> items, Throwable thrown) {
         counters.failed();
         int failures;
-        FailureRule.Step step;
         synchronized (lock) {
             failures = ++lane.failures;
-            step = rule.after(failures, items.size(), thrown);
-            if (step == FailureRule.Step.RETRY) {
-                retry(lane, failures);
-            } else if (step == FailureRule.Step.SPLIT) {
-                lane.split();
-            }
         }
-        switch (step) {
-            case STOP -> stop(thrown);
+        switch (rule.after(failures, items.size(), thrown)) {
+            case STOP -> stall(lane, items, thrown);
             case SKIP -> {
                 LOG.warn("Skipping record {} after {} attempts", items.get(0).record(), failures, thrown);
                 done(lane, items, Result.SKIPPED);
             }
             case PARK -> park(lane, items, failures, thrown);
-            case RETRY, SPLIT -> {
-                // The lane continues on its own.
+            case RETRY -> retry(lane);
+            case SPLIT -> {
+                synchronized (lock) {
+                    lane.split();
+                }
             }
         }
     }
 
-    private void retry(KeyLane lane, int failures) {
-        if (state == State.RUNNING) {
-            pause(lane, parts.failures().pauseAfter(failures));
-        } else {
-            lane.clear(); // the next holder retries the failed record
+    /** A restart would give a {@code RecordProcessor} nothing new, and would repeat the records of its other keys. */
+    private void stall(KeyLane lane, List<LaneRecord> items, Throwable thrown) {
+        if (processor.isPerLease() || !rule.isRetried(thrown)) {
+            stop(FailedStep.STEP_PROCESS, items, thrown);
+            return;
+        }
+        Optional<ShardFailure> noted;
+        synchronized (lock) {
+            noted = state == State.RUNNING
+                    ? Optional.of(note(FailedStep.STEP_PROCESS, items, thrown, true))
+                    : Optional.empty();
+        }
+        retry(lane);
+        noted.ifPresent(it -> report(it, thrown));
+    }
+
+    private void retry(KeyLane lane) {
+        synchronized (lock) {
+            if (state == State.RUNNING) {
+                pause(lane, rule.pauseAfter(lane.failures));
+            } else {
+                lane.clear(); // the next holder retries the failed record
+            }
         }
     }
 
@@ -506,7 +608,7 @@ final class ShardConsumer implements ShardFeed.Listener {
             parts.deadLetters().park(item.record(), failures, thrown);
         } catch (RuntimeException e) {
             e.addSuppressed(thrown);
-            stop(e); // a record is never skipped silently
+            stall(lane, items, e); // a record is never skipped silently
             return;
         }
         LOG.warn("Parked record {} after {} attempts", item.record(), failures, thrown);
@@ -545,6 +647,9 @@ final class ShardConsumer implements ShardFeed.Listener {
     private void finishEnd() {
         @Nullable Throwable thrown = processor.shardEnded();
         if (thrown == null) {
+            synchronized (lock) {
+                failure = null;
+            }
             rest(new WorkerEvent.Ended(token()));
             return;
         }
@@ -552,7 +657,7 @@ final class ShardConsumer implements ShardFeed.Listener {
             finishing = false;
             intake.cut(); // the shard is not complete, regardless of what was processed
         }
-        stop(thrown);
+        stop(FailedStep.STEP_END, List.of(), thrown);
         leave();
     }
 

@@ -5,6 +5,7 @@ import io.millrace.client.internal.read.ShardFeed;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ final class ShardIntake {
     private DecodingMemory.@Nullable Reservation reservation;
     /** Whether the reservation's piece has been taken for decoding. */
     private boolean reservationInUse;
+
+    /** The arrival time of the piece that has been taken, until its records are in the lanes. */
+    private OptionalLong takenArrival = OptionalLong.empty();
 
     private long heldBytes;
     private long decodedBytes;
@@ -81,11 +85,13 @@ final class ShardIntake {
     /** Takes the piece for which {@link #mayDecode} has returned true, unless it was dropped since. */
     ShardFeed.@Nullable Piece next() {
         reservationInUse = reservation != null;
+        takenArrival = oldestArrival();
         return pieces.pollFirst();
     }
 
     /** Replaces the size of a piece with that of its records. Returns the feed if it may go on now. */
     Optional<ShardFeed> decoded(ShardFeed.Piece piece, long bytes) {
+        takenArrival = OptionalLong.empty();
         heldBytes += bytes - piece.bytes();
         decodedBytes += bytes;
         if (reservation != null) {
@@ -140,6 +146,13 @@ final class ShardIntake {
         }
         starved = false;
         return feed();
+    }
+
+    /** Returns the arrival time of the first record that is not in the lanes yet. */
+    OptionalLong oldestArrival() {
+        return takenArrival.isPresent() || pieces.isEmpty()
+                ? takenArrival
+                : OptionalLong.of(pieces.getFirst().arrivalMillis());
     }
 
     long heldBytes() {

@@ -9,6 +9,7 @@ import io.millrace.common.hash.HashKeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** The records of a shard between their arrival and their end: taken apart, in lanes by key, tracked. Guarded by its shard. */
@@ -40,6 +41,11 @@ final class ShardLanes {
         return tracker.finished();
     }
 
+    /** Returns the arrival time of the first unfinished record, even if the lanes have dropped it. */
+    OptionalLong oldestArrival() {
+        return tracker.oldestArrival();
+    }
+
     /** Nothing that was distributed is unfinished. */
     boolean isDone() {
         return tracker.size() == 0;
@@ -69,7 +75,7 @@ final class ShardLanes {
                 hold.open++;
                 hold.bytes += LaneRecord.OVERHEAD_BYTES + record.partitionKey().length() + record.data().length;
                 KeyLane lane = lanes.get(Math.floorMod(spread(record.partitionKey()), lanes.size()));
-                lane.queue.addLast(new LaneRecord(record, tracker.add(position), hold));
+                lane.queue.addLast(new LaneRecord(record, tracker.add(position, record.arrivalMillis()), hold));
             });
         }
         return hold.open == 0 ? 0 : hold.bytes;

@@ -3,6 +3,7 @@ package io.millrace.client.internal.lease;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Finds how far a shard is processed when its records end in another order than they began: the last position before the first
@@ -19,11 +20,13 @@ public final class PositionTracker {
     public static final class Entry {
 
         private final Position position;
+        private final long arrivalMillis;
         private final long index;
         private boolean done;
 
-        private Entry(Position position, long index) {
+        private Entry(Position position, long arrivalMillis, long index) {
             this.position = position;
+            this.arrivalMillis = arrivalMillis;
             this.index = index;
         }
 
@@ -43,8 +46,8 @@ public final class PositionTracker {
     }
 
     /** The next record of the shard. */
-    public Entry add(Position position) {
-        Entry entry = new Entry(position, nextIndex++);
+    public Entry add(Position position, long arrivalMillis) {
+        Entry entry = new Entry(position, arrivalMillis, nextIndex++);
         open.addLast(entry);
         return entry;
     }
@@ -75,6 +78,11 @@ public final class PositionTracker {
     /** Everything up to here is processed; empty = nothing. */
     public Optional<Position> finished() {
         return finished;
+    }
+
+    /** Returns the arrival time of the first unfinished record. */
+    public OptionalLong oldestArrival() {
+        return open.isEmpty() ? OptionalLong.empty() : OptionalLong.of(open.getFirst().arrivalMillis);
     }
 
     /** Records that were added and are not counted as processed: unfinished ones and those behind them. */

@@ -42,6 +42,9 @@ public sealed interface WorkerEvent {
     /** A heartbeat was answered. */
     record HeartbeatAnswered(int session, long number) implements WorkerEvent {}
 
+    /** A server has told its time, in milliseconds since the epoch. */
+    record ServerTime(long millis) implements WorkerEvent {}
+
     /** New leases. */
     record Assigned(int session, List<Lease> leases) implements WorkerEvent {}
 

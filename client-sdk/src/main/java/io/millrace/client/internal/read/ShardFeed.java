@@ -55,6 +55,11 @@ public final class ShardFeed implements AutoCloseable {
             return chunk.block().header().rawLength();
         }
 
+        /** Returns the time at which its records arrived at the server. */
+        public long arrivalMillis() {
+            return chunk.block().header().arrivalMillis();
+        }
+
         /** Returns the most stored records that it has. */
         public int maxRecords() {
             return chunk.maxRecords();

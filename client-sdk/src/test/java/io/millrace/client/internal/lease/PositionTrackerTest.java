@@ -21,9 +21,9 @@ class PositionTrackerTest {
     @Test
     void countsOnlyWhatHasNoGapBefore() {
         PositionTracker tracker = new PositionTracker(Optional.empty());
-        PositionTracker.Entry first = tracker.add(at(0));
-        PositionTracker.Entry second = tracker.add(at(1));
-        PositionTracker.Entry third = tracker.add(at(2));
+        PositionTracker.Entry first = tracker.add(at(0), 0);
+        PositionTracker.Entry second = tracker.add(at(1), 0);
+        PositionTracker.Entry third = tracker.add(at(2), 0);
         tracker.finish(third);
         assertThat(tracker.finished()).isEmpty();
         tracker.finish(first);
@@ -41,9 +41,9 @@ class PositionTrackerTest {
     @Test
     void knowsWhatALaterRecordHasOvertaken() {
         PositionTracker tracker = new PositionTracker(Optional.empty());
-        PositionTracker.Entry first = tracker.add(at(0));
-        PositionTracker.Entry second = tracker.add(at(1));
-        PositionTracker.Entry third = tracker.add(at(2));
+        PositionTracker.Entry first = tracker.add(at(0), 0);
+        PositionTracker.Entry second = tracker.add(at(1), 0);
+        PositionTracker.Entry third = tracker.add(at(2), 0);
         assertThat(tracker.isBeforeLastStarted(first)).isFalse();
         tracker.start(second);
         assertThat(tracker.isBeforeLastStarted(first)).isTrue();
@@ -58,7 +58,7 @@ class PositionTrackerTest {
         PositionTracker tracker = new PositionTracker(Optional.empty());
         List<PositionTracker.Entry> entries = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            entries.add(tracker.add(at(i)));
+            entries.add(tracker.add(at(i), 0));
         }
         boolean[] done = new boolean[40];
         for (int index : order) {

@@ -70,7 +70,7 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
 
     @Override
     public StreamObserver<WorkerMessage> work(StreamObserver<CoordinatorMessage> answers) {
-        return new WorkCall(backend, (ServerCallStreamObserver<CoordinatorMessage>) answers);
+        return new WorkCall(backend, time, (ServerCallStreamObserver<CoordinatorMessage>) answers);
     }
 
     @Override

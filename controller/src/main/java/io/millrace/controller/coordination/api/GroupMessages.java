@@ -98,6 +98,7 @@ final class GroupMessages {
                 .setWorkerCount((int) view.connectedWorkers())
                 .setHeldLeaseCount(view.heldLeases())
                 .setUnheldLeaseCount(view.unheldLeases())
+                .setFailingLeaseCount(view.failingLeases())
                 .addAllStreamNames(view.group().streams().keySet())
                 .setCreatedMillis(view.group().createdMillis())
                 .setKafkaProtocol(view.kafkaProtocol())
@@ -151,8 +152,9 @@ final class GroupMessages {
     }
 
     private static LeaseProgress progress(Progress said) {
-        return LeaseProgress.newBuilder()
-                .setLease(token(said.token()))
+        LeaseProgress.Builder proto = LeaseProgress.newBuilder();
+        said.failure().ifPresent(proto::setFailure);
+        return proto.setLease(token(said.token()))
                 .setSequenceNumber(said.sequenceNumber())
                 .setMillisBehindLatest(said.millisBehind())
                 .setRecords(said.records())
@@ -212,8 +214,9 @@ final class GroupMessages {
     }
 
     static io.millrace.proto.api.v1.ShardExplanation explanation(ShardExplanation explanation) {
-        return io.millrace.proto.api.v1.ShardExplanation.newBuilder()
-                .setStreamName(explanation.stream())
+        var proto = io.millrace.proto.api.v1.ShardExplanation.newBuilder();
+        explanation.failure().ifPresent(proto::setFailure);
+        return proto.setStreamName(explanation.stream())
                 .setShardId(explanation.shardId())
                 .setWorkerId(explanation.owner())
                 .setReason(explanation.reason())

@@ -17,6 +17,7 @@ import io.millrace.proto.api.v1.CheckpointEntry;
 import io.millrace.proto.api.v1.CheckpointRequest;
 import io.millrace.proto.api.v1.GroupStream;
 import io.millrace.proto.api.v1.JoinGroup;
+import io.millrace.proto.api.v1.LeaseFailure;
 import io.millrace.proto.api.v1.LeaseProgress;
 import io.millrace.proto.api.v1.Prepared;
 import io.millrace.proto.api.v1.ReleasedLease;
@@ -32,6 +33,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -53,6 +55,9 @@ final class GroupRequests {
     private static final Range DRAIN = new Range("drain_millis", 1000, 600_000);
 
     private record Range(String member, int least, int most) {}
+
+    private static final int MAX_WORD_LENGTH = 200;
+    private static final Pattern NOT_IN_WORD = Pattern.compile("[^\\p{L}\\p{N}_.$]");
 
     private GroupRequests() {}
 
@@ -160,7 +165,26 @@ final class GroupRequests {
                 said.getSequenceNumber(),
                 said.getMillisBehindLatest(),
                 said.getRecords(),
-                said.getProcessingMillis());
+                said.getProcessingMillis(),
+                said.hasFailure() ? Optional.of(failure(said.getFailure())) : Optional.empty());
+    }
+
+    /** A failure is kept in memory and shown in terminals. An odd one is cleaned, because a rejection would end the worker. */
+    private static LeaseFailure failure(LeaseFailure said) {
+        return LeaseFailure.newBuilder()
+                .setStepValue(said.getStepValue())
+                .setSequenceNumber(word(said.getSequenceNumber()))
+                .setRecordCount(said.getRecordCount())
+                .setExceptionClass(word(said.getExceptionClass()))
+                .setSinceMillis(said.getSinceMillis())
+                .setRetrying(said.getRetrying())
+                .build();
+    }
+
+    private static String word(String text) {
+        return NOT_IN_WORD
+                .matcher(text.substring(0, Math.min(text.length(), MAX_WORD_LENGTH)))
+                .replaceAll("?");
     }
 
     static List<StoredCheckpoint> checkpoints(CheckpointRequest request) {

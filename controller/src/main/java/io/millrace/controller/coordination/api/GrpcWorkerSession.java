@@ -1,6 +1,7 @@
 package io.millrace.controller.coordination.api;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
@@ -30,10 +31,12 @@ final class GrpcWorkerSession implements WorkerSession {
     private static final int HEARTBEATS_PER_FAILOVER = 3;
 
     private final ServerCallStreamObserver<CoordinatorMessage> call;
+    private final TimeSource time;
     private volatile boolean open = true;
 
-    GrpcWorkerSession(ServerCallStreamObserver<CoordinatorMessage> call) {
+    GrpcWorkerSession(ServerCallStreamObserver<CoordinatorMessage> call, TimeSource time) {
         this.call = call;
+        this.time = time;
     }
 
     /** The other side has gone. Thread-safe. */
@@ -51,7 +54,8 @@ final class GrpcWorkerSession implements WorkerSession {
         Joined.Builder joined = Joined.newBuilder()
                 .setFailoverMillis((int) settings.failover().toMillis())
                 .setHeartbeatIntervalMillis((int) settings.failover().toMillis() / HEARTBEATS_PER_FAILOVER)
-                .setDrainMillis((int) settings.drain().toMillis());
+                .setDrainMillis((int) settings.drain().toMillis())
+                .setServerMillis(time.wallMillis());
         kept.forEach(token -> joined.addKept(GroupMessages.token(token)));
         send(CoordinatorMessage.newBuilder().setJoined(joined));
     }
@@ -98,7 +102,8 @@ final class GrpcWorkerSession implements WorkerSession {
     public void acknowledged(long heartbeat) {
         if (call.isReady()) {
             send(CoordinatorMessage.newBuilder()
-                    .setHeartbeatAck(HeartbeatAck.newBuilder().setNumber(heartbeat)));
+                    .setHeartbeatAck(
+                            HeartbeatAck.newBuilder().setNumber(heartbeat).setServerMillis(time.wallMillis())));
         }
     }
 

@@ -3,6 +3,7 @@ package io.millrace.controller.coordination.api;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.controller.command.Creators;
@@ -32,10 +33,10 @@ public final class WorkCall implements StreamObserver<WorkerMessage> {
      *
      * @param call takes what the worker is told
      */
-    public WorkCall(GroupBackend backend, ServerCallStreamObserver<CoordinatorMessage> call) {
+    public WorkCall(GroupBackend backend, TimeSource time, ServerCallStreamObserver<CoordinatorMessage> call) {
         this.backend = backend;
         this.call = call;
-        session = new GrpcWorkerSession(call);
+        session = new GrpcWorkerSession(call, time);
         call.disableAutoRequest();
         call.setOnCancelHandler(this::gone);
         call.request(1);

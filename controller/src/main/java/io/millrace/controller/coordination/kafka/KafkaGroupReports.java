@@ -96,6 +96,7 @@ public final class KafkaGroupReports implements KafkaGroupViews {
                 workers.isEmpty() ? GroupView.State.STOPPED : running,
                 counts.values().stream().mapToInt(Integer::intValue).sum(),
                 unheld,
+                0,
                 workers,
                 leases,
                 protocol(group),

@@ -35,7 +35,10 @@ final class Explainer {
             return of(standing, State.WAITS_FOR_PARENTS, "", "waits for " + parents(standing));
         }
         Optional<Lease> held = standing.lease().filter(Lease::isHeld);
-        return held.isPresent() ? held(standing, held.get()) : free(standing);
+        ShardExplanation explanation = held.isPresent() ? held(standing, held.get()) : free(standing);
+        return live.flatMap(it -> it.failure(standing))
+                .map(explanation::failingWith)
+                .orElse(explanation);
     }
 
     private String parents(ShardStanding standing) {

@@ -186,7 +186,7 @@ public final class GroupCoordinator {
         Membership member = memberships.get(session);
         if (member != null) {
             member.worker().heard(nanos.getAsLong());
-            progress.forEach(member.worker()::progress);
+            progress.forEach(said -> member.group().progress(member.worker(), said));
             session.acknowledged(number);
         }
     }
@@ -335,7 +335,7 @@ public final class GroupCoordinator {
             return;
         }
         ConsumerGroup group = found.get();
-        live.forgetOldRevocations(group);
+        live.forgetOutdated(group);
         Announcer.announce(live, group, log.image());
         if (live.isBusy()) {
             live.touch();

@@ -131,9 +131,11 @@ public final class GroupReports {
         Map<String, Integer> counts = new HashMap<>();
         int held = 0;
         int unheld = 0;
+        int failing = 0;
         for (ShardStanding standing : ShardStandings.of(group, log.image())) {
             GroupView.LeaseView lease = lease(standing, live);
             leases.add(lease);
+            failing += live.flatMap(it -> it.failure(standing)).isPresent() ? 1 : 0;
             if (!lease.owner().isEmpty()) {
                 counts.merge(lease.owner(), 1, Integer::sum);
                 held++;
@@ -147,7 +149,7 @@ public final class GroupReports {
                         .orElse(false);
         GroupView.State running = moving ? GroupView.State.BALANCING : GroupView.State.STABLE;
         GroupView.State state = workers.isEmpty() && held == 0 ? GroupView.State.STOPPED : running;
-        return new GroupView(group, state, held, unheld, workers, leases);
+        return new GroupView(group, state, held, unheld, failing, workers, leases);
     }
 
     private static GroupView.LeaseView lease(ShardStanding standing, Optional<LiveGroup> live) {

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param state state
  * @param heldLeases leases that are held
  * @param unheldLeases shards that could be read now and that nobody holds
+ * @param failingLeases shards whose workers report a failure
  * @param workers workers by id
  * @param leases shards in order of stream and number
  * @param kafkaProtocol "classic", "consumer" or "share" for a Kafka group; otherwise empty
@@ -26,6 +27,7 @@ public record GroupView(
         State state,
         int heldLeases,
         int unheldLeases,
+        int failingLeases,
         List<WorkerView> workers,
         List<LeaseView> leases,
         String kafkaProtocol,
@@ -46,9 +48,10 @@ public record GroupView(
             State state,
             int heldLeases,
             int unheldLeases,
+            int failingLeases,
             List<WorkerView> workers,
             List<LeaseView> leases) {
-        this(group, state, heldLeases, unheldLeases, workers, leases, "", List.of());
+        this(group, state, heldLeases, unheldLeases, failingLeases, workers, leases, "", List.of());
     }
 
     public boolean isShare() {

@@ -4,9 +4,11 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.coordination.ConsumerGroup;
 import io.millrace.controller.coordination.Lease;
+import io.millrace.controller.coordination.ShardStanding;
 import io.millrace.controller.coordination.assign.Assignor.Moves;
 import io.millrace.controller.coordination.assign.Candidate;
 import io.millrace.controller.coordination.command.LeaseMoves;
+import io.millrace.proto.api.v1.LeaseFailure;
 import io.millrace.proto.storage.v1.LeasePositionState;
 import io.millrace.proto.storage.v1.LeaseRelease;
 import io.millrace.proto.storage.v1.MoveLeasesCommand;
@@ -30,6 +32,9 @@ final class LiveGroup {
     private final Map<Long, Revocation> revocations = new TreeMap<>();
     /** New holders of leases whose moves are on their way into the log. Plans that are made meanwhile count them as done. */
     private final Map<Long, String> moving = new HashMap<>();
+
+    /** The reported failures by shard. They outlive leases, because a failing shard gets a new lease whenever it restarts. */
+    private final Map<Long, LeaseFailure> failures = new HashMap<>();
 
     private final Arrivals arrivals = new Arrivals();
 
@@ -127,8 +132,23 @@ final class LiveGroup {
         return new ArrayList<>(revocations.values());
     }
 
-    /** Forgets revocations of leases that have moved or ended since. */
-    void forgetOldRevocations(ConsumerGroup group) {
+    /** Notes what a worker reports, unless the lease is no longer its own. */
+    void progress(Worker worker, Progress said) {
+        worker.progress(said);
+        long shardUid = said.token().shardUid();
+        if (Long.valueOf(said.token().epoch()).equals(worker.told().get(shardUid))) {
+            said.failure().ifPresentOrElse(failure -> failures.put(shardUid, failure), () -> failures.remove(shardUid));
+        }
+    }
+
+    /** Returns the failure of a shard that is still to be read, as its latest holder reported it. */
+    Optional<LeaseFailure> failure(ShardStanding standing) {
+        return Optional.ofNullable(failures.get(standing.shard().uid())).filter(failure -> standing.isReadable());
+    }
+
+    /** Forgets the revocations of leases that have moved or ended since, and the failures of shards that are gone. */
+    void forgetOutdated(ConsumerGroup group) {
+        failures.keySet().removeIf(shardUid -> group.lease(shardUid).isEmpty());
         revocations
                 .values()
                 .removeIf(revocation -> group.lease(revocation.token().shardUid())

@@ -1,5 +1,9 @@
 package io.millrace.controller.coordination.session;
 
+import io.millrace.common.group.LeaseFailures;
+import io.millrace.proto.api.v1.LeaseFailure;
+import java.util.Optional;
+
 /**
  * Why a shard is or is not held.
  *
@@ -8,8 +12,20 @@ package io.millrace.controller.coordination.session;
  * @param state where its lease is in its life
  * @param owner holder; empty = nobody
  * @param reason sentence for a person
+ * @param failure what its worker reports
  */
-public record ShardExplanation(String stream, String shardId, State state, String owner, String reason) {
+public record ShardExplanation(
+        String stream, String shardId, State state, String owner, String reason, Optional<LeaseFailure> failure) {
+
+    /** Explains a shard without a failure. */
+    public ShardExplanation(String stream, String shardId, State state, String owner, String reason) {
+        this(stream, shardId, state, owner, reason, Optional.empty());
+    }
+
+    ShardExplanation failingWith(LeaseFailure reported) {
+        return new ShardExplanation(
+                stream, shardId, state, owner, LeaseFailures.describe(reported) + "; " + reason, Optional.of(reported));
+    }
 
     /** Where a lease is in its life. */
     public enum State {

@@ -54,7 +54,7 @@ class LagReportsTest {
                     number == 0 ? 990_000 : 0,
                     Optional.empty()));
         }
-        return new GroupView(group, GroupView.State.STABLE, 2, 0, List.of(), leases);
+        return new GroupView(group, GroupView.State.STABLE, 2, 0, 0, List.of(), leases);
     }
 
     private GroupLag measure() {

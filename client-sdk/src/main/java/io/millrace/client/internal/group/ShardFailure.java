@@ -1,0 +1,88 @@
+package io.millrace.client.internal.group;
+
+import io.millrace.client.internal.lease.Lease;
+import io.millrace.client.internal.lease.Position;
+import io.millrace.common.group.LeaseFailures;
+import io.millrace.common.record.SequenceNumber;
+import io.millrace.proto.api.v1.FailedStep;
+import io.millrace.proto.api.v1.LeaseFailure;
+import java.util.Optional;
+
+/**
+ * Why a shard makes no progress. A failure lasts from its first occurrence until the shard gets past it, however often the
+ * shard is retried or restarted in between. Immutable.
+ *
+ * @param record the first record of the call that has failed, if the step is to process
+ * @param records the number of records in that call
+ * @param processed how far the shard was processed when it failed
+ * @param sinceMillis the servers' time of the first occurrence
+ * @param times the number of occurrences
+ */
+record ShardFailure(
+        FailedStep step,
+        Throwable cause,
+        Optional<SequenceNumber> record,
+        int records,
+        Optional<Position> processed,
+        long sinceMillis,
+        int times,
+        boolean isRetried) {
+
+    /** A read fails once or twice if a server's metadata is late. */
+    private static final int FAILED_READS_BEFORE_REPORT = 3;
+
+    /** Combines this failure, which is not over, with its next occurrence. */
+    ShardFailure followedBy(ShardFailure next) {
+        if (isRead() != next.isRead()) {
+            return isRead() ? next : this;
+        }
+        // If several keys fail, the earliest record is the one that holds the shard up.
+        boolean isEarlier = isRetried
+                && next.isRetried
+                && record.isPresent()
+                && next.record
+                        .filter(other -> other.compareTo(record.get()) > 0)
+                        .isPresent();
+        ShardFailure shown = isEarlier ? this : next;
+        return new ShardFailure(
+                shown.step,
+                shown.cause,
+                shown.record,
+                shown.records,
+                shown.processed,
+                sinceMillis,
+                times + 1,
+                shown.isRetried);
+    }
+
+    /** Returns whether a running shard has got past this failure. Only its completion gets past the end of a shard. */
+    boolean isOver(Optional<Position> nowProcessed, boolean isCaughtUp) {
+        return step != FailedStep.STEP_END
+                && (isCaughtUp || !Position.later(processed, nowProcessed).equals(processed));
+    }
+
+    boolean isRead() {
+        return step == FailedStep.STEP_READ;
+    }
+
+    boolean isReported() {
+        return !isRead() || times >= FAILED_READS_BEFORE_REPORT;
+    }
+
+    /** Returns a sentence that names the shard, and quotes no record. */
+    String describe(Lease lease) {
+        return "Shard " + lease.stream() + "/" + lease.shardId() + " is stalled: " + LeaseFailures.describe(toProto())
+                + ".";
+    }
+
+    LeaseFailure toProto() {
+        return LeaseFailure.newBuilder()
+                .setStep(step)
+                .setSequenceNumber(record.map(Object::toString).orElse(""))
+                .setRecordCount(records)
+                .setExceptionClass(cause.getClass().getName())
+                .setSinceMillis(sinceMillis)
+                .setRetrying(isRetried)
+                .build();
+    }
+}
