@@ -102,6 +102,7 @@
     <kafka.version>4.4.0</kafka.version>
     <logback.version>1.6.10</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.9</re2j.version>
     <netty.version>4.2.22.Final</netty.version>

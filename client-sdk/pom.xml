@@ -59,6 +59,12 @@
       <artifactId>micrometer-core</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <version>${opentelemetry.version}</version>
+      <optional>true</optional>
+    </dependency>
     <!-- Shard maps share structure between versions, as the metadata of the servers does. -->
     <dependency>
       <groupId>org.pcollections</groupId>
@@ -67,6 +73,12 @@
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk-testing</artifactId>
+      <version>${opentelemetry.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- What aggregates must be byte-compatible with. Of their many dependencies only those that the two classes load. -->

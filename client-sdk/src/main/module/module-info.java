@@ -23,11 +23,15 @@ module io.millrace.client {
     requires static io.prometheus.metrics.core;
     requires static io.prometheus.metrics.model;
     requires static micrometer.core;
+    requires static io.opentelemetry.api;
+    requires static io.opentelemetry.context;
 
     exports io.millrace.client;
     exports io.millrace.client.crypto;
     exports io.millrace.client.kpl;
     exports io.millrace.client.metrics;
     exports io.millrace.client.micrometer;
+    exports io.millrace.client.opentelemetry;
     exports io.millrace.client.prometheus;
+    exports io.millrace.client.tracing;
 }

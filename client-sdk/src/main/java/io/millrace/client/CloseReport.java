@@ -2,25 +2,75 @@ package io.millrace.client;
 
 import io.millrace.common.record.UserRecord;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The records that had no result when a producer was closed. A {@link NewRecord} appears with its partition key and
- * data only.
+ * The records that had no result when a producer was closed. To save or resend them, use {@link #notStoredRecords} and
+ * {@link #outcomeUnknownRecords}. The other two lists have no headers, binary keys or null values.
  *
- * @param notStored the records that were definitely not stored, in send order within each shard
- * @param outcomeUnknown the records that were in flight and may have been stored
+ * @param notStored the partition keys and data of {@code notStoredRecords}
+ * @param outcomeUnknown the partition keys and data of {@code outcomeUnknownRecords}
+ * @param notStoredRecords the records that were definitely not stored, in send order within each shard
+ * @param outcomeUnknownRecords the records that were in flight and may have been stored
  */
-public record CloseReport(List<UserRecord> notStored, List<UserRecord> outcomeUnknown) {
+public record CloseReport(
+        List<UserRecord> notStored,
+        List<UserRecord> outcomeUnknown,
+        List<SentRecord> notStoredRecords,
+        List<SentRecord> outcomeUnknownRecords) {
 
     /**
      * Creates a report, copying the lists.
      *
-     * @param notStored the records that were definitely not stored, in send order within each shard
-     * @param outcomeUnknown the records that were in flight and may have been stored
+     * @param notStored the partition keys and data of {@code notStoredRecords}
+     * @param outcomeUnknown the partition keys and data of {@code outcomeUnknownRecords}
+     * @param notStoredRecords the records that were definitely not stored, in send order within each shard
+     * @param outcomeUnknownRecords the records that were in flight and may have been stored
      */
     public CloseReport {
         notStored = List.copyOf(notStored);
         outcomeUnknown = List.copyOf(outcomeUnknown);
+        notStoredRecords = List.copyOf(notStoredRecords);
+        outcomeUnknownRecords = List.copyOf(outcomeUnknownRecords);
+    }
+
+    /**
+     * Creates a report of records that have only partition keys and data.
+     *
+     * @param notStored the records that were definitely not stored, in send order within each shard
+     * @param outcomeUnknown the records that were in flight and may have been stored
+     */
+    public CloseReport(List<UserRecord> notStored, List<UserRecord> outcomeUnknown) {
+        this(notStored, outcomeUnknown, whole(notStored), whole(outcomeUnknown));
+    }
+
+    /**
+     * Creates a report of whole records.
+     *
+     * @param notStored the records that were definitely not stored, in send order within each shard
+     * @param outcomeUnknown the records that were in flight and may have been stored
+     * @return the report
+     */
+    public static CloseReport of(List<SentRecord> notStored, List<SentRecord> outcomeUnknown) {
+        return new CloseReport(reduced(notStored), reduced(outcomeUnknown), notStored, outcomeUnknown);
+    }
+
+    private static List<SentRecord> whole(List<UserRecord> records) {
+        return records.stream()
+                .map(record -> new SentRecord(
+                        record.partitionKey(),
+                        Optional.ofNullable(record.explicitHashKey()),
+                        Optional.empty(),
+                        record.data(),
+                        null))
+                .toList();
+    }
+
+    private static List<UserRecord> reduced(List<SentRecord> records) {
+        return records.stream()
+                .map(record -> new UserRecord(
+                        record.partitionKey(), record.explicitHashKey().orElse(null), record.data()))
+                .toList();
     }
 
     /** {@return {@code true} if every record had a result before the producer was closed} */

@@ -1,18 +1,20 @@
 package io.millrace.client;
 
-import io.millrace.client.internal.group.DeadLetterHeader;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
+import io.millrace.client.internal.group.DeadLetterEnvelope;
 import java.util.Map;
 
 /**
  * A record that a consumer group failed to process, as stored in the dead-letter stream.
  *
- * <p>A dead letter keeps the partition key of the original record. Its data consists of one line of UTF-8 JSON that
+ * <p>A dead letter keeps the key and the headers of the original record. Its data consists of one line of UTF-8 JSON that
  * describes the origin and the failure, a line feed, and the unmodified data of the original record. The members of the
  * JSON object are named after the components of this class. All values are strings except {@code version} (always 1),
  * {@code subSequenceNumber}, {@code arrivalMillis} and {@code attempts}.
+ *
+ * <p>Optional members have what {@link #original(ConsumerRecord)} needs besides. {@code key} is {@code "null"} or
+ * {@code "empty"} if the original key is; the key of the dead letter is then the shard ID. {@code value} is {@code "null"}
+ * for a null value. {@code explicitHashKey} is that of an aggregated record. The number {@code timestampMillis} is present
+ * if the record has {@link RecordDetails}, and is -1 if its producer gave it no timestamp.
  *
  * @param application the name of the consumer group
  * @param stream the stream of the original record
@@ -38,8 +40,6 @@ public record DeadLetter(
         String cause,
         byte[] data) {
 
-    private static final int VERSION = 1;
-
     /**
      * Parses a dead letter.
      *
@@ -48,46 +48,33 @@ public record DeadLetter(
      * @throws IllegalArgumentException if the bytes are not a dead letter
      */
     public static DeadLetter parse(byte[] bytes) {
-        int end = 0;
-        while (end < bytes.length && bytes[end] != '\n') {
-            end++;
-        }
-        if (end == bytes.length) {
-            throw new IllegalArgumentException("not a dead letter: it does not start with a line of JSON");
-        }
-        Map<String, String> head = DeadLetterHeader.parse(new String(bytes, 0, end, StandardCharsets.UTF_8));
-        if (!String.valueOf(VERSION).equals(head.get("version"))) {
-            throw new IllegalArgumentException("not a dead letter of version " + VERSION + ": " + head.get("version"));
-        }
-        return new DeadLetter(
-                DeadLetterHeader.text(head, "application"),
-                DeadLetterHeader.text(head, "stream"),
-                DeadLetterHeader.text(head, "shardId"),
-                DeadLetterHeader.text(head, "sequenceNumber"),
-                Integer.parseInt(DeadLetterHeader.text(head, "subSequenceNumber")),
-                DeadLetterHeader.text(head, "partitionKey"),
-                Long.parseLong(DeadLetterHeader.text(head, "arrivalMillis")),
-                Integer.parseInt(DeadLetterHeader.text(head, "attempts")),
-                DeadLetterHeader.text(head, "cause"),
-                Arrays.copyOfRange(bytes, end + 1, bytes.length));
+        return DeadLetterEnvelope.parse(bytes);
     }
 
-    /** {@return the serialized form that is written to the dead-letter stream} */
+    /**
+     * Restores a parked record, with its key, value, headers, timestamp and original position.
+     *
+     * @param letter a record from a dead-letter stream
+     * @return the record as its processor received it, except that a payload that the producer encrypted is still encrypted
+     * @throws IllegalArgumentException if the record is not a dead letter
+     */
+    public static ConsumerRecord original(ConsumerRecord letter) {
+        return DeadLetterEnvelope.unwrap(letter.key(), letter.data(), letter.headers());
+    }
+
+    /**
+     * Restores a parked record, like {@link #original(ConsumerRecord)}.
+     *
+     * @param letter a record from a dead-letter stream
+     * @return the record as its processor received it, except that a payload that the producer encrypted is still encrypted
+     * @throws IllegalArgumentException if the record is not a dead letter
+     */
+    public static ConsumerRecord original(ReadRecord letter) {
+        return DeadLetterEnvelope.unwrap(letter.key(), letter.data(), letter.headers());
+    }
+
+    /** {@return the serialized form, without the optional members} */
     public byte[] toBytes() {
-        Map<String, Object> head = new LinkedHashMap<>();
-        head.put("version", VERSION);
-        head.put("application", application);
-        head.put("stream", stream);
-        head.put("shardId", shardId);
-        head.put("sequenceNumber", sequenceNumber);
-        head.put("subSequenceNumber", subSequenceNumber);
-        head.put("partitionKey", partitionKey);
-        head.put("arrivalMillis", arrivalMillis);
-        head.put("attempts", attempts);
-        head.put("cause", cause);
-        byte[] line = (DeadLetterHeader.format(head) + "\n").getBytes(StandardCharsets.UTF_8);
-        byte[] bytes = Arrays.copyOf(line, line.length + data.length);
-        System.arraycopy(data, 0, bytes, line.length, data.length);
-        return bytes;
+        return DeadLetterEnvelope.toBytes(this, Map.of());
     }
 }

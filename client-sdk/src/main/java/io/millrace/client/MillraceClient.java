@@ -293,7 +293,11 @@ public final class MillraceClient implements AutoCloseable {
         return type.cast(core.unaryCalls());
     }
 
-    /** Closes the connections. Any producers and readers that are still open fail. */
+    /**
+     * Closes the consumer groups that are still running, as {@link ConsumerGroup#close} does, and then the connections.
+     * Producers and readers that are still open fail with UNAVAILABLE. So do the records that such a producer has not
+     * stored yet, or with OUTCOME_UNKNOWN if they were in flight.
+     */
     @Override
     public void close() {
         core.close();

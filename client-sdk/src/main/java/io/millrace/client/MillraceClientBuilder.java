@@ -6,6 +6,7 @@ import io.millrace.client.internal.net.CallerCredentials;
 import io.millrace.client.internal.net.ChannelSecurity;
 import io.millrace.client.internal.net.NettyChannels;
 import io.millrace.client.metrics.ClientMetrics;
+import io.millrace.client.tracing.ClientTracing;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.env.TimeSource;
@@ -36,6 +37,7 @@ public final class MillraceClientBuilder {
     private Duration requestTimeout = Duration.ofSeconds(6);
     private Duration adminTimeout = Duration.ofSeconds(30);
     private ClientMetrics metrics = ClientMetrics.NONE;
+    private ClientTracing tracing = ClientTracing.NONE;
     private String zone = System.getenv().getOrDefault(ZONE, "");
     private @Nullable Environment environment;
     private @Nullable Executor callbacks;
@@ -226,6 +228,18 @@ public final class MillraceClientBuilder {
     }
 
     /**
+     * Carries the trace context through the headers of records, and traces the calls of processors. By default, nothing is
+     * traced. A producer adds no context if it aggregates, or to a record with an explicit hash key.
+     *
+     * @param adapter for example an {@link io.millrace.client.opentelemetry.OpenTelemetryTracing}
+     * @return this builder
+     */
+    public MillraceClientBuilder tracing(ClientTracing adapter) {
+        tracing = adapter;
+        return this;
+    }
+
+    /**
      * Sets the zone in which the application runs. Readers and consumer groups then read from the replicas in that zone
      * while those are available. At low rates, a record can reach them up to 0.4 seconds later than from the leader. The
      * default is the environment variable {@code MILLRACE_CLIENT_ZONE}.
@@ -284,6 +298,7 @@ public final class MillraceClientBuilder {
                 requestTimeout,
                 adminTimeout,
                 metrics,
+                tracing,
                 Optional.of(zone.strip()).filter(name -> !name.isEmpty()))));
     }
 }

@@ -72,7 +72,7 @@ public interface Producer extends AutoCloseable {
     }
 
     /**
-     * Sends a record and waits for its result.
+     * Sends a record and waits for its result. It does not depend on the callback thread, so a callback may call it.
      *
      * @param partitionKey the partition key, 1 to 256 Unicode characters; its MD5 hash selects the shard
      * @param data the payload, which must not be modified until the call returns

@@ -43,6 +43,7 @@ import picocli.CommandLine.Parameters;
             "  millrace get orders --key '{\"id\":7}' --decode",
             "  millrace get orders --from 2h --until 1h --where '.total > 100'",
             "  millrace get orders-dlt -o json | millrace put orders --input json",
+            "  millrace get orders-parked --unwrap -o json | millrace put orders --input json",
             "  millrace get access -o raw > access.log",
             "  millrace get orders -o json | jq .data"
         })
@@ -192,9 +193,9 @@ public final class GetCommand implements Callable<Integer> {
                     reader.skipRest(record.shardId());
                     break;
                 }
-                if (printed < wanted && view.search().matches(record)) {
+                if (printed < wanted && view.matches(record)) {
                     progress.clear();
-                    view.printer().print(record);
+                    view.print(record);
                     printed++;
                 }
             }

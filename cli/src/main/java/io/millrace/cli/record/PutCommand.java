@@ -152,6 +152,7 @@ public final class PutCommand implements Callable<Integer> {
     private @Nullable HeaderCheck header;
     private List<Header> addedHeaders = List.of();
     private @Nullable TextRecords textRecords;
+    private boolean hasWarnedOfEnvelopes;
 
     PutCommand(CommandContext context) {
         connection = new ConnectionOptions(context);
@@ -234,7 +235,14 @@ public final class PutCommand implements Callable<Integer> {
             throw new BadRecordException(wrongFormat.get());
         }
         try {
-            upload.send(name, JsonRecords.parse(line).plus(addedHeaders));
+            InputRecord record = JsonRecords.parse(line);
+            byte[] value = record.value();
+            if (!hasWarnedOfEnvelopes && value != null && DeadLetterView.isEnvelope(value)) {
+                hasWarnedOfEnvelopes = true;
+                connection.remark("Warning: " + name + " is a dead letter, and is written with its envelope. To replay "
+                        + "the original records, read them with `millrace get --unwrap`.");
+            }
+            upload.send(name, record.plus(addedHeaders));
         } catch (BadRecordException e) {
             connection.remark("Skipped " + name + ", which " + e.getMessage() + ".");
             upload.reject(name, e);

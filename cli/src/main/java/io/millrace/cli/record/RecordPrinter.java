@@ -6,6 +6,7 @@ import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Terminal;
 import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.cli.terminal.Times;
+import io.millrace.client.DeadLetter;
 import io.millrace.client.Header;
 import io.millrace.client.ReadRecord;
 import io.millrace.formats.key.TopicKeys;
@@ -52,11 +53,15 @@ final class RecordPrinter {
         this.traits = terminal.traits();
     }
 
-    /** Writes one record. */
-    void print(ReadRecord record) {
+    /** Writes one record, which may have been taken out of a dead letter. */
+    void print(ReadRecord record, Optional<DeadLetter> letter) {
         switch (format) {
             case TABLE -> row(record);
-            case JSON -> out.println(Json.line(json(record)));
+            case JSON -> {
+                Map<String, Object> json = json(record);
+                letter.ifPresent(origin -> json.put("deadLetter", json(origin)));
+                out.println(Json.line(json));
+            }
             case RAW -> {
                 byte[] data = contents.decodedValue(record).orElse(record.data());
                 out.write(data, 0, data.length);
@@ -144,6 +149,17 @@ final class RecordPrinter {
                     "headers",
                     record.headers().stream().map(RecordPrinter::json).toList());
         }
+        return json;
+    }
+
+    private static Map<String, Object> json(DeadLetter letter) {
+        Map<String, Object> json = Json.object();
+        json.put("application", letter.application());
+        json.put("stream", letter.stream());
+        json.put("shardId", letter.shardId());
+        json.put("sequenceNumber", letter.sequenceNumber());
+        json.put("attempts", letter.attempts());
+        json.put("cause", letter.cause());
         return json;
     }
 

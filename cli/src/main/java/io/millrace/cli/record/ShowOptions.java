@@ -4,6 +4,7 @@ import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.format.KeyFormatOptions;
 import io.millrace.cli.format.ReadOptions;
+import io.millrace.client.ReadRecord;
 import io.millrace.common.env.TimeSource;
 import io.millrace.formats.key.KeyNotation;
 import io.millrace.formats.key.TopicKeys;
@@ -11,6 +12,7 @@ import io.millrace.formats.record.RecordDecoder;
 import io.millrace.formats.registry.Registry;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -18,7 +20,18 @@ import picocli.CommandLine.Option;
 final class ShowOptions {
 
     /** What the options make of the records of one stream. */
-    record View(Search search, RecordPrinter printer) {}
+    record View(Search search, RecordPrinter printer, Function<ReadRecord, Optional<DeadLetterView>> unwrapper) {
+
+        boolean matches(ReadRecord stored) {
+            return search.matches(
+                    unwrapper.apply(stored).map(DeadLetterView::record).orElse(stored));
+        }
+
+        void print(ReadRecord stored) {
+            Optional<DeadLetterView> unwrapped = unwrapper.apply(stored);
+            printer.print(unwrapped.map(DeadLetterView::record).orElse(stored), unwrapped.map(DeadLetterView::letter));
+        }
+    }
 
     @Option(
             names = {"-o", "--output"},
@@ -27,6 +40,12 @@ final class ShowOptions {
             description = "Output format: table, json (one object per line) or raw (the data of one record per "
                     + "line). The default is ${DEFAULT-VALUE}.")
     private RecordFormat format = RecordFormat.TABLE;
+
+    @Option(
+            names = "--unwrap",
+            description = "Show and filter the original records in place of the dead letters that the Millrace SDK has "
+                    + "parked. Other records are shown as they are.")
+    private boolean unwrap;
 
     @Mixin
     private final FilterOptions filters = new FilterOptions();
@@ -55,6 +74,7 @@ final class ShowOptions {
                 decoding.decodes() ? Optional.of(decoder) : Optional.empty(), keys, notation, connection::remark);
         return new View(
                 new Search(filters.filter(keys, notation, decoder, time.wallMillis())),
-                new RecordPrinter(format, connection.terminal(), positions, showsOffsets, shown));
+                new RecordPrinter(format, connection.terminal(), positions, showsOffsets, shown),
+                record -> unwrap ? DeadLetterView.of(record) : Optional.empty());
     }
 }

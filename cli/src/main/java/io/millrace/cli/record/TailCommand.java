@@ -86,15 +86,14 @@ public final class TailCommand implements Callable<Integer> {
         }
         return connection.runOn(stream, cluster -> {
             ShowOptions.View view = show.open(connection, cluster, stream, new KafkaPositions(cluster, stream), false);
-            RecordPrinter printer = view.printer();
             Search search = view.search();
             Instant now = Instant.ofEpochMilli(
                     connection.context().environment().time().wallMillis());
-            LastRecords last = LastRecords.find(lines, since, now, search::matches, start -> {
+            LastRecords last = LastRecords.find(lines, since, now, view::matches, start -> {
                 search.restart();
                 return cluster.reader(stream, options(cluster, start).untilTip());
             });
-            last.records().forEach(printer::print);
+            last.records().forEach(view::print);
             search.reportSkipped(connection::remark);
             if (last.records().isEmpty() && lines > 0 && !follow) {
                 connection.remark("No " + (search.isFiltered() ? "matching " : "") + "records arrived in the last "
@@ -114,8 +113,8 @@ public final class TailCommand implements Callable<Integer> {
         while (!reader.isFinished() && view.printer().isRead()) {
             reader.poll(POLL).stream()
                     .filter(last::isFollowedBy)
-                    .filter(view.search()::matches)
-                    .forEach(view.printer()::print);
+                    .filter(view::matches)
+                    .forEach(view::print);
             if (!hasReported && view.search().hasSkipped()) {
                 hasReported = true;
                 view.search().reportSkipped(text -> connection.remark(text + " Later ones are not reported."));

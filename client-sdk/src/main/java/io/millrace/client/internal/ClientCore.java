@@ -48,6 +48,7 @@ import io.millrace.client.internal.map.ShardMap;
 import io.millrace.client.internal.map.ShardMapFollower;
 import io.millrace.client.internal.net.BlockingCalls;
 import io.millrace.client.internal.net.ClientChannels;
+import io.millrace.client.internal.net.CloseActions;
 import io.millrace.client.internal.net.UnaryCalls;
 import io.millrace.client.internal.produce.ShardLimits;
 import io.millrace.client.internal.produce.StreamBatchProducer;
@@ -58,6 +59,7 @@ import io.millrace.client.internal.read.BufferedShardSet;
 import io.millrace.client.internal.read.EngineReader;
 import io.millrace.client.metrics.ClientMetrics;
 import io.millrace.client.registry.RegistryClient;
+import io.millrace.client.tracing.ClientTracing;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.SystemEnvironment;
@@ -108,6 +110,7 @@ public final class ClientCore implements AutoCloseable {
     private final ShardLimits shardLimits;
     private final Optional<ExecutorService> ownCallbacks;
     private final Executor callbacks;
+    private final CloseActions workers = new CloseActions();
     private final DecodingMemory decoding = DecodingMemory.ofHeap();
 
     /**
@@ -121,6 +124,7 @@ public final class ClientCore implements AutoCloseable {
      * @param requestTimeout the timeout of a single data request
      * @param adminTimeout the timeout of an admin call, including retries
      * @param metrics the collector for the metrics of producers and consumers
+     * @param tracing carries the trace context through records
      * @param zone the zone in which the client runs, if it is known
      */
     public record Parts(
@@ -132,6 +136,7 @@ public final class ClientCore implements AutoCloseable {
             Duration requestTimeout,
             Duration adminTimeout,
             ClientMetrics metrics,
+            ClientTracing tracing,
             Optional<String> zone) {}
 
     public ClientCore(Parts parts) {
@@ -231,10 +236,20 @@ public final class ClientCore implements AutoCloseable {
     }
 
     public Producer producer(String stream, ProducerOptions options) {
-        return producer(stream, options, block -> {});
+        return producer(stream, options, callbacks, parts.tracing(), block -> {});
     }
 
-    private Producer producer(String stream, ProducerOptions options, Consumer<ShardBlock.Builder> stamp) {
+    /** A worker's producers have no callbacks of the application, so they need not wait for the callback thread. */
+    private Producer workerProducer(String stream, ClientTracing tracing, Consumer<ShardBlock.Builder> stamp) {
+        return producer(stream, ProducerOptions.defaults(), Runnable::run, tracing, stamp);
+    }
+
+    private Producer producer(
+            String stream,
+            ProducerOptions options,
+            Executor results,
+            ClientTracing tracing,
+            Consumer<ShardBlock.Builder> stamp) {
         ShardMapFollower follower = maps.acquire(stream);
         Runnable release = maps.releaser(stream, follower);
         try {
@@ -246,9 +261,10 @@ public final class ClientCore implements AutoCloseable {
                             follower,
                             channels,
                             parts.environment(),
-                            callbacks,
+                            results,
                             shardLimits,
                             parts.metrics(),
+                            tracing,
                             stamp,
                             release));
         } catch (RuntimeException e) {
@@ -329,13 +345,15 @@ public final class ClientCore implements AutoCloseable {
                         settings.application(),
                         settings.failures().deadLetterStream(),
                         new DeadLetterEncryption(encryption, parts.environment().time())::protect,
-                        stream -> producer(stream, ProducerOptions.defaults())),
-                new OutputProducers((stream, stamp) -> producer(stream, ProducerOptions.defaults(), stamp)),
+                        stream -> workerProducer(stream, ClientTracing.NONE, block -> {})),
+                new OutputProducers((stream, stamp) -> workerProducer(stream, parts.tracing(), stamp)),
                 AggregateDecoder::decode,
                 decoding,
-                parts.metrics());
+                parts.metrics(),
+                parts.tracing());
         GroupWorker worker = new GroupWorker(settings, onStopped, workerParts);
         worker.start(parts.adminTimeout());
+        worker.onEnd(workers.add(worker::close));
         return worker;
     }
 
@@ -383,6 +401,7 @@ public final class ClientCore implements AutoCloseable {
 
     @Override
     public void close() {
+        workers.run();
         maps.close();
         channels.close();
         mapThread.shutdown();

@@ -66,6 +66,18 @@ class AttentionTest {
     }
 
     @Test
+    void aGroupWithFailingShardsIsNamedAlthoughItIsStable() {
+        GroupSummary failing = GroupSummary.newBuilder()
+                .setGroupName("billing")
+                .setState(GroupState.GROUP_STABLE)
+                .setFailingLeaseCount(2)
+                .build();
+        assertThat(Attention.ofGroup(failing, lag(7, 0)))
+                .map(Finding::command)
+                .contains("group explain billing --failing");
+    }
+
+    @Test
     void groupsThatDoNotReadAreNamed() {
         GroupSummary stopped = GroupSummary.newBuilder()
                 .setGroupName("billing")

@@ -3,14 +3,21 @@ package io.millrace.client.internal.group;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.DeadLetter;
 import io.millrace.client.Producer;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Parks records in the dead-letter stream. Thread-safe. */
 public final class DeadLetters implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
     private static final int LONGEST_CAUSE = 2000;
 
     private final String application;
@@ -51,7 +58,35 @@ public final class DeadLetters implements AutoCloseable {
                 attempts,
                 text.substring(0, Math.min(text.length(), LONGEST_CAUSE)),
                 record.data());
-        producer().put(record.partitionKey(), letter.toBytes());
+        try {
+            producer().send(DeadLetterEnvelope.wrap(letter, record)).get();
+        } catch (ExecutionException e) {
+            MillraceException failure = GrpcErrors.fromStatus(e);
+            throw new MillraceException(
+                    failure.code(),
+                    "record " + record + " cannot be parked in stream " + stream.orElseThrow() + ": "
+                            + failure.getMessage(),
+                    failure);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new MillraceException(
+                    ErrorCode.OUTCOME_UNKNOWN, "interrupted while record " + record + " was being parked", e);
+        }
+    }
+
+    /** Warns now if the stream is missing, because the first bad record may come months later. */
+    void check() {
+        try {
+            if (stream.isPresent()) {
+                var unused = producer();
+            }
+        } catch (MillraceException e) {
+            LOG.warn(
+                    "Group {} cannot open its dead-letter stream {}, so a record that must be parked will stall its shard: {}",
+                    application,
+                    stream.orElseThrow(),
+                    e.getMessage());
+        }
     }
 
     private synchronized Producer producer() {

@@ -77,6 +77,7 @@ public final class GroupWorker implements ConsumerGroup {
         this.shardParts = new ShardParts(
                 settings.application(),
                 parts.metrics(),
+                parts.tracing(),
                 settings.shape(),
                 settings.decryption(),
                 settings.failures(),
@@ -125,6 +126,12 @@ public final class GroupWorker implements ConsumerGroup {
             Thread.currentThread().interrupt();
             throw new MillraceException(ErrorCode.TIMEOUT, "interrupted while joining the group", e);
         }
+        parts.deadLetters().check();
+    }
+
+    /** Runs an action when the worker has ended, for whatever reason. */
+    public void onEnd(Runnable action) {
+        var unused = ended.whenComplete((done, failure) -> action.run());
     }
 
     private static MillraceException cause(ExecutionException e) {
@@ -168,8 +175,6 @@ public final class GroupWorker implements ConsumerGroup {
             if (event instanceof WorkerEvent.SessionEnded over) {
                 lastEnd = String.valueOf(over.cause().getMessage());
                 LOG.debug("Session of {} in {} ended: {}", identity.id(), settings.application(), over);
-            } else if (event instanceof WorkerEvent.Joined) {
-                shards.reportAgain();
             } else if (event instanceof WorkerEvent.ServerTime time) {
                 gate.serverMillis(time.millis());
             } else if (event instanceof WorkerEvent.CheckpointAnswered answer) {

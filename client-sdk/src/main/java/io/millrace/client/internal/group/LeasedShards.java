@@ -111,11 +111,6 @@ final class LeasedShards {
         return reports.since(shards.values());
     }
 
-    /** Makes everything news again. */
-    void reportAgain() {
-        reports.forgetAll();
-    }
-
     /** Stops all at once: the worker has no lease any more. */
     void abandon() {
         shards.values().forEach(ShardConsumer::abort);

@@ -3,6 +3,7 @@ package io.millrace.client.internal.group;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.internal.crypto.Envelope;
 import io.millrace.client.internal.lease.Lease;
+import io.millrace.client.tracing.ClientTracing;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,8 @@ final class ProcessorCalls {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessorCalls.class);
 
     private final Lease lease;
+    private final String group;
+    private final ClientTracing tracing;
     private final ProcessorAdapter processor;
     private final ShardCounters counters;
     private final LeaseGate clock;
@@ -23,6 +26,8 @@ final class ProcessorCalls {
 
     ProcessorCalls(Lease lease, ShardParts parts, ShardCounters counters) {
         this.lease = lease;
+        this.group = parts.group();
+        this.tracing = parts.tracing();
         this.processor = parts.shape()
                 .processors()
                 .create(new ProcessorAdapter.Parts(
@@ -47,11 +52,24 @@ final class ProcessorCalls {
     /** Gives records. One whose payload cannot be opened fails like one that the application cannot process. */
     @Nullable Throwable process(List<LaneRecord> items) {
         long began = clock.now();
-        @Nullable Throwable thrown = thrown(() -> processor.process(new ProcessorAdapter.Given(
+        @Nullable Throwable thrown = thrown(() -> traced(new ProcessorAdapter.Given(
                 items.stream().map(item -> opened(item.record())).toList(),
                 items.stream().map(item -> item.entry().position()).toList())));
         counters.called(items.get(items.size() - 1).record().sequenceNumber(), clock.now() - began);
         return thrown;
+    }
+
+    private void traced(ProcessorAdapter.Given given) throws Exception {
+        ClientTracing.Processing call = isPerLease()
+                ? tracing.beginBatch(group, given.records())
+                : tracing.beginRecord(group, given.records().get(0));
+        try {
+            processor.process(given);
+        } catch (Exception | Error e) {
+            call.end(e);
+            throw e;
+        }
+        call.end(null);
     }
 
     /** The record was parked or skipped. */

@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a worker says of its shards with a heartbeat: those that moved since the last one. For the worker's thread. */
+/**
+ * What a worker says of its shards with a heartbeat: those that moved since the last one. The lag of a failing shard always
+ * grows, so a new coordinator learns of its failure too. For the worker's thread.
+ */
 final class ProgressReports {
 
     private final Map<FencingToken, LeaseProgress> said = new HashMap<>();
@@ -22,11 +25,6 @@ final class ProgressReports {
             }
         }
         return news;
-    }
-
-    /** Reports every shard again, because a new session may be with another controller. */
-    void forgetAll() {
-        said.clear();
     }
 
     void forget(FencingToken lease) {

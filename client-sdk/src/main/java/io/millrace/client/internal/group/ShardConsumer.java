@@ -500,11 +500,15 @@ final class ShardConsumer implements ShardFeed.Listener {
             items = take(lane);
         }
         if (!items.isEmpty()) {
-            @Nullable Throwable thrown = processor.process(items);
-            if (thrown == null) {
-                done(lane, items, Result.PROCESSED);
-            } else {
-                failed(lane, items, thrown);
+            try {
+                @Nullable Throwable thrown = processor.process(items);
+                if (thrown == null) {
+                    done(lane, items, Result.PROCESSED);
+                } else {
+                    failed(lane, items, thrown);
+                }
+            } catch (RuntimeException | Error e) { // from parking, logging or the application's metrics
+                stop(FailedStep.STEP_PROCESS, items, e);
             }
         }
         synchronized (lock) {

@@ -8,6 +8,7 @@ import io.millrace.client.internal.lease.Position;
 import io.millrace.client.internal.lease.WorkerEvent;
 import io.millrace.client.internal.read.ShardFeed;
 import io.millrace.client.metrics.ClientMetrics;
+import io.millrace.client.tracing.ClientTracing;
 import io.millrace.common.env.Timers;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.record.UserRecord;
@@ -22,6 +23,7 @@ import java.util.function.Function;
  *
  * @param group name of the group
  * @param metrics takes what is measured
+ * @param tracing traces the calls of the application
  * @param shape how records are given to the application
  * @param decryption keys of encrypted payloads
  * @param failures what happens with records that fail
@@ -37,6 +39,7 @@ import java.util.function.Function;
 record ShardParts(
         String group,
         ClientMetrics metrics,
+        ClientTracing tracing,
         WorkerSettings.Shape shape,
         Optional<KeyProvider> decryption,
         FailurePolicy failures,

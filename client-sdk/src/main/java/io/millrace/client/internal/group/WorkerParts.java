@@ -2,6 +2,7 @@ package io.millrace.client.internal.group;
 
 import io.millrace.client.internal.net.ClientChannels;
 import io.millrace.client.metrics.ClientMetrics;
+import io.millrace.client.tracing.ClientTracing;
 import io.millrace.common.env.Environment;
 import io.millrace.common.record.UserRecord;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.function.Function;
  * @param aggregates takes aggregated records apart
  * @param decoding the memory for decoding that all workers of the client share
  * @param metrics takes what is measured
+ * @param tracing traces the calls of the application
  */
 public record WorkerParts(
         ClientChannels channels,
@@ -29,7 +31,8 @@ public record WorkerParts(
         OutputProducers outputs,
         Function<byte[], Optional<List<UserRecord>>> aggregates,
         DecodingMemory decoding,
-        ClientMetrics metrics) {
+        ClientMetrics metrics,
+        ClientTracing tracing) {
 
     void close() {
         feeds.close();

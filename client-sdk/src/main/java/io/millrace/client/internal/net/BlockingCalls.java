@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -195,10 +194,8 @@ public final class BlockingCalls {
         if (wait.isZero()) {
             return;
         }
-        CountDownLatch over = new CountDownLatch(1);
-        environment.timers().after(wait, over::countDown);
         try {
-            over.await();
+            channels.pause(environment.timers(), wait);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MillraceException(ErrorCode.TIMEOUT, "interrupted while waiting for a retry", e);

@@ -3,6 +3,11 @@ package io.millrace.client.internal.net;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.env.Timers;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -10,9 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -30,6 +38,7 @@ public final class ClientChannels implements AutoCloseable {
     private final Optional<String> zone;
     private final Set<String> inZone = ConcurrentHashMap.newKeySet();
     private final AtomicInteger turn = new AtomicInteger();
+    private final CloseActions closeActions = new CloseActions();
     private volatile boolean closed;
 
     public ClientChannels(List<String> seeds, Function<String, ManagedChannel> opener, TimeSource time) {
@@ -166,8 +175,33 @@ public final class ClientChannels implements AutoCloseable {
         return new ArrayList<>(all);
     }
 
+    /**
+     * Ends something that depends on the connections or the client's timers, when they are closed.
+     *
+     * @param end receives the failure to report
+     * @return cancels this
+     */
+    public Runnable onClose(Consumer<MillraceException> end) {
+        return closeActions.add(() -> end.accept(new MillraceException(ErrorCode.UNAVAILABLE, "the client is closed")));
+    }
+
+    /** Waits for a timer, and throws if the client is closed first. */
+    public void pause(Timers timers, Duration wait) throws InterruptedException {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        Runnable cancel = onClose(over::completeExceptionally);
+        try {
+            timers.after(wait, () -> over.complete(null));
+            over.get();
+        } catch (ExecutionException e) {
+            throw GrpcErrors.fromStatus(e);
+        } finally {
+            cancel.run();
+        }
+    }
+
     @Override
     public void close() {
+        closeActions.run();
         closed = true;
         peers.values().forEach(peer -> peer.channel().shutdownNow());
         for (Peer peer : peers.values()) {

@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ final class Batch {
     private final List<PutAttempt> log = new ArrayList<>(1);
     private int bytes = BlockHeader.SIZE;
     private long cost;
+    private boolean hasBlocking;
     private BlockBuilder.@Nullable Built built;
 
     ProducerId producer = ProducerId.NONE;
@@ -87,6 +89,7 @@ final class Batch {
             Objects.requireNonNull(plain).add(record.key, record.explicitHashKey, record.data);
         }
         records.add(record.pending);
+        hasBlocking |= record.pending.isBlocking;
         bytes += record.encodedSize();
         cost += record.cost();
     }
@@ -99,6 +102,11 @@ final class Batch {
     /** Bytes of the buffer that its records take. */
     long cost() {
         return cost;
+    }
+
+    /** Returns whether a thread waits for one of its records. */
+    boolean hasBlocking() {
+        return hasBlocking;
     }
 
     int count() {
@@ -187,8 +195,8 @@ final class Batch {
         return List.copyOf(all);
     }
 
-    /** Ends the records' futures. Not under the lock: continuations run here. */
-    void complete(MapShard shard, long baseOffset, long arrivalMillis) {
+    /** Ends the futures of the selected records. Not under the lock: continuations run here. */
+    void complete(MapShard shard, long baseOffset, long arrivalMillis, Predicate<Pending> selected) {
         int[] firsts = Optional.ofNullable(built).orElseThrow().firsts();
         String shardId = shard.id();
         List<PutAttempt> attemptsOfBlock = List.copyOf(log);
@@ -197,19 +205,23 @@ final class Batch {
             int end = stored + 1 < firsts.length ? firsts[stored + 1] : records.size();
             for (int i = firsts[stored]; i < end; i++) {
                 Pending record = records.get(i);
-                List<PutAttempt> tries = record.earlierAttempts.isEmpty() ? attemptsOfBlock : history(record);
-                record.result.complete(new PutResult(shardId, number, i - firsts[stored], arrivalMillis, tries));
+                if (selected.test(record)) {
+                    List<PutAttempt> tries = record.earlierAttempts.isEmpty() ? attemptsOfBlock : history(record);
+                    record.result.complete(new PutResult(shardId, number, i - firsts[stored], arrivalMillis, tries));
+                }
             }
         }
     }
 
-    /** Ends the records' futures. Not under the lock. */
-    void fail(MillraceException failure) {
+    /** Ends the futures of the selected records. Not under the lock. */
+    void fail(MillraceException failure, Predicate<Pending> selected) {
         String message =
                 Optional.ofNullable(failure.getMessage()).orElse(failure.code().name());
         ErrorCode code = failure.code();
-        records.forEach(
-                record -> record.result.completeExceptionally(new PutFailedException(code, message, history(record))));
+        records.stream()
+                .filter(selected)
+                .forEach(record ->
+                        record.result.completeExceptionally(new PutFailedException(code, message, history(record))));
     }
 
     /**

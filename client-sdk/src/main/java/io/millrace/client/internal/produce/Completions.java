@@ -5,11 +5,14 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Blocks that were decided under the lock and whose futures end after it. Confined to one thread at a time. */
 final class Completions {
 
-    private final List<Runnable> ends = new ArrayList<>();
+    private boolean hasBlocking;
+    private final List<Consumer<Predicate<Pending>>> ends = new ArrayList<>();
     private final List<Batch> stored = new ArrayList<>();
     private final List<Batch> notStored = new ArrayList<>();
     private final List<Batch> outcomeUnknown = new ArrayList<>();
@@ -18,14 +21,16 @@ final class Completions {
     void stored(Batch batch, MapShard shard, BlockVerdict verdict) {
         cost += batch.cost();
         stored.add(batch);
-        ends.add(() -> batch.complete(shard, verdict.baseOffset(), verdict.arrivalMillis()));
+        hasBlocking |= batch.hasBlocking();
+        ends.add(selected -> batch.complete(shard, verdict.baseOffset(), verdict.arrivalMillis(), selected));
     }
 
     void failed(Batch batch, MillraceException reason) {
         MillraceException failure = batch.failure(reason);
         cost += batch.cost();
         (failure.code() == ErrorCode.OUTCOME_UNKNOWN ? outcomeUnknown : notStored).add(batch);
-        ends.add(() -> batch.fail(failure));
+        hasBlocking |= batch.hasBlocking();
+        ends.add(selected -> batch.fail(failure, selected));
     }
 
     boolean isEmpty() {
@@ -56,8 +61,15 @@ final class Completions {
         return blocks.stream().flatMap(block -> block.drafts().stream()).toList();
     }
 
-    /** Ends the futures. */
+    /** Ends the futures for which threads wait. This runs no code of the application. */
+    void unblock() {
+        if (hasBlocking) {
+            ends.forEach(end -> end.accept(record -> record.isBlocking));
+        }
+    }
+
+    /** Ends the other futures. */
     void run() {
-        ends.forEach(Runnable::run);
+        ends.forEach(end -> end.accept(record -> !record.isBlocking));
     }
 }

@@ -15,6 +15,9 @@ final class Pending {
     /** Selects the shard in place of the record's key, and is not stored in the block. */
     final @Nullable HashKey partition;
 
+    /** Whether a thread waits for the result, which then has no callbacks. It is set before the record is queued. */
+    boolean isBlocking;
+
     final CompletableFuture<PutResult> result = new CompletableFuture<>();
     /** Attempts in blocks that were refused because their shard was closed. */
     List<PutAttempt> earlierAttempts = List.of();

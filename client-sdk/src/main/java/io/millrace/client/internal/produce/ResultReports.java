@@ -35,8 +35,12 @@ final class ResultReports {
         }
     }
 
-    /** Completes the futures of expected results. The caller must not hold the lock of the lanes. */
+    /**
+     * Completes the futures of expected results. Blocking calls bypass the executor, because a callback may be making one.
+     * The caller must not hold the lock of the lanes.
+     */
     void report(Completions results) {
+        results.unblock();
         try {
             callbacks.execute(() -> run(results));
         } catch (RejectedExecutionException e) {
@@ -57,6 +61,11 @@ final class ResultReports {
                 finished.complete(null);
             }
         }
+    }
+
+    /** Completes the remaining futures on the caller's thread, because the executor is blocked. */
+    void reportRemaining() {
+        List.copyOf(unfinished.keySet()).forEach(this::run);
     }
 
     /** Returns the unfinished reports. A callback gets none, because they cannot finish before it returns. */

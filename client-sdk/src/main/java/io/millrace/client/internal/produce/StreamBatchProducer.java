@@ -140,7 +140,7 @@ public final class StreamBatchProducer implements BatchProducer {
             int group = shard(block.getShardUid()).map(MapShard::group).orElse(-1);
             groups.computeIfAbsent(group, number -> new Group()).delivery.add(block, maybeStored.test(block));
         }
-        groups.values().forEach(Group::next);
+        groups.values().forEach(Group::start);
         CompletableFuture<?>[] all =
                 groups.values().stream().map(group -> group.done).toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(all)
@@ -186,6 +186,11 @@ public final class StreamBatchProducer implements BatchProducer {
         }
     }
 
+    /** Waits, unless the client is closed. */
+    void await(Duration pause) throws InterruptedException {
+        channels.pause(environment.timers(), pause);
+    }
+
     private Optional<MapShard> shard(long uid) {
         return maps.current().flatMap(map -> map.byUid(uid));
     }
@@ -203,6 +208,13 @@ public final class StreamBatchProducer implements BatchProducer {
         private final CompletableFuture<Void> done = new CompletableFuture<>();
         private final long startedNanos = environment.time().monotonicNanos();
         private int looks;
+
+        void start() {
+            Runnable cancel = channels.onClose(why -> done.completeExceptionally(new MillraceException(
+                    ErrorCode.OUTCOME_UNKNOWN, "the client was closed before the batch was stored")));
+            var unused = done.whenComplete((result, failure) -> cancel.run());
+            next();
+        }
 
         /** Sends what is undecided, or ends. */
         void next() {

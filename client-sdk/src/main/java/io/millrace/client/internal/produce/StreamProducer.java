@@ -8,11 +8,14 @@ import io.millrace.client.ProducerOptions;
 import io.millrace.client.ProducerOptions.WhenFull;
 import io.millrace.client.PutFailedException;
 import io.millrace.client.PutResult;
+import io.millrace.client.RecordDetails;
+import io.millrace.client.SentRecord;
 import io.millrace.client.internal.crypto.Envelope;
 import io.millrace.client.internal.map.ShardMap;
 import io.millrace.client.internal.map.ShardMapFollower;
 import io.millrace.client.internal.net.ClientChannels;
 import io.millrace.client.metrics.ClientMetrics;
+import io.millrace.client.tracing.ClientTracing;
 import io.millrace.common.batch.BatchRecord;
 import io.millrace.common.batch.RecordHeader;
 import io.millrace.common.batch.RecordHeaders;
@@ -51,6 +54,9 @@ public final class StreamProducer implements Producer {
     private static final int MAX_KEY_CHARACTERS = 256;
     private static final int MAX_RECORD_BYTES = 10 * 1024 * 1024;
 
+    /** How long the callback thread may take when the client is closed. */
+    private static final Duration LAST_CALLBACKS_TIMEOUT = Duration.ofSeconds(1);
+
     private final String stream;
     private final ProducerOptions options;
     private final Environment environment;
@@ -59,7 +65,9 @@ public final class StreamProducer implements Producer {
     private final ProducerMetrics metrics;
     private final Dispatcher dispatcher;
     private final ResultReports reports;
+    private final ClientTracing tracing;
     private final Runnable onClose;
+    private final Runnable leaveClient;
 
     /**
      * The dependencies of a producer.
@@ -67,6 +75,7 @@ public final class StreamProducer implements Producer {
      * @param callbacks the executor on which futures complete
      * @param limits the throughput limits of a shard
      * @param metrics the collector for metrics
+     * @param tracing adds the trace context to records
      * @param stamp adds to each block what it needs when it is sent, such as its transaction
      * @param onClose the action to run after the producer is closed
      */
@@ -77,6 +86,7 @@ public final class StreamProducer implements Producer {
             Executor callbacks,
             ShardLimits limits,
             ClientMetrics metrics,
+            ClientTracing tracing,
             Consumer<ShardBlock.Builder> stamp,
             Runnable onClose) {}
 
@@ -86,6 +96,8 @@ public final class StreamProducer implements Producer {
         this.environment = parts.environment;
         this.reports = new ResultReports(parts.callbacks);
         this.onClose = parts.onClose;
+        // A record with headers cannot be aggregated.
+        this.tracing = ProducerShape.of(options).aggregates() ? ClientTracing.NONE : parts.tracing;
         envelope = options.encryption().map(keys -> new Envelope(keys, stream));
         budget = new ByteBudget(options.bufferBytes());
         metrics = new ProducerMetrics(parts.metrics, stream, budget::used);
@@ -106,16 +118,17 @@ public final class StreamProducer implements Producer {
                     .perShard()
                     .thenAccept(rate -> dispatcher.limit(rate.percent(options.rateLimitPercent())));
         }
+        leaveClient = parts.channels.onClose(this::abort);
     }
 
     @Override
     public CompletableFuture<PutResult> send(String partitionKey, byte[] data) {
-        return enqueue(partitionKey, null, data);
+        return enqueue(pending(null), partitionKey, null, data);
     }
 
     @Override
     public CompletableFuture<PutResult> send(String partitionKey, HashKey explicitHashKey, byte[] data) {
-        return enqueue(partitionKey, explicitHashKey, data);
+        return enqueue(pending(null), partitionKey, explicitHashKey, data);
     }
 
     @Override
@@ -136,7 +149,7 @@ public final class StreamProducer implements Producer {
     private CompletableFuture<PutResult> enqueue(
             Pending pending, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
         try {
-            return enqueue(Draft.of(stored(key, value, headers), pending));
+            return enqueue(Draft.of(stored(key, value, tracing.inject(headers)), pending));
         } catch (MillraceException unusable) {
             return refused(unusable);
         }
@@ -160,7 +173,12 @@ public final class StreamProducer implements Producer {
                                     .getBytes(StandardCharsets.UTF_8),
                             value);
         }
-        long size = (long) key.remaining() + (value == null ? 0 : value.length);
+        return withHeaders(givenKey == null ? null : key, value, givenHeaders);
+    }
+
+    private static BatchRecord withHeaders(
+            @Nullable ByteBuffer key, byte @Nullable [] value, List<Header> givenHeaders) {
+        long size = (key == null ? 0L : key.remaining()) + (value == null ? 0 : value.length);
         List<RecordHeader> headers = new ArrayList<>(givenHeaders.size());
         for (Header header : givenHeaders) {
             if (!Utf8.isWellFormed(header.name())) {
@@ -179,11 +197,7 @@ public final class StreamProducer implements Producer {
                     "a record may have at most " + MAX_RECORD_BYTES
                             + " bytes with its key and headers, but this one has " + size);
         }
-        return new BatchRecord(
-                givenKey == null ? null : key,
-                value == null ? null : ByteBuffer.wrap(value),
-                RecordHeaders.of(headers),
-                -1);
+        return new BatchRecord(key, value == null ? null : ByteBuffer.wrap(value), RecordHeaders.of(headers), -1);
     }
 
     private Pending pending(@Nullable HashKey partition) {
@@ -191,21 +205,24 @@ public final class StreamProducer implements Producer {
         return new Pending(now, now + options.deliveryTimeout().toNanos(), partition);
     }
 
-    private CompletableFuture<PutResult> enqueue(String partitionKey, @Nullable HashKey explicit, byte[] payload) {
-        Pending pending = pending(null);
-        byte[] key;
-        byte[] data;
+    private CompletableFuture<PutResult> enqueue(
+            Pending pending, String partitionKey, @Nullable HashKey explicit, byte[] payload) {
         try {
-            key = Utf8.ofPartitionKey(partitionKey);
-            data = envelope.isPresent() ? envelope.get().seal(key, payload) : payload;
+            byte[] key = Utf8.ofPartitionKey(partitionKey);
+            byte[] data = envelope.isPresent() ? envelope.get().seal(key, payload) : payload;
+            Optional<MillraceException> refusal = check(partitionKey, key, data);
+            if (refusal.isPresent()) {
+                return refused(refusal.get());
+            }
+            // No block format has both headers and an explicit hash key.
+            List<Header> trace = explicit == null ? tracing.inject(List.of()) : List.of();
+            return enqueue(
+                    trace.isEmpty()
+                            ? new Draft(key, explicit, ByteBuffer.wrap(data), pending)
+                            : Draft.of(withHeaders(ByteBuffer.wrap(key), data, trace), pending));
         } catch (MillraceException unusable) {
             return refused(unusable);
         }
-        Optional<MillraceException> refusal = check(partitionKey, key, data);
-        if (refusal.isPresent()) {
-            return refused(refusal.get());
-        }
-        return enqueue(new Draft(key, explicit, ByteBuffer.wrap(data), pending));
     }
 
     private CompletableFuture<PutResult> enqueue(Draft record) {
@@ -262,8 +279,10 @@ public final class StreamProducer implements Producer {
 
     @Override
     public PutResult put(String partitionKey, byte[] data) {
+        Pending pending = pending(null);
+        pending.isBlocking = true;
         try {
-            return send(partitionKey, data).get();
+            return enqueue(pending, partitionKey, null, data).get();
         } catch (ExecutionException e) {
             throw GrpcErrors.fromStatus(e);
         } catch (InterruptedException e) {
@@ -281,24 +300,45 @@ public final class StreamProducer implements Producer {
     public CloseReport close(Duration deadline) {
         dispatcher.end(new MillraceException(ErrorCode.UNAVAILABLE, "the producer of " + stream + " is closed"));
         awaitResults(deadline);
-        Completions left = dispatcher.failAll(
-                new MillraceException(ErrorCode.UNAVAILABLE, "the producer was closed before the record was stored"));
+        leaveClient.run();
+        Completions left = stop("the producer was closed before the record was stored");
+        return CloseReport.of(asSent(left.notStored()), asSent(left.outcomeUnknown()));
+    }
+
+    /** Fails every record, because the client is being closed. */
+    private void abort(MillraceException why) {
+        dispatcher.end(why);
+        Completions left = stop("the client was closed before the record was stored");
+        if (!left.isEmpty()) {
+            LOG.warn(
+                    "The client was closed before its producer of {}, whose remaining records fail. Close producers first.",
+                    stream);
+        }
+        await(reports.awaitable(), LAST_CALLBACKS_TIMEOUT);
+        reports.reportRemaining();
+    }
+
+    private Completions stop(String reason) {
+        Completions left = dispatcher.failAll(new MillraceException(ErrorCode.UNAVAILABLE, reason));
         dispatcher.close();
         metrics.close();
         onClose.run();
-        return new CloseReport(asSent(left.notStored()), asSent(left.outcomeUnknown()));
+        return left;
     }
 
     /** Restores the records to the form in which the application supplied them. */
-    private List<UserRecord> asSent(List<Draft> records) {
+    private List<SentRecord> asSent(List<Draft> records) {
         return records.stream().map(this::asSent).toList();
     }
 
-    private UserRecord asSent(Draft record) {
+    private SentRecord asSent(Draft record) {
         UserRecord sent = record.userRecord();
-        return envelope.map(cipher -> new UserRecord(
-                        sent.partitionKey(), sent.explicitHashKey(), cipher.open(record.key, sent.data())))
-                .orElse(sent);
+        return new SentRecord(
+                sent.partitionKey(),
+                Optional.ofNullable(sent.explicitHashKey()),
+                Optional.ofNullable(record.pending.partition),
+                envelope.map(cipher -> cipher.open(record.key, sent.data())).orElse(sent.data()),
+                record.original == null ? null : new RecordDetails(record.original));
     }
 
     @Override

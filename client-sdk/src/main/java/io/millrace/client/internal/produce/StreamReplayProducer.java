@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 
 /** Implements {@link ReplayProducer}. A batch is the time at which it was prepared, followed by its request. */
@@ -173,9 +172,7 @@ public final class StreamReplayProducer implements ReplayProducer {
 
     private void awaitNextMap() throws InterruptedException {
         maps.recheck();
-        CountDownLatch over = new CountDownLatch(1);
-        environment.timers().after(RESHARD_PAUSE, over::countDown);
-        over.await();
+        sender.await(RESHARD_PAUSE);
     }
 
     private static <T> T await(CompletableFuture<T> future) throws InterruptedException {

@@ -41,6 +41,7 @@ public final class BufferedShardSet implements ShardSetReader {
     private final ShardMap first;
     private final long limit;
     private final EngineReader.Parts parts;
+    private final Runnable leaveClient;
     private final Deaggregation deaggregation = new Deaggregation(ReaderOptions.Aggregates.TAKEN_APART);
 
     // Guarded by this. Sources call in while they hold their own locks, so they are never called under this one.
@@ -60,6 +61,17 @@ public final class BufferedShardSet implements ShardSetReader {
         this.first = first;
         this.limit = Math.max(PAGE_BYTES, bufferBytes);
         this.parts = parts;
+        this.leaveClient = parts.channels().onClose(why -> {
+            fail(why);
+            stopReading();
+        });
+    }
+
+    private void fail(MillraceException cause) {
+        synchronized (this) {
+            failure = failure == null ? cause : failure;
+        }
+        announce();
     }
 
     @Override
@@ -202,6 +214,11 @@ public final class BufferedShardSet implements ShardSetReader {
 
     @Override
     public void close() {
+        leaveClient.run();
+        stopReading();
+    }
+
+    private void stopReading() {
         List<Feed> all;
         synchronized (this) {
             all = List.copyOf(feeds.values());
@@ -420,10 +437,7 @@ public final class BufferedShardSet implements ShardSetReader {
 
         @Override
         public void failed(ShardSource failed, MillraceException cause) {
-            synchronized (BufferedShardSet.this) {
-                failure = failure == null ? cause : failure;
-            }
-            announce();
+            fail(cause);
         }
 
         private void add(

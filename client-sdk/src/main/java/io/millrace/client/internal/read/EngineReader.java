@@ -46,6 +46,7 @@ public final class EngineReader implements ShardReader {
     private final Optional<Envelope> envelope;
     private final Deaggregation deaggregation;
     private final Timer watchdog;
+    private final Runnable leaveClient;
 
     private final Object lock = new Object();
     // Guarded by lock.
@@ -91,6 +92,10 @@ public final class EngineReader implements ShardReader {
             parts.maps.addListener(onMap);
             mapChanged(MapChange.WHOLE);
         }
+        this.leaveClient = parts.channels.onClose(why -> {
+            queue.fail(why);
+            stopReading();
+        });
     }
 
     private boolean followsChildren() {
@@ -288,6 +293,13 @@ public final class EngineReader implements ShardReader {
 
     @Override
     public void close() {
+        leaveClient.run();
+        stopReading();
+        allRead = true;
+        queue.discard();
+    }
+
+    private void stopReading() {
         List<ShardSource> running;
         synchronized (lock) {
             if (closed) {
@@ -299,8 +311,6 @@ public final class EngineReader implements ShardReader {
         watchdog.cancel();
         parts.maps.removeListener(onMap);
         running.forEach(ShardSource::close);
-        allRead = true;
-        queue.discard();
         parts.onClose.run();
     }
 

@@ -12,6 +12,7 @@ import io.millrace.client.internal.lease.Position;
 import io.millrace.client.internal.read.OneRecordFeed;
 import io.millrace.client.internal.read.ShardFeed;
 import io.millrace.client.metrics.ClientMetrics;
+import io.millrace.client.tracing.ClientTracing;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.record.BlockCodec;
 import io.millrace.common.record.BlockEncoder;
@@ -174,6 +175,7 @@ class DecodingMemoryTest {
         return new ShardParts(
                 "app",
                 ClientMetrics.NONE,
+                ClientTracing.NONE,
                 new WorkerSettings.Shape(adapter -> new RecordAdapter(application), 1, 1),
                 Optional.empty(),
                 FailurePolicy.stop()

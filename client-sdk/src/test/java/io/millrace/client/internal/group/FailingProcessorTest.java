@@ -15,8 +15,12 @@ import io.millrace.client.internal.lease.WorkerEvent;
 import io.millrace.client.internal.read.OneRecordFeed;
 import io.millrace.client.internal.read.ShardFeed;
 import io.millrace.client.metrics.ClientMetrics;
+import io.millrace.client.tracing.ClientTracing;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.record.BlockEncoder;
+import io.millrace.common.record.SequenceNumber;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FailingProcessorTest {
 
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);
+    private final LeaseGate gate = new LeaseGate(env.time());
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final List<WorkerEvent> events = new ArrayList<>();
     private final PendingCheckpoints checkpoints = new PendingCheckpoints(this::store, Duration.ofSeconds(10));
@@ -190,6 +195,45 @@ class FailingProcessorTest {
         assertThat(events).containsExactly(new WorkerEvent.Drained(shard.token(), Optional.empty()));
     }
 
+    @Test
+    void theLagIsTheAgeOfTheOldestUnprocessedRecordByTheServersClock() {
+        policy = FailurePolicy.retry();
+        boolean[] isAway = {true};
+        RecordAdapter adapter = new RecordAdapter(record -> {
+            if (isAway[0]) {
+                throw new IllegalStateException("the database is away");
+            }
+        });
+        ShardConsumer shard = start(new WorkerSettings.Shape(parts -> adapter, 8, 1), ShardParts.Stores.GROUP);
+        gate.serverMillis(45_000); // the records arrived at 0, and the feed has reached the end
+        assertThat(shard.millisBehind()).isEqualTo(45_000);
+        assertThat(shard.problem()).isEmpty();
+
+        exhaustAttempts();
+        assertThat(shard.millisBehind()).isEqualTo(345_000);
+        assertThat(shard.problem().flatMap(ShardFailure::record).map(SequenceNumber::offset))
+                .contains(0L);
+
+        isAway[0] = false;
+        exhaustAttempts();
+        assertThat(shard.millisBehind()).isZero();
+        assertThat(shard.problem()).isEmpty();
+    }
+
+    @Test
+    void aShardThatCannotBeReadSaysSoButHasNotStopped() {
+        ShardConsumer shard = startBatches(ShardParts.Stores.GROUP, (records, checkpointer) -> failAt(0, records));
+        MillraceException denied = new MillraceException(ErrorCode.ACCESS_DENIED, "denied");
+        shard.failed(denied);
+        shard.failed(denied);
+        assertThat(shard.problem()).isEmpty();
+
+        shard.failed(denied);
+
+        assertThat(shard.problem().map(ShardFailure::cause)).contains(denied);
+        assertThat(shard.held().failure()).isEmpty();
+    }
+
     /** Commits its output only at the handover. */
     private class Collector implements ShardProcessor {
         private final List<OutputRecord> collected = new ArrayList<>();
@@ -219,7 +263,6 @@ class FailingProcessorTest {
     }
 
     private ShardConsumer start(WorkerSettings.Shape shape, ShardParts.Stores stores) {
-        LeaseGate gate = new LeaseGate(env.time());
         gate.actUntil(Duration.ofHours(1).toNanos());
         ShardConsumer shard = new ShardConsumer(
                 new Lease(
@@ -233,6 +276,7 @@ class FailingProcessorTest {
                 new ShardParts(
                         "app",
                         ClientMetrics.NONE,
+                        ClientTracing.NONE,
                         shape,
                         Optional.empty(),
                         policy,

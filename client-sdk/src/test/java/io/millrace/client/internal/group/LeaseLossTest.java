@@ -15,6 +15,7 @@ import io.millrace.client.internal.lease.WorkerMachine;
 import io.millrace.client.internal.read.OneRecordFeed;
 import io.millrace.client.internal.read.ShardFeed;
 import io.millrace.client.metrics.ClientMetrics;
+import io.millrace.client.tracing.ClientTracing;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.testkit.Seeds;
 import io.millrace.testkit.SimulatedEnvironment;
@@ -159,6 +160,7 @@ class LeaseLossTest {
             return new ShardParts(
                     "app",
                     ClientMetrics.NONE,
+                    ClientTracing.NONE,
                     new WorkerSettings.Shape(
                             adapter -> new BatchAdapter(() -> new Processor(lease.token()), adapter), 1, 1),
                     Optional.empty(),

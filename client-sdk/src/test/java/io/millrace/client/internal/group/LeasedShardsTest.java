@@ -13,6 +13,7 @@ import io.millrace.client.internal.lease.WorkerCommand;
 import io.millrace.client.internal.read.OneRecordFeed;
 import io.millrace.client.internal.read.ShardFeed;
 import io.millrace.client.metrics.ClientMetrics;
+import io.millrace.client.tracing.ClientTracing;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
@@ -89,6 +90,7 @@ class LeasedShardsTest {
         return new ShardParts(
                 "app",
                 ClientMetrics.NONE,
+                ClientTracing.NONE,
                 new WorkerSettings.Shape(adapter -> new BatchAdapter(Calls::new, adapter), 1, 1),
                 Optional.empty(),
                 FailurePolicy.stop(),

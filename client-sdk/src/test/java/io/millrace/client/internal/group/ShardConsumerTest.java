@@ -11,6 +11,7 @@ import io.millrace.client.internal.lease.WorkerEvent;
 import io.millrace.client.internal.read.OneRecordFeed;
 import io.millrace.client.internal.read.ShardFeed;
 import io.millrace.client.metrics.ClientMetrics;
+import io.millrace.client.tracing.ClientTracing;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKeyRange;
@@ -73,6 +74,7 @@ class ShardConsumerTest {
         return new ShardParts(
                 "app",
                 ClientMetrics.NONE,
+                ClientTracing.NONE,
                 new WorkerSettings.Shape(
                         adapter -> new RecordAdapter(record -> processed.add(record.partitionKey())), 1, 1),
                 Optional.empty(),

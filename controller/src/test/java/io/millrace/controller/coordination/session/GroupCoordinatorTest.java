@@ -11,9 +11,11 @@ import io.millrace.controller.coordination.LeasePosition;
 import io.millrace.controller.coordination.command.Commands;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Refused;
 import io.millrace.controller.coordination.session.ShardExplanation.State;
+import io.millrace.proto.api.v1.LeaseFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +50,26 @@ class GroupCoordinatorTest extends CoordinatorRig {
         giveBack(ann);
         assertThat(bob.held).hasSize(1);
         assertThat(cid.held).hasSize(1);
+    }
+
+    @Test
+    void aFailureOutlivesItsLeaseUntilTheNextHolderReports() {
+        FakeSession ann = join("ann");
+        LeaseEpoch first = ann.held.values().iterator().next();
+        Optional<LeaseFailure> failure =
+                Optional.of(LeaseFailure.newBuilder().setExceptionClass("Away").build());
+        coordinator.heartbeat(ann, 1, List.of(new Progress(first, "", 1, 0, 0, failure)));
+
+        ann.revoked.add(first);
+        giveBack(ann);
+        pass(TICK, ann);
+        LeaseEpoch second = Objects.requireNonNull(ann.held.get(first.shardUid()));
+        assertThat(second.epoch()).isGreaterThan(first.epoch());
+        assertThat(explain()).map(ShardExplanation::failure).containsOnlyOnce(failure);
+
+        coordinator.heartbeat(ann, 2, List.of(new Progress(second, "", 0, 0, 0, Optional.empty())));
+        coordinator.heartbeat(ann, 3, List.of(new Progress(first, "", 1, 0, 0, failure)));
+        assertThat(explain()).map(ShardExplanation::failure).containsOnly(Optional.empty());
     }
 
     @Test
