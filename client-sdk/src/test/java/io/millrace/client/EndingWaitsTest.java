@@ -97,6 +97,7 @@ class EndingWaitsTest {
 
         assertThat(results).allMatch(CompletableFuture::isCompletedExceptionally);
         assertThatThrownBy(() -> producer.put("k", DATA)).hasMessageContaining("the client is closed");
+        assertThat(producer.close(Duration.ZERO).records()).isEqualTo(5_000);
     }
 
     @Test
@@ -156,6 +157,25 @@ class EndingWaitsTest {
             Await.until("it has caught up", () -> again.shards().stream().anyMatch(it -> it.millisBehindLatest() == 0));
             assertThat(again.shards().get(0).processedRecords()).isZero();
         }
+    }
+
+    @Test
+    void aProcessorMayCloseTheClient() {
+        producer.put("k", DATA);
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Boolean> wasInterrupted = new CompletableFuture<>();
+
+        ConsumerGroup group = client.consumerGroup("billing").stream("orders")
+                .closeTimeout(FOREVER)
+                .start(record -> {
+                    started.join();
+                    client.close();
+                    wasInterrupted.complete(Thread.currentThread().isInterrupted());
+                });
+        started.complete(null);
+
+        assertThat(wasInterrupted.join()).isFalse();
+        group.awaitEnd();
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.millrace.client.SchemaClient;
 import io.millrace.client.ShardReader;
 import io.millrace.client.ShardSetReader;
 import io.millrace.client.TopicClient;
+import io.millrace.client.TopicDescription;
 import io.millrace.client.TransactionClient;
 import io.millrace.client.internal.admin.GrpcAccessClient;
 import io.millrace.client.internal.admin.GrpcAdminClient;
@@ -110,7 +111,9 @@ public final class ClientCore implements AutoCloseable {
     private final ShardLimits shardLimits;
     private final Optional<ExecutorService> ownCallbacks;
     private final Executor callbacks;
-    private final CloseActions workers = new CloseActions();
+    // All workers stop taking records before the client waits for any of them.
+    private final CloseActions workersToStop = new CloseActions();
+    private final CloseActions workersToAwait = new CloseActions();
     private final DecodingMemory decoding = DecodingMemory.ofHeap();
 
     /**
@@ -353,7 +356,9 @@ public final class ClientCore implements AutoCloseable {
                 parts.tracing());
         GroupWorker worker = new GroupWorker(settings, onStopped, workerParts);
         worker.start(parts.adminTimeout());
-        worker.onEnd(workers.add(worker::close));
+        worker.onEnd(workersToStop.add(worker::beginClose));
+        worker.onEnd(workersToAwait.add(worker::closeWithClient));
+        workerParts.deadLetters().check(stream -> topics.describe(stream).cleaning() != TopicDescription.Cleaning.NONE);
         return worker;
     }
 
@@ -401,7 +406,8 @@ public final class ClientCore implements AutoCloseable {
 
     @Override
     public void close() {
-        workers.run();
+        workersToStop.run();
+        workersToAwait.run();
         maps.close();
         channels.close();
         mapThread.shutdown();

@@ -113,8 +113,12 @@ class FailingApplicationIT {
     void aProcessorWithABrokenConnectionIsReplacedAndResumesAtItsCheckpoint() {
         String name = cluster.name("replaced");
         AtomicInteger processors = new AtomicInteger();
-        ConsumerGroup.Builder builder =
-                group(name).onFailure(RETRY).manualCheckpoints().batchRecords(1);
+        AtomicInteger told = new AtomicInteger();
+        ConsumerGroup.Builder builder = group(name)
+                .onFailure(RETRY)
+                .onShardStopped(shard -> told.incrementAndGet())
+                .manualCheckpoints()
+                .batchRecords(1);
         try (ConsumerGroup group = builder.startBatches(() -> new ShardProcessor() {
             private final boolean isBroken = isDatabaseAway.get();
             private final int number = processors.incrementAndGet();
@@ -125,6 +129,9 @@ class FailingApplicationIT {
                     throw new SQLException("this connection never works again");
                 }
                 store(records.get(0));
+                if (stored.size() == 3) {
+                    checkpointer.checkpoint();
+                }
             }
 
             @Override
@@ -138,6 +145,7 @@ class FailingApplicationIT {
                 assertThat(explanation(name).failure()).contains(first);
                 return processors.get() > before + 5;
             });
+            assertThat(told).as("the restarts belong to one failure").hasValue(1);
 
             isDatabaseAway.set(false);
             awaitRecovery(name, group);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,15 +75,22 @@ public final class DeadLetters implements AutoCloseable {
         }
     }
 
-    /** Warns now if the stream is missing, because the first bad record may come months later. */
-    void check() {
+    /** Warns now if the stream is missing or compacted, because the first bad record may come months later. */
+    public void check(Predicate<String> isCompacted) {
+        if (stream.isEmpty()) {
+            return;
+        }
         try {
-            if (stream.isPresent()) {
-                var unused = producer();
+            var unused = producer();
+            if (isCompacted.test(stream.get())) {
+                LOG.warn(
+                        "The dead-letter stream {} of group {} is compacted, so it keeps only the last letter of each key. Use a stream without compaction.",
+                        stream.get(),
+                        application);
             }
         } catch (MillraceException e) {
             LOG.warn(
-                    "Group {} cannot open its dead-letter stream {}, so a record that must be parked will stall its shard: {}",
+                    "Group {} cannot check its dead-letter stream {}. If it is missing, a record that must be parked stalls its shard: {}",
                     application,
                     stream.orElseThrow(),
                     e.getMessage());

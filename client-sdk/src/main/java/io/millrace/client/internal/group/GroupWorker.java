@@ -126,7 +126,6 @@ public final class GroupWorker implements ConsumerGroup {
             Thread.currentThread().interrupt();
             throw new MillraceException(ErrorCode.TIMEOUT, "interrupted while joining the group", e);
         }
-        parts.deadLetters().check();
     }
 
     /** Runs an action when the worker has ended, for whatever reason. */
@@ -322,9 +321,24 @@ public final class GroupWorker implements ConsumerGroup {
         }
     }
 
+    /** Begins to leave the group, without waiting. */
+    public void beginClose() {
+        events.add(new WorkerEvent.CloseWanted());
+    }
+
+    /** Closes the worker because its client is being closed. A processor that closes the client cannot wait for itself. */
+    public void closeWithClient() {
+        if (WorkerPool.isCalledBy(parts.pool())) {
+            events.add(new WorkerEvent.CloseOverdue());
+            awaitEnded(TIMEOUT_AFTER_CLOSE);
+        } else {
+            close();
+        }
+    }
+
     @Override
     public void close() {
-        events.add(new WorkerEvent.CloseWanted());
+        beginClose();
         if (!awaitEnded(settings.closeTimeout())) {
             LOG.warn("Group {} is closed although processors are still running", settings.application());
             events.add(new WorkerEvent.CloseOverdue());

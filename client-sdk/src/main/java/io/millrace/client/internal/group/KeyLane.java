@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 
 /** Records of one shard that are processed one after the other: all those of some keys. Guarded by its shard. */
 final class KeyLane {
@@ -16,6 +17,9 @@ final class KeyLane {
 
     /** How often the application has failed with {@link #current}. */
     int failures;
+
+    /** Present while {@link #current} is retried beyond its attempts. */
+    Optional<ShardFailure> failure = Optional.empty();
 
     /** A thread works for the lane. */
     boolean running;
@@ -40,6 +44,7 @@ final class KeyLane {
     /** {@link #current} is dealt with. */
     void next() {
         alone = Math.max(0, alone - current.size());
+        failure = Optional.empty();
         current = List.of();
         failures = 0;
     }

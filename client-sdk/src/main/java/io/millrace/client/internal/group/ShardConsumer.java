@@ -69,6 +69,7 @@ final class ShardConsumer implements ShardFeed.Listener {
     private boolean distributing;
     private boolean finishing;
     private boolean hasStopped;
+    /** The failure of the whole shard, or of its previous lease. The lanes have those of single keys. */
     private @Nullable ShardFailure failure;
 
     ShardConsumer(Lease lease, ShardParts parts) {
@@ -126,10 +127,23 @@ final class ShardConsumer implements ShardFeed.Listener {
 
     /** The caller must hold the lock. */
     private Optional<ShardFailure> lastingFailure() {
-        if (failure != null && !hasStopped && failure.isOver(lanes.processed(), backlogMillis() == 0)) {
+        if (hasStopped) {
+            return Optional.ofNullable(failure);
+        }
+        if (failure != null && isOver(failure)) {
             failure = null;
         }
-        return Optional.ofNullable(failure);
+        return lanes.failure().or(() -> Optional.ofNullable(failure));
+    }
+
+    private boolean isOver(ShardFailure earlier) {
+        boolean unconfirmed =
+                parts.stores() == ShardParts.Stores.APPLICATION && !earlier.isPassedBy(counters.checkpoint());
+        return earlier.isOver(
+                lanes.processed(),
+                backlogMillis() == 0,
+                unconfirmed,
+                parts.gate().serverMillis());
     }
 
     /**
@@ -268,7 +282,8 @@ final class ShardConsumer implements ShardFeed.Listener {
             }
             lanes.clear();
             intake.releaseMemory();
-            noted = note(step, items, cause, restarts);
+            noted = occurrence(step, items, cause, restarts);
+            failure = noted;
             hasStopped = true;
             if (state == State.DRAINING) {
                 return; // the next holder retries the record
@@ -294,21 +309,20 @@ final class ShardConsumer implements ShardFeed.Listener {
         }
     }
 
-    /** Notes an occurrence of a failure. The caller must hold the lock. */
-    private ShardFailure note(FailedStep step, List<LaneRecord> items, Throwable cause, boolean isRetried) {
+    /** Returns a failure that continues the present one, if there is any. The caller must hold the lock. */
+    private ShardFailure occurrence(FailedStep step, List<LaneRecord> items, Throwable cause, boolean isRetried) {
+        long now = parts.gate().serverMillis();
         ShardFailure occurrence = new ShardFailure(
                 step,
                 cause,
                 items.stream().findFirst().map(item -> item.record().sequenceNumber()),
                 items.size(),
                 lanes.processed(),
-                parts.gate().serverMillis(),
+                now,
+                now,
                 1,
                 isRetried);
-        ShardFailure noted =
-                lastingFailure().map(earlier -> earlier.followedBy(occurrence)).orElse(occurrence);
-        failure = noted;
-        return noted;
+        return lastingFailure().map(earlier -> earlier.followedBy(occurrence)).orElse(occurrence);
     }
 
     /** Logs a failure. The application is told when it begins, and when it becomes final. */
@@ -407,13 +421,22 @@ final class ShardConsumer implements ShardFeed.Listener {
     }
 
     @Override
+    public void retrying(MillraceException cause) {
+        synchronized (lock) {
+            if (state == State.RUNNING && lanes.failure().isEmpty()) {
+                failure = occurrence(FailedStep.STEP_READ, List.of(), cause, true);
+            }
+        }
+    }
+
+    @Override
     public void failed(MillraceException cause) {
         synchronized (lock) {
             if (state != State.RUNNING) {
                 return;
             }
-            var unused = note(FailedStep.STEP_READ, List.of(), cause, true);
         }
+        retrying(cause);
         LOG.warn("Cannot read {}/{}, trying again: {}", lease.stream(), lease.shardId(), cause.getMessage());
         parts.timers().after(FEED_PAUSE, this::reopenFeed);
     }
@@ -578,8 +601,9 @@ final class ShardConsumer implements ShardFeed.Listener {
         Optional<ShardFailure> noted;
         synchronized (lock) {
             noted = state == State.RUNNING
-                    ? Optional.of(note(FailedStep.STEP_PROCESS, items, thrown, true))
+                    ? Optional.of(occurrence(FailedStep.STEP_PROCESS, items, thrown, true))
                     : Optional.empty();
+            lane.failure = noted.or(() -> lane.failure);
         }
         retry(lane);
         noted.ifPresent(it -> report(it, thrown));

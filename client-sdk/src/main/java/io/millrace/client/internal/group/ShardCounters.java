@@ -108,6 +108,10 @@ final class ShardCounters {
         stored = new Stored(Optional.of(position), nowNanos);
     }
 
+    Optional<Position> checkpoint() {
+        return stored.position;
+    }
+
     /** How long progress has waited for a checkpoint, nanoseconds; 0 = all is stored. */
     long checkpointAge(Optional<Position> progress, long nowNanos) {
         Stored last = stored;

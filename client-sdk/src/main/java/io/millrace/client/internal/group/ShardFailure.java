@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param records the number of records in that call
  * @param processed how far the shard was processed when it failed
  * @param sinceMillis the servers' time of the first occurrence
+ * @param lastMillis that of the latest one
  * @param times the number of occurrences
  */
 record ShardFailure(
@@ -25,40 +26,47 @@ record ShardFailure(
         int records,
         Optional<Position> processed,
         long sinceMillis,
+        long lastMillis,
         int times,
         boolean isRetried) {
 
     /** A read fails once or twice if a server's metadata is late. */
     private static final int FAILED_READS_BEFORE_REPORT = 3;
 
+    /** A processor may store checkpoints rarely or never, so this long without a failure counts as much as a checkpoint. */
+    private static final long CONFIRMATION_MILLIS = 120_000;
+
     /** Combines this failure, which is not over, with its next occurrence. */
     ShardFailure followedBy(ShardFailure next) {
         if (isRead() != next.isRead()) {
             return isRead() ? next : this;
         }
-        // If several keys fail, the earliest record is the one that holds the shard up.
-        boolean isEarlier = isRetried
-                && next.isRetried
-                && record.isPresent()
-                && next.record
-                        .filter(other -> other.compareTo(record.get()) > 0)
-                        .isPresent();
-        ShardFailure shown = isEarlier ? this : next;
         return new ShardFailure(
-                shown.step,
-                shown.cause,
-                shown.record,
-                shown.records,
-                shown.processed,
+                next.step,
+                next.cause,
+                next.record,
+                next.records,
+                next.processed,
                 sinceMillis,
+                next.lastMillis,
                 times + 1,
-                shown.isRetried);
+                next.isRetried);
     }
 
-    /** Returns whether a running shard has got past this failure. Only its completion gets past the end of a shard. */
-    boolean isOver(Optional<Position> nowProcessed, boolean isCaughtUp) {
-        return step != FailedStep.STEP_END
-                && (isCaughtUp || !Position.later(processed, nowProcessed).equals(processed));
+    /**
+     * Returns whether a running shard has got past this failure. Only its completion gets past the end of a shard.
+     *
+     * @param unconfirmed whether the processor may merely be collecting records, and fail again when it writes them
+     */
+    boolean isOver(Optional<Position> nowProcessed, boolean isCaughtUp, boolean unconfirmed, long nowMillis) {
+        if (step == FailedStep.STEP_END || !(isCaughtUp || isPassedBy(nowProcessed))) {
+            return false;
+        }
+        return step != FailedStep.STEP_PROCESS || !unconfirmed || nowMillis - lastMillis >= CONFIRMATION_MILLIS;
+    }
+
+    boolean isPassedBy(Optional<Position> position) {
+        return !Position.later(processed, position).equals(processed);
     }
 
     boolean isRead() {

@@ -7,6 +7,7 @@ import io.millrace.client.internal.lease.Position;
 import io.millrace.client.internal.lease.PositionTracker;
 import io.millrace.common.hash.HashKeyRange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -44,6 +45,13 @@ final class ShardLanes {
     /** Returns the arrival time of the first unfinished record, even if the lanes have dropped it. */
     OptionalLong oldestArrival() {
         return tracker.oldestArrival();
+    }
+
+    /** Returns the failure of the earliest record that is being retried beyond its attempts, which holds the shard up. */
+    Optional<ShardFailure> failure() {
+        return lanes.stream()
+                .flatMap(lane -> lane.failure.stream())
+                .min(Comparator.comparing(failure -> failure.record().orElseThrow()));
     }
 
     /** Nothing that was distributed is unfinished. */

@@ -11,7 +11,15 @@ public final class WorkerPool {
 
     private static final long IDLE_SECONDS = 10;
 
+    private static final ThreadLocal<ExecutorService> OWNER = new ThreadLocal<>();
+
     private WorkerPool() {}
+
+    /** Returns whether the caller is one of a pool's threads. */
+    @SuppressWarnings("ReferenceEquality") // A pool has only its identity.
+    static boolean isCalledBy(ExecutorService pool) {
+        return OWNER.get() == pool;
+    }
 
     /**
      * A pool for one worker. What comes after its shutdown is dropped: the worker has left.
@@ -20,14 +28,20 @@ public final class WorkerPool {
      */
     public static ExecutorService named(String application, int most) {
         // Unbounded as a queue, bounded by a few tasks per shard and one per lane.
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                most,
-                most,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                DaemonThreads.numbered("millrace-process-" + application + "-"),
-                new ThreadPoolExecutor.DiscardPolicy());
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(
+                        most,
+                        most,
+                        IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        DaemonThreads.numbered("millrace-process-" + application + "-"),
+                        new ThreadPoolExecutor.DiscardPolicy()) {
+                    @Override
+                    protected void beforeExecute(Thread thread, Runnable task) {
+                        OWNER.set(this);
+                    }
+                };
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

@@ -40,6 +40,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +69,9 @@ public final class StreamProducer implements Producer {
     private final ClientTracing tracing;
     private final Runnable onClose;
     private final Runnable leaveClient;
+
+    /** The records that a close has failed, until they are reported. Guarded by this. */
+    private final List<Completions> abandoned = new ArrayList<>();
 
     /**
      * The dependencies of a producer.
@@ -301,15 +305,14 @@ public final class StreamProducer implements Producer {
         dispatcher.end(new MillraceException(ErrorCode.UNAVAILABLE, "the producer of " + stream + " is closed"));
         awaitResults(deadline);
         leaveClient.run();
-        Completions left = stop("the producer was closed before the record was stored");
-        return CloseReport.of(asSent(left.notStored()), asSent(left.outcomeUnknown()));
+        var unused = stop("the producer was closed before the record was stored");
+        return takeReport();
     }
 
     /** Fails every record, because the client is being closed. */
     private void abort(MillraceException why) {
         dispatcher.end(why);
-        Completions left = stop("the client was closed before the record was stored");
-        if (!left.isEmpty()) {
+        if (stop("the client was closed before the record was stored")) {
             LOG.warn(
                     "The client was closed before its producer of {}, whose remaining records fail. Close producers first.",
                     stream);
@@ -318,17 +321,30 @@ public final class StreamProducer implements Producer {
         reports.reportRemaining();
     }
 
-    private Completions stop(String reason) {
+    /** Fails the remaining records, and returns whether there were any. */
+    private synchronized boolean stop(String reason) {
         Completions left = dispatcher.failAll(new MillraceException(ErrorCode.UNAVAILABLE, reason));
         dispatcher.close();
         metrics.close();
         onClose.run();
-        return left;
+        abandoned.add(left);
+        return !left.isEmpty();
+    }
+
+    /** Reports also the records that failed because the client was closed first. */
+    private synchronized CloseReport takeReport() {
+        CloseReport report = CloseReport.of(asSent(Completions::notStored), asSent(Completions::outcomeUnknown));
+        abandoned.clear();
+        return report;
     }
 
     /** Restores the records to the form in which the application supplied them. */
-    private List<SentRecord> asSent(List<Draft> records) {
-        return records.stream().map(this::asSent).toList();
+    private List<SentRecord> asSent(Function<Completions, List<Draft>> kind) {
+        return abandoned.stream()
+                .map(kind)
+                .flatMap(List::stream)
+                .map(this::asSent)
+                .toList();
     }
 
     private SentRecord asSent(Draft record) {

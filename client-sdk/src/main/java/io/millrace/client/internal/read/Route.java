@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,7 @@ final class Route {
     private final ClientChannels channels;
     private final RandomSource random;
     private final TimeSource time;
+    private final Consumer<MillraceException> onLastingFailure;
     private final StaleReplicas stale;
     private final Set<String> damaged = new HashSet<>();
     private String endpoint = "";
@@ -61,7 +63,13 @@ final class Route {
     private boolean served;
     private Duration retryAfter = Duration.ZERO;
 
-    Route(int shardNumber, ShardMapFollower maps, ClientChannels channels, Environment environment) {
+    Route(
+            int shardNumber,
+            ShardMapFollower maps,
+            ClientChannels channels,
+            Environment environment,
+            Consumer<MillraceException> onLastingFailure) {
+        this.onLastingFailure = onLastingFailure;
         this.shardNumber = shardNumber;
         this.streamUid = maps.current().map(ShardMap::streamUid).orElse(0L);
         this.maps = maps;
@@ -162,6 +170,9 @@ final class Route {
     Next failed(MillraceException failure) {
         failures++;
         retryAfter = failure.retryAfter();
+        if (failures >= WARN_AFTER) {
+            onLastingFailure.accept(failure);
+        }
 
         switch (failure.code()) {
             case CORRUPT -> {

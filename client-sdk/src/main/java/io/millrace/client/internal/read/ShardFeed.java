@@ -32,6 +32,9 @@ public final class ShardFeed implements AutoCloseable {
         /** The shard is closed and was received to its end. */
         void ended();
 
+        /** Many reads in a row have failed, and the feed goes on trying. */
+        default void retrying(MillraceException failure) {}
+
         /** The feed cannot go on. */
         void failed(MillraceException failure);
     }
@@ -170,6 +173,11 @@ public final class ShardFeed implements AutoCloseable {
         @Override
         public void ended(ShardSource ended, List<ChildShard> children) {
             listener.ended();
+        }
+
+        @Override
+        public void retrying(MillraceException failure) {
+            listener.retrying(failure);
         }
 
         @Override

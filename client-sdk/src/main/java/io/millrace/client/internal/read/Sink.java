@@ -22,6 +22,9 @@ interface Sink {
     /** The source cannot go on. */
     void failed(ShardSource source, MillraceException failure);
 
+    /** Many reads in a row have failed. The source holds its lock, and may go on trying. */
+    default void retrying(MillraceException failure) {}
+
     /** Returns how long the next poll may wait for a record. */
     default Duration pollWait(Duration configured) {
         return configured;

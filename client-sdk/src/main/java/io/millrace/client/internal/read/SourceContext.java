@@ -27,6 +27,6 @@ record SourceContext(
     }
 
     Route route() {
-        return new Route(shardNumber, maps, channels, environment);
+        return new Route(shardNumber, maps, channels, environment, sink::retrying);
     }
 }

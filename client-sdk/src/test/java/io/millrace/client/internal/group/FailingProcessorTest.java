@@ -26,9 +26,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -218,6 +220,51 @@ class FailingProcessorTest {
         exhaustAttempts();
         assertThat(shard.millisBehind()).isZero();
         assertThat(shard.problem()).isEmpty();
+    }
+
+    @Test
+    void aKeyStillFailsWhenAnEarlierOneHasRecovered() {
+        policy = FailurePolicy.retry();
+        Set<String> failing = new HashSet<>(Set.of("a", "b"));
+        RecordAdapter adapter = new RecordAdapter(record -> {
+            if (failing.contains(record.partitionKey())) {
+                throw new IllegalStateException("the database is away");
+            }
+        });
+        ShardConsumer shard = start(new WorkerSettings.Shape(parts -> adapter, 8, 1), ShardParts.Stores.GROUP);
+        exhaustAttempts();
+        long since = shard.problem().orElseThrow().sinceMillis();
+
+        failing.remove("a");
+        env.runFor(Duration.ofMinutes(1));
+        while (!tasks.isEmpty()) {
+            tasks.removeFirst().run();
+            assertThat(shard.problem().map(ShardFailure::sinceMillis)).contains(since);
+        }
+
+        assertThat(shard.problem().flatMap(ShardFailure::record).map(SequenceNumber::offset))
+                .contains(5L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void collectingTheFailedRecordsAgainIsNoRecovery(boolean storesCheckpoint) {
+        policy = FailurePolicy.retry();
+        ShardConsumer failed =
+                startBatches(ShardParts.Stores.APPLICATION, (records, checkpointer) -> failAt(5, records));
+        exhaustAttempts();
+        ShardConsumer next = startBatches(ShardParts.Stores.APPLICATION, (records, checkpointer) -> {});
+        next.inherit(failed.problem().orElseThrow());
+        assertThat(next.problem()).isPresent();
+        assertThat(next.millisBehind()).isPositive();
+
+        if (storesCheckpoint) {
+            next.counters().stored(next.processed().orElseThrow(), 0);
+        } else {
+            env.runFor(Duration.ofMinutes(2));
+        }
+
+        assertThat(next.problem()).isEmpty();
     }
 
     @Test

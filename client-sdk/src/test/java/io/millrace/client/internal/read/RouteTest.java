@@ -23,6 +23,7 @@ class RouteTest {
     private final FakeCluster cluster = new FakeCluster("orders", 1, "a:1", "b:1", "c:1");
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);
     private final List<AutoCloseable> opened = new ArrayList<>(List.of(cluster));
+    private final List<MillraceException> lastingFailures = new ArrayList<>();
 
     private Route routeIn(String zone) {
         ClientChannels channels =
@@ -31,7 +32,7 @@ class RouteTest {
         opened.addAll(0, List.of(maps, channels));
         maps.start();
         maps.first().join();
-        return new Route(0, maps, channels, env);
+        return new Route(0, maps, channels, env, lastingFailures::add);
     }
 
     @AfterEach
@@ -46,6 +47,17 @@ class RouteTest {
         Route route = routeIn("zone-c");
         assertThat(route.choose()).isEqualTo("c:1");
         assertThat(route.prefersAnother()).isFalse();
+    }
+
+    @Test
+    void aFailureThatLastsIsReportedAlthoughItIsRetried() {
+        Route route = routeIn("zone-x");
+        MillraceException away = new MillraceException(ErrorCode.UNAVAILABLE, "away");
+        for (int failures = 1; failures < 10; failures++) {
+            assertThat(route.choose()).isNotEmpty();
+            assertThat(route.failed(away)).isEqualTo(Route.Next.RETRY);
+        }
+        assertThat(lastingFailures).containsExactly(away, away);
     }
 
     @Test
