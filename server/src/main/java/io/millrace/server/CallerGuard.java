@@ -148,6 +148,11 @@ final class CallerGuard implements AutoCloseable {
                 new DeliverySecrets(authorization));
     }
 
+    /** For gRPC's health and reflection services, which require credentials like any call, but no permission. */
+    List<ServerInterceptor> ofStandardServices() {
+        return List.of(authentication, new GrpcConnections(connections), authorization.credentialsOnly());
+    }
+
     /** For calls of this server's gateway, which has checked their signatures. */
     List<ServerInterceptor> ofGateway() {
         return List.of(

@@ -22,6 +22,7 @@ import io.millrace.server.encryption.KeyServices;
 import io.millrace.server.grpc.GrpcEndpoint;
 import io.millrace.server.grpc.GrpcExecutor;
 import io.millrace.server.grpc.ServerChannels;
+import io.millrace.server.grpc.StandardServices;
 import io.millrace.server.health.AdminHttp;
 import io.millrace.server.health.DiagnosticsApi;
 import io.millrace.server.health.Readiness;
@@ -108,7 +109,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** Makes the health port report a reason for not being ready, until this is called with none. Thread-safe. */
+    /** Makes the health checks report a reason for not being ready, until this is called with none. Thread-safe. */
     public void holdReadiness(Optional<String> reason) {
         held = reason;
     }
@@ -188,10 +189,7 @@ public final class Server implements AutoCloseable {
         progress.begin("opening its stores");
         Roles roles = roles(directory, raft, channels, cluster, controllers, watch, certificates);
         AdminHttp admin = new AdminHttp(
-                config.listen(),
-                context.metrics(),
-                config.metrics().maxSeries(),
-                () -> held.map(Readiness::not).orElseGet(this::readiness));
+                config.listen(), context.metrics(), config.metrics().maxSeries(), this::reportedReadiness);
         closing.push(ports.add(admin::close));
         List<ServerServiceDefinition> internal = new ArrayList<>(roles.internalServices());
         internal.add(raft.checkpointService().bindService());
@@ -219,9 +217,20 @@ public final class Server implements AutoCloseable {
         List<ServerInterceptor> interceptors = new ArrayList<>(guard.ofNetwork());
         interceptors.add(calls);
         interceptors.add(new SlowServer(raft::isSlow));
-        GrpcEndpoint frontEnd =
-                new GrpcEndpoint(config, certificates.ofServers(), open, interceptors, internal, executor);
+        StandardServices standard = new StandardServices(
+                open, () -> reportedReadiness().isReady(), context.environment().timers());
+        // This covers a port that fails to open. Otherwise, the services must close before the port does.
+        closing.push(standard::close);
+        GrpcEndpoint frontEnd = new GrpcEndpoint(
+                config,
+                certificates.ofServers(),
+                open,
+                interceptors,
+                standard.behind(guard.ofStandardServices()),
+                internal,
+                executor);
         closing.push(ports.add(frontEnd::close));
+        closing.push(ports.add(standard::close));
         roles.node().ifPresent(role -> closing.push(role::endServices));
         closing.push(raft::stop);
         roles.controller().ifPresent(role -> closing.push(role::close));
@@ -259,6 +268,12 @@ public final class Server implements AutoCloseable {
             deliveryErrors.begin(deliveries);
         }
         closing.push(() -> leave(raft, roles));
+        closing.push(standard::publishHealth);
+    }
+
+    /** Returns what the health checks of HTTP and gRPC report. */
+    private Readiness reportedReadiness() {
+        return held.map(Readiness::not).orElseGet(this::readiness);
     }
 
     /** Every server serves the controllers' services, if only as a proxy. */

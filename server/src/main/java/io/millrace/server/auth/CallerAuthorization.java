@@ -122,6 +122,21 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
                 check);
     }
 
+    /** Returns an interceptor for services that need no permission. It ends a streaming call whose credentials are no longer valid. */
+    public ServerInterceptor credentialsOnly() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                Runnable credentials = CallerAuthentication.PROOF.get();
+                return call.getMethodDescriptor().getType().serverSendsOneMessage()
+                                || Callers.isServer(Callers.current())
+                        ? next.startCall(call, headers)
+                        : lasting.start(call, headers, next, message -> credentials.run());
+            }
+        };
+    }
+
     /** All methods that quote are unary. */
     private <Q, A> ServerCall.Listener<Q> hidingQuotations(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next, Caller caller, Consumer<Q> check) {

@@ -1,8 +1,10 @@
 package io.millrace.server.grpc;
 
+import io.grpc.HandlerRegistry;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -11,10 +13,13 @@ import io.millrace.server.config.ServerConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The gRPC port: public services for clients, internal ones for servers of the cluster. */
 public final class GrpcEndpoint implements AutoCloseable {
@@ -30,7 +35,8 @@ public final class GrpcEndpoint implements AutoCloseable {
      * @param open services for clients
      * @param callers find out who calls those, and refuse some; the first is asked first, and one that is also a
      *     {@link ServerTransportFilter} is told about connections
-     * @param internal services for servers of the cluster
+     * @param standard gRPC's own services, which already check their callers
+     * @param internal services for servers of the cluster, which reflection does not show
      * @param executor runs the handlers, except those of small puts; owned by the caller
      * @throws IOException when the port cannot be opened
      */
@@ -39,6 +45,7 @@ public final class GrpcEndpoint implements AutoCloseable {
             Optional<TlsFiles> tls,
             List<ServerServiceDefinition> open,
             List<ServerInterceptor> callers,
+            List<ServerServiceDefinition> standard,
             List<ServerServiceDefinition> internal,
             Executor executor)
             throws IOException {
@@ -71,7 +78,8 @@ public final class GrpcEndpoint implements AutoCloseable {
         }
         ClusterSecret secret = new ClusterSecret(config.cluster().secrets());
         open.forEach(service -> builder.addService(ServerInterceptors.interceptForward(service, callers)));
-        internal.forEach(service -> builder.addService(ServerInterceptors.intercept(service, secret.check())));
+        standard.forEach(builder::addService);
+        builder.fallbackHandlerRegistry(unlisted(internal, secret.check()));
         try {
             server = builder.build().start();
         } catch (IOException e) {
@@ -80,6 +88,22 @@ public final class GrpcEndpoint implements AutoCloseable {
                             + rootMessage(e),
                     e);
         }
+    }
+
+    /** Returns a registry that finds methods but lists no services, because reflection describes all that are listed. */
+    private static HandlerRegistry unlisted(List<ServerServiceDefinition> services, ServerInterceptor guard) {
+        Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+        for (ServerServiceDefinition service : services) {
+            ServerInterceptors.intercept(service, guard)
+                    .getMethods()
+                    .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
+        }
+        return new HandlerRegistry() {
+            @Override
+            public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
+                return methods.get(name);
+            }
+        };
     }
 
     /** The port that was opened. */

@@ -92,6 +92,7 @@ final class GuardedPort implements AutoCloseable {
                 Optional.empty(),
                 services,
                 List.of(authentication, logging, authorization),
+                List.of(),
                 internal,
                 executor);
         open.add(endpoint);

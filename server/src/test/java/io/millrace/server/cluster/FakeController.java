@@ -33,7 +33,8 @@ final class FakeController extends ControllerServiceGrpc.ControllerServiceImplBa
 
     FakeController(ExecutorService executor) throws IOException {
         ServerConfig config = ConfigLoader.of(Map.of("listen.grpc-port", String.valueOf(TestPorts.next())));
-        frontEnd = new GrpcEndpoint(config, Optional.empty(), List.of(), List.of(), List.of(bindService()), executor);
+        frontEnd = new GrpcEndpoint(
+                config, Optional.empty(), List.of(), List.of(), List.of(), List.of(bindService()), executor);
     }
 
     String endpoint() {

@@ -46,6 +46,7 @@ class GrpcEndpointTest {
                 Optional.empty(),
                 List.of(new FailingService().bindService()),
                 NOBODY,
+                List.of(),
                 List.of(new InternalService().bindService()),
                 executor);
     }
@@ -91,7 +92,8 @@ class GrpcEndpointTest {
 
     @Test
     void saysWhichPortIsTaken() {
-        assertThatThrownBy(() -> new GrpcEndpoint(config, Optional.empty(), List.of(), NOBODY, List.of(), executor))
+        assertThatThrownBy(() ->
+                        new GrpcEndpoint(config, Optional.empty(), List.of(), NOBODY, List.of(), List.of(), executor))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot listen on 127.0.0.1:" + port + " (listen.grpc-port)");
     }

@@ -71,6 +71,7 @@ class RenewedCertificatesTest {
                 List.of(ServerInterceptors.intercept(new NoStreams(), new Witness())),
                 List.of(),
                 List.of(),
+                List.of(),
                 executor);
         channels = new ServerChannels(config, Optional.of(calling), executor);
     }

@@ -1,0 +1,123 @@
+package io.millrace.server.grpc;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Limits streaming calls that only their clients would end, and ends them when the server stops. Thread-safe. */
+final class OpenStreams implements ServerInterceptor, AutoCloseable {
+
+    private final int limit;
+
+    // Guarded by this.
+    private final Set<OpenStream<?, ?>> open = new HashSet<>();
+    private boolean isClosed;
+
+    OpenStreams(int limit) {
+        this.limit = limit;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+            return next.startCall(call, headers);
+        }
+        OpenStream<Q, A> stream = new OpenStream<>(call);
+        ServerCall.Listener<Q> handler = next.startCall(stream, headers);
+        add(stream);
+        return new SimpleForwardingServerCallListener<>(handler) {
+            @Override
+            public void onComplete() {
+                remove(stream);
+                super.onComplete();
+            }
+
+            @Override
+            public void onCancel() {
+                remove(stream);
+                super.onCancel();
+            }
+        };
+    }
+
+    private synchronized void add(OpenStream<?, ?> stream) {
+        if (isClosed) {
+            throw stopping();
+        }
+        if (open.size() >= limit) {
+            throw new MillraceException(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    "this server has reached its limit of " + limit + " open calls of "
+                            + stream.getMethodDescriptor().getBareMethodName()
+                            + "; close those that are no longer needed");
+        }
+        open.add(stream);
+    }
+
+    private synchronized void remove(OpenStream<?, ?> stream) {
+        open.remove(stream);
+    }
+
+    /** Ends the open calls with UNAVAILABLE, and rejects new ones. */
+    @Override
+    public void close() {
+        List<OpenStream<?, ?>> all;
+        synchronized (this) {
+            isClosed = true;
+            all = List.copyOf(open);
+        }
+        for (OpenStream<?, ?> stream : all) {
+            StatusRuntimeException end = GrpcErrors.toStatus(stopping());
+            stream.close(end.getStatus(), Objects.requireNonNullElseGet(end.getTrailers(), Metadata::new));
+        }
+    }
+
+    private static MillraceException stopping() {
+        return new MillraceException(ErrorCode.UNAVAILABLE, "this server is stopping; call another one");
+    }
+
+    /** A call that another thread may close while its handler writes to it. */
+    private static final class OpenStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+        private boolean isClosed;
+
+        OpenStream(ServerCall<Q, A> call) {
+            super(call);
+        }
+
+        @Override
+        public synchronized void sendHeaders(Metadata headers) {
+            if (!isClosed) {
+                super.sendHeaders(headers);
+            }
+        }
+
+        @Override
+        public synchronized void sendMessage(A message) {
+            if (!isClosed) {
+                super.sendMessage(message);
+            }
+        }
+
+        @Override
+        public synchronized void close(Status status, Metadata trailers) {
+            if (!isClosed) {
+                isClosed = true;
+                super.close(status, trailers);
+            }
+        }
+    }
+}
