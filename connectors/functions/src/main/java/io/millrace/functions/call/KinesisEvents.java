@@ -59,13 +59,35 @@ public final class KinesisEvents {
                         + "\",\"approximateArrivalTimestamp\":" + record.arrivalMillis() / 1000
                         + (millis < 10 ? ".00" : millis < 100 ? ".0" : ".") + millis
                         + (deaggregated ? ",\"subSequenceNumber\":" + record.subSequenceNumber() : "")
-                        + headerFields(record) + eventId
+                        + originalFields(record) + headerFields(record) + eventId
                         + number + "\"}")
                 .getBytes(StandardCharsets.ISO_8859_1);
         byte[] json = Arrays.copyOf(start, start.length + data.length + end.length);
         System.arraycopy(data, 0, json, start.length, data.length);
         System.arraycopy(end, 0, json, start.length + data.length, end.length);
         return new EventRecord(number, record.arrivalMillis(), json);
+    }
+
+    /** Returns what the partition key and the data do not tell, and what a failure record would therefore lose. */
+    private static String originalFields(ConsumerRecord record) {
+        String hashKey = record.explicitHashKey()
+                .map(key -> ",\"explicitHashKey\":\"" + key + '"')
+                .orElse("");
+        RecordDetails details = record.details();
+        if (details == null) {
+            return hashKey;
+        }
+        String partitionKey = record.partitionKey();
+        byte[] implied = partitionKey.isEmpty() ? null : partitionKey.getBytes(StandardCharsets.UTF_8);
+        byte[] key = details.key();
+        return hashKey
+                + (Arrays.equals(key, implied) ? "" : ",\"key\":" + base64(key))
+                + (details.hasNullValue() ? ",\"nullValue\":true" : "")
+                + (details.timestampMillis() < 0 ? "" : ",\"timestampMillis\":" + details.timestampMillis());
+    }
+
+    private static String base64(byte @Nullable [] bytes) {
+        return bytes == null ? "null" : '"' + Base64.getEncoder().encodeToString(bytes) + '"';
     }
 
     private static String headerFields(ConsumerRecord record) {
@@ -75,9 +97,7 @@ public final class KinesisEvents {
         }
         StringJoiner json = new StringJoiner(",", ",\"headers\":[", "]");
         for (Header header : details.headers(MAX_HEADERS)) {
-            byte[] value = header.value();
-            json.add("{\"key\":" + JsonFormat.quoted(header.name()) + ",\"value\":"
-                    + (value == null ? "null" : '"' + Base64.getEncoder().encodeToString(value) + '"') + "}");
+            json.add("{\"key\":" + JsonFormat.quoted(header.name()) + ",\"value\":" + base64(header.value()) + "}");
         }
         int omitted = details.headerCount() - MAX_HEADERS;
         return json + (omitted > 0 ? ",\"omittedHeaders\":" + omitted : "");

@@ -3,17 +3,27 @@ package io.millrace.functions.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.client.RecordDetails;
+import io.millrace.common.batch.BatchRecord;
+import io.millrace.common.batch.RecordHeaders;
+import io.millrace.common.hash.HashKey;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.functions.plan.EventRecord;
 import io.millrace.functions.plan.Position;
 import io.millrace.functions.plan.Step;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FailureRecordsTest {
 
@@ -33,6 +43,63 @@ class FailureRecordsTest {
                 Optional.empty(),
                 new byte[bytes],
                 1_700_000_000_007L)));
+    }
+
+    /** Returns the members of a record in its failure record, except those that every record has. */
+    private String additions(String partitionKey, Optional<HashKey> hashKey, @Nullable RecordDetails details)
+            throws IOException {
+        EventRecord record = Objects.requireNonNull(events.encode(new ConsumerRecord(
+                "s",
+                "shardId-000000000000",
+                new SequenceNumber(1, 0, 0),
+                0,
+                partitionKey,
+                hashKey,
+                new byte[0],
+                1,
+                details)));
+        Step step =
+                new Step(Step.Kind.GIVE_UP, 0, new Position(0, 0), List.of(record), 1, Optional.empty(), "boom", 500);
+        byte[] document = new FailureRecords(SOURCE, "shardId-000000000000", events)
+                .documents(step, 2000, 0)
+                .get(0);
+        JsonNode event = JsonFormat.MAPPER.readTree(
+                JsonFormat.MAPPER.readTree(document).path("payload").asText());
+        return ((ObjectNode) event.at("/Records/0/kinesis"))
+                .remove(List.of(
+                        "kinesisSchemaVersion",
+                        "data",
+                        "partitionKey",
+                        "sequenceNumber",
+                        "approximateArrivalTimestamp"))
+                .toString();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a    | 61   | false | -1 | {}
+            ''   |      | false | -1 | {}
+            ''   | ''   | false | -1 | {"key":""}
+            ff00 | ff00 | false | -1 | {"key":"/wA="}
+            a    | 61   | true  | -1 | {"nullValue":true}
+            a    | 61   | false | 0  | {"timestampMillis":0}
+            """)
+    void aKafkaRecordStaysWhole(
+            String partitionKey, @Nullable String hexKey, boolean isTombstone, long timestamp, String expected)
+            throws IOException {
+        RecordDetails details = new RecordDetails(new BatchRecord(
+                hexKey == null ? null : ByteBuffer.wrap(HexFormat.of().parseHex(hexKey)),
+                isTombstone ? null : ByteBuffer.allocate(0),
+                RecordHeaders.NONE,
+                timestamp));
+
+        assertThat(additions(partitionKey, Optional.empty(), details)).isEqualTo(expected);
+    }
+
+    @Test
+    void aRecordOfAnAggregateKeepsItsHashKey() throws IOException {
+        assertThat(additions("a", Optional.empty(), null)).isEqualTo("{}");
+        assertThat(additions("a", Optional.of(HashKey.parse("7")), null)).isEqualTo("{\"explicitHashKey\":\"7\"}");
     }
 
     @Test
