@@ -212,7 +212,8 @@ final class ShardRunner implements ShardProcessor {
         StepResult result;
         try {
             result = step.kind() == Step.Kind.CALL ? context.call(events.invocation(step)) : failures.write(step);
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | Error e) {
+            // Without a result, the lane would stay busy forever.
             LOG.warn("Function {} cannot make a call for {}", SafeText.of(context.name()), shardId, e);
             result = StepResult.deferred(
                     "the server cannot make the call: " + e.getClass().getSimpleName());
@@ -223,12 +224,20 @@ final class ShardRunner implements ShardProcessor {
         }
     }
 
-    /** Stores a snapshot, and then moves the checkpoint, which therefore never passes what a snapshot says. */
     private void store() {
+        try {
+            stored(storeSnapshot());
+        } catch (RuntimeException | Error e) {
+            notStored(e);
+        }
+    }
+
+    /** Stores a snapshot, and then moves the checkpoint, which therefore never passes what a snapshot says. */
+    private BatchPlan.Snapshot storeSnapshot() {
         BatchPlan.Snapshot snapshot;
         Milestone newest;
         Checkpointer lease;
-        Milestone finished = null;
+        Optional<Milestone> finished;
         synchronized (this) {
             snapshot = plan.snapshot();
             newest = last;
@@ -237,25 +246,26 @@ final class ShardRunner implements ShardProcessor {
                     : checkpointer;
             // A snapshot travels with a record after the checkpoint, so an open window keeps the last one back.
             int kept = snapshot.progress().hasWindow() ? 1 : 0;
-            while (lease != null
-                    && milestones.size() > kept
-                    && milestones.element().position().isBefore(snapshot.finished())) {
-                finished = milestones.remove();
+            finished = milestones.stream()
+                    .limit(Math.max(0, milestones.size() - kept))
+                    .takeWhile(milestone -> milestone.position().isBefore(snapshot.finished()))
+                    .reduce((earlier, later) -> later);
+        }
+        if (lease != null && newest != null) {
+            lease.prepare(
+                    newest.record(),
+                    context.copies().sealed(snapshot.progress()).toByteArray());
+            if (finished.isPresent()) {
+                lease.checkpoint(finished.get().record());
+                checkpointed(finished.get().position());
             }
         }
-        try {
-            if (lease != null && newest != null) {
-                lease.prepare(
-                        newest.record(),
-                        context.copies().sealed(snapshot.progress()).toByteArray());
-                if (finished != null) {
-                    lease.checkpoint(finished.record());
-                }
-            }
-            stored(snapshot);
-        } catch (RuntimeException e) {
-            notStored(e);
-        }
+        return snapshot;
+    }
+
+    /** Milestones stay until the checkpoint has reached them, so that one that has failed is repeated. */
+    private synchronized void checkpointed(Position checkpoint) {
+        milestones.removeIf(milestone -> !checkpoint.isBefore(milestone.position()));
     }
 
     private synchronized void stored(BatchPlan.Snapshot snapshot) {
@@ -266,7 +276,7 @@ final class ShardRunner implements ShardProcessor {
         endStoring();
     }
 
-    private synchronized void notStored(RuntimeException cause) {
+    private synchronized void notStored(Throwable cause) {
         if (cause instanceof MillraceException refused && refused.code() == ErrorCode.LEASE_LOST) {
             leaseLost();
         }

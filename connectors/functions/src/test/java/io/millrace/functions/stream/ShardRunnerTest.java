@@ -1,0 +1,163 @@
+package io.millrace.functions.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.ConsumerRecord;
+import io.millrace.client.MillraceClient;
+import io.millrace.client.ShardProcessor;
+import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.function.FunctionSecrets;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.record.SequenceNumber;
+import io.millrace.functions.call.EncryptedCopies;
+import io.millrace.functions.call.EventSource;
+import io.millrace.functions.call.FunctionMetrics;
+import io.millrace.functions.call.HandlerClient;
+import io.millrace.functions.call.RecordFilters;
+import io.millrace.functions.call.WorkerContext;
+import io.millrace.proto.api.v1.FailureDestination;
+import io.millrace.proto.api.v1.FunctionInfo;
+import io.millrace.proto.api.v1.FunctionSpec;
+import io.millrace.proto.storage.v1.ShardProgress;
+import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.testkit.TestPorts;
+import io.millrace.workers.Stall;
+import io.millrace.workers.http.AllowedHosts;
+import io.millrace.workers.http.Endpoint;
+import io.millrace.workers.http.EndpointCaller;
+import io.prometheus.client.CollectorRegistry;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import org.apache.hc.client5.http.SystemDefaultDnsResolver;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** An Error on one of a shard's threads must neither stop the shard for good nor stay hidden. */
+class ShardRunnerTest implements ShardProcessor.Checkpointer {
+
+    private static final String SHARD = "shardId-000000000000";
+
+    /** It is too old for the function, so it goes to the failure destination without a call. */
+    private static final ConsumerRecord EXPIRED =
+            new ConsumerRecord("s", SHARD, new SequenceNumber(1, 0, 0), 0, "key", Optional.empty(), new byte[1], 1);
+
+    private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
+    private final String unusedAddress = "127.0.0.1:" + TestPorts.next();
+    private final MillraceClient client =
+            MillraceClient.builder().endpoint(unusedAddress).build();
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final List<ConsumerRecord> checkpoints = new ArrayList<>();
+    private boolean isOutOfMemory;
+    private int bucketUses;
+
+    @AfterEach
+    void stop() {
+        client.close();
+    }
+
+    @Test
+    void progressIsStoredAgainAfterAnError() throws Exception {
+        ShardRunner runner = start(FailureDestination.getDefaultInstance());
+        isOutOfMemory = true;
+        runSecond(runner);
+        assertThat(runner.stall().map(Stall::cause)).contains(Stall.Cause.CHECKPOINT);
+
+        isOutOfMemory = false;
+        runSecond(runner);
+        assertThat(checkpoints).hasSize(1);
+        assertThat(runner.stall()).isEmpty();
+    }
+
+    @Test
+    void aStepIsRepeatedAfterAnError() throws Exception {
+        ShardRunner runner =
+                start(FailureDestination.newBuilder().setBucket("failures").build());
+        runSecond(runner);
+        runSecond(runner);
+
+        assertThat(bucketUses).isGreaterThan(1);
+        assertThat(runner.stall().orElseThrow().reason()).contains("NoClassDefFoundError");
+        assertThat(checkpoints).isEmpty();
+    }
+
+    private void runSecond(ShardRunner runner) {
+        environment.runFor(Duration.ofSeconds(1));
+        runner.tick(1 << 20);
+        while (!tasks.isEmpty()) {
+            try {
+                tasks.remove().run();
+            } catch (Error e) {
+                // A pool replaces the thread, and continues with its next task.
+            }
+        }
+    }
+
+    private ShardRunner start(FailureDestination destination) throws Exception {
+        FunctionInfo function = FunctionInfo.newBuilder()
+                .setName("f")
+                .setSpec(FunctionSpec.newBuilder()
+                        .setStreamName("s")
+                        .setBatchSize(10)
+                        .setParallelization(1)
+                        .setMaxAgeSeconds(60)
+                        .setOnFailure(destination))
+                .build();
+        FunctionSecrets secrets =
+                new FunctionSecrets(() -> SealingKeys.of(List.of("a key of this test")), environment.random("secrets"));
+        WorkerContext context = new WorkerContext(
+                function,
+                new EventSource("us-east-1", "000000000000", "stream-arn", "function-arn"),
+                new HandlerClient(
+                        new Endpoint(URI.create("http://" + unusedAddress), Map.of(), List.of(), false),
+                        new EndpointCaller(
+                                AllowedHosts.ALL,
+                                SystemDefaultDnsResolver.INSTANCE,
+                                environment.timers(),
+                                Duration.ofSeconds(30),
+                                1),
+                        false),
+                client,
+                () -> MetadataImage.EMPTY,
+                new EncryptedCopies(function, () -> MetadataImage.EMPTY, secrets, (to, key) -> {}),
+                bucket -> {
+                    bucketUses++;
+                    throw new NoClassDefFoundError("a class of the store");
+                },
+                environment,
+                new FunctionMetrics(new CollectorRegistry()),
+                () -> false);
+        ShardRunner runner = new ShardRunner(
+                context,
+                SHARD,
+                ShardProgress.getDefaultInstance(),
+                new RecordFilters(List.of()),
+                tasks::add,
+                tasks::add);
+        runner.tick(1 << 20);
+        runner.process(List.of(EXPIRED), this);
+        return runner;
+    }
+
+    @Override
+    public void prepare(ConsumerRecord record, byte[] state) {
+        if (isOutOfMemory) {
+            throw new OutOfMemoryError("Java heap space");
+        }
+    }
+
+    @Override
+    public void checkpoint(ConsumerRecord record) {
+        checkpoints.add(record);
+    }
+
+    @Override
+    public void checkpoint() {
+        throw new UnsupportedOperationException("a function names the record of each checkpoint");
+    }
+}
