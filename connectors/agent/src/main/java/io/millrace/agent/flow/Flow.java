@@ -84,6 +84,8 @@ public final class Flow implements SteppedFlow {
     private byte @Nullable [] batch;
     /** An earlier process made the batch, so its records have not been counted as parsed. */
     private boolean isFromBefore;
+    /** When the records in {@link #batch} and {@link #rest} were taken from the files, or found in the journal. */
+    private long takenNanos;
 
     private @Nullable CompletableFuture<BatchResult> sent;
     private long pausedUntil;
@@ -178,6 +180,7 @@ public final class Flow implements SteppedFlow {
             follower.restore(kept.get().files(), kept.get().lookedMillis());
             batch = kept.get().batch().length == 0 ? null : kept.get().batch();
             isFromBefore = batch != null;
+            takenNanos = time.monotonicNanos();
             rest = records(kept.get().rest());
             stats.parsedRecords.addAndGet(rest.size());
         } else {
@@ -284,6 +287,7 @@ public final class Flow implements SteppedFlow {
             pause(Duration.ofMillis(Math.min(50, config.retryMillis())));
             return;
         }
+        takenNanos = rest.isEmpty() ? time.monotonicNanos() : takenNanos;
         rest = rest.isEmpty() ? take(made.records()) : List.copyOf(rest.subList(made.records(), rest.size()));
         keep(new Shipment(made.bytes(), block(rest)));
         batch = made.bytes();
@@ -400,13 +404,26 @@ public final class Flow implements SteppedFlow {
         if (now - measuredNanos >= Duration.ofSeconds(1).toNanos() || !isMeasured) {
             isMeasured = true;
             measuredNanos = now;
-            stats.lag(follower.lag());
+            stats.lag(lag(now));
             follower.problem()
                     .ifPresentOrElse(
                             reason -> stats.delayed(Stall.Cause.FILE, reason, time.wallMillis()),
                             () -> stats.resumed(Stall.Cause.FILE));
             follower.forget(time.wallMillis() - checkpointDays * DAY_MILLIS);
         }
+    }
+
+    /** The file positions pass records when they enter the journal, which is before they are stored. */
+    private Follower.Lag lag(long nowNanos) {
+        Follower.Lag files = follower.lag();
+        long journaled = (batch == null ? 0L : batch.length)
+                + rest.stream().mapToLong(record -> record.data().length).sum();
+        return journaled == 0
+                ? files
+                : new Follower.Lag(
+                        files.files(),
+                        files.bytes() + journaled,
+                        Math.max(files.seconds(), (nowNanos - takenNanos) / 1e9));
     }
 
     /** Whether everything that has been read is stored. */

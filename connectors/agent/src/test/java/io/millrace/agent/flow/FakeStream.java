@@ -27,6 +27,7 @@ final class FakeStream {
     private final Random random;
     private final List<String> stored = new ArrayList<>();
     private boolean refuses;
+    private boolean rejectsBatches;
     private long nextId;
     private long lastId = -1;
     private BatchResult lastResult = new BatchResult(0, List.of(), List.of());
@@ -43,6 +44,11 @@ final class FakeStream {
     /** Whether no server answers. */
     void refuse(boolean all) {
         refuses = all;
+    }
+
+    /** Whether batches can be prepared, but not stored. */
+    void rejectBatches(boolean all) {
+        rejectsBatches = all;
     }
 
     /** A producer of one process. */
@@ -90,7 +96,7 @@ final class FakeStream {
         @Override
         public CompletableFuture<BatchResult> send(byte[] batch) {
             calls.call();
-            if (random.nextInt(8) == 0) {
+            if (rejectsBatches || random.nextInt(8) == 0) {
                 return failure();
             }
             BatchResult result = store(batch);

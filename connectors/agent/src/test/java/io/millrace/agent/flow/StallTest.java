@@ -41,6 +41,23 @@ class StallTest {
     }
 
     @Test
+    void aBatchThatIsNotStoredCountsAsLagAlsoAfterARestart() throws IOException {
+        world.stream.rejectBatches(true);
+        world.write(1);
+        for (int process = 0; process < 2; process++) {
+            world.kill();
+            world.run(Duration.ofMinutes(1));
+            assertThat(world.stats.lag().bytes())
+                    .isGreaterThanOrEqualTo(world.written.get(0).length());
+            assertThat(world.stats.lag().seconds()).isGreaterThan(50);
+        }
+        world.stream.rejectBatches(false);
+        world.settle();
+        assertThat(world.stats.lag().bytes()).isZero();
+        assertThat(world.stats.lag().seconds()).isZero();
+    }
+
+    @Test
     void aFileThatCannotBeReadIsAStallAndDoesNotDelayTheOthers() throws IOException {
         world.disk.write("/log/app-bad", "late\n");
         world.disk.fail("/log/app-bad", true);
