@@ -18,6 +18,8 @@ import io.millrace.flink.sink.MillraceSink;
 import io.millrace.flink.sink.PendingBatch;
 import io.millrace.flink.sink.RecordEncoder;
 import io.millrace.flink.source.MillraceSource;
+import io.millrace.flink.source.RecordDecoder;
+import io.millrace.flink.source.StreamRecord;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -41,12 +43,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.serialization.SimpleStringSchema;
+import org.apache.flink.api.common.typeinfo.TypeInformation;
+import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.connector.sink2.Committer;
 import org.apache.flink.api.connector.sink2.CommittingSinkWriter;
 import org.apache.flink.api.connector.sink2.SupportsCommitter;
 import org.apache.flink.api.connector.sink2.WriterInitContext;
 import org.apache.flink.api.connector.sink2.mocks.MockCommitRequest;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.connector.testutils.source.reader.TestingReaderContext;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.runtime.metrics.groups.InternalSinkWriterMetricGroup;
 import org.apache.flink.runtime.metrics.groups.UnregisteredMetricGroups;
@@ -129,6 +134,54 @@ class ConnectorIT {
                 assertThat(producer.commit(batch, replayed)).isEmpty();
             }
         }
+    }
+
+    /** Counts how often it is closed, and then fails. */
+    private static final class FailingToClose implements RecordDecoder<String> {
+        private static final long serialVersionUID = 1L;
+
+        private int closes;
+
+        @Override
+        public void decode(StreamRecord record, List<String> elements) {}
+
+        @Override
+        public void close() {
+            closes++;
+            throw new IllegalStateException("cannot close");
+        }
+
+        @Override
+        public TypeInformation<String> getProducedType() {
+            return Types.STRING;
+        }
+    }
+
+    @Test
+    void aReaderThatCannotStartClosesItsDecoder() {
+        FailingToClose decoder = new FailingToClose();
+        var source = new MillraceSource<>(Map.of("endpoint", server.endpoint(), "stream", "absent"), decoder);
+
+        assertThatThrownBy(() -> source.createReader(new TestingReaderContext()))
+                .hasStackTraceContaining("absent");
+        assertThat(decoder.closes).isEqualTo(1);
+    }
+
+    @Test
+    void aReaderClosesItsClientAlthoughItsDecoderFails() throws Exception {
+        server.streams().create("closing", 1);
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        var reader = new MillraceSource<>(
+                        Map.of("endpoint", server.endpoint(), "stream", "closing"), new FailingToClose())
+                .createReader(new TestingReaderContext());
+        var unused = reader.isAvailable(); // This starts the timer thread of its client.
+        List<Thread> started = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !before.contains(thread) && thread.getName().equals("millrace-timer"))
+                .toList();
+        assertThat(started).isNotEmpty();
+
+        assertThatThrownBy(reader::close).hasMessage("cannot close");
+        Await.until("the client's threads have ended", () -> started.stream().noneMatch(Thread::isAlive));
     }
 
     @Test

@@ -94,7 +94,17 @@ public final class MillraceSource<T> implements Source<T, ShardSplit, ShardLinea
     @Override
     public SourceReader<T, ShardSplit> createReader(SourceReaderContext context) throws Exception {
         RecordEmitter.open(decoder, context);
-        return new ShardsReader<>(context, options, decoder);
+        try {
+            return new ShardsReader<>(context, options, decoder);
+        } catch (RuntimeException e) {
+            // Flink closes only a reader that exists, and would leave one decoder open at each restart.
+            try {
+                decoder.close();
+            } catch (RuntimeException also) {
+                e.addSuppressed(also);
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -343,8 +343,9 @@ final class ShardsReader<T> implements SourceReader<T, ShardSplit> {
 
     @Override
     public void close() {
-        emitter.close();
-        shards.close();
-        client.close();
+        try (client;
+                shards) {
+            emitter.close();
+        }
     }
 }
