@@ -56,7 +56,7 @@ public interface ShardSetReader extends AutoCloseable {
     /** {@return a future that completes when {@link #poll} has an event or a failure} */
     CompletableFuture<Void> available();
 
-    /** {@return the most recently reported lag of the slowest shard, in milliseconds} Any thread may call this. */
+    /** {@return the lag of the slowest shard in milliseconds, which includes the records that wait for {@link #poll}} Any thread may call this. */
     long millisBehindLatest();
 
     /** Stops reading all shards. */

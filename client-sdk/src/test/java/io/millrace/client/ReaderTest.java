@@ -332,6 +332,19 @@ class ReaderTest {
     }
 
     @Test
+    void theLagOfAShardSetIncludesWhatItHasBuffered() {
+        try (Producer writer = client.producer("orders");
+                ShardSetReader shards = client.shardSetReader("orders", 1 << 20)) {
+            shards.add(writer.put("k", new byte[1]).shardId(), StartPosition.trimHorizon());
+            Await.until("the record is read, and the next poll has begun", () -> cluster.polls.get() >= 2);
+
+            assertThat(shards.millisBehindLatest()).isPositive();
+
+            Await.until("the reader has caught up", () -> shards.poll().isEmpty() && shards.millisBehindLatest() == 0);
+        }
+    }
+
+    @Test
     void slowReaderSlowsTheServer() {
         List<CompletableFuture<PutResult>> results = new ArrayList<>();
         for (int i = 0; i < 200; i++) {

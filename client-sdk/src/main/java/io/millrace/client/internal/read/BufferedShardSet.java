@@ -206,8 +206,9 @@ public final class BufferedShardSet implements ShardSetReader {
 
     @Override
     public synchronized long millisBehindLatest() {
+        long now = parts.environment().time().wallMillis();
         return feeds.values().stream()
-                .mapToLong(feed -> feed.source.millisBehind())
+                .mapToLong(feed -> Math.max(feed.source.millisBehind(), feed.bufferedMillis(now)))
                 .max()
                 .orElse(0);
     }
@@ -264,6 +265,15 @@ public final class BufferedShardSet implements ShardSetReader {
                             parts.environment()),
                     cursor,
                     POLL_WAIT);
+        }
+
+        /** Returns the age of the oldest record that has not been polled, which is at least 1, or 0 if there is none. */
+        long bufferedMillis(long nowMillis) {
+            return items.stream()
+                    .flatMap(item -> Optional.ofNullable(item.chunk).stream())
+                    .findFirst()
+                    .map(chunk -> Math.max(1, nowMillis - chunk.block().header().arrivalMillis()))
+                    .orElse(0L);
         }
 
         long headMillis() {
