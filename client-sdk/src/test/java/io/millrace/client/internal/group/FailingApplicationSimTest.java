@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.millrace.client.internal.group.FailingShard.Application;
-import io.millrace.client.internal.group.FailingShard.Callback;
 import io.millrace.client.internal.group.FailingShard.Ending;
+import io.millrace.client.internal.group.FailingShard.EntryPoint;
 import io.millrace.client.internal.group.FailingShard.Fault;
 import io.millrace.client.internal.group.FailingShard.Policy;
 import io.millrace.client.internal.group.FailingShard.Scenario;
@@ -42,7 +42,7 @@ class FailingApplicationSimTest {
     @EnumSource
     void noCheckpointPassesAnUnfinishedRecordAndEachKeyKeepsItsOrder(Application application) {
         Random seeds = new Random(Seeds.shifted(application.name().hashCode()));
-        Set<Callback> failed = EnumSet.noneOf(Callback.class);
+        Set<EntryPoint> failed = EnumSet.noneOf(EntryPoint.class);
         for (Fault fault : Fault.values()) {
             for (int round = 0; round < SEEDS; round++) {
                 for (Policy policy : Policy.values()) {
@@ -56,9 +56,9 @@ class FailingApplicationSimTest {
         assertThat(failed).as("the callbacks that have had a fault").isEqualTo(application.callbacks());
     }
 
-    private static void failEachCall(IntFunction<Scenario> scenarios, Set<Callback> failed) {
+    private static void failEachCall(IntFunction<Scenario> scenarios, Set<EntryPoint> failed) {
         for (int call = 0; ; call++) {
-            Optional<Callback> hit = new FailingShard(scenarios.apply(call)).run();
+            Optional<EntryPoint> hit = new FailingShard(scenarios.apply(call)).run();
             if (hit.isEmpty()) {
                 return;
             }

@@ -71,12 +71,12 @@ final class FailingShard {
         }
 
         /** Returns the callbacks that this application can get. */
-        Set<Callback> callbacks() {
-            Set<Callback> all = EnumSet.allOf(Callback.class);
+        Set<EntryPoint> callbacks() {
+            Set<EntryPoint> all = EnumSet.allOf(EntryPoint.class);
             if (this == BATCHES || this == CHECKPOINTS_AT_HAND_OVER) {
-                all.remove(Callback.AFTER_CHECKPOINT);
+                all.remove(EntryPoint.AFTER_CHECKPOINT);
             }
-            return this == RECORDS ? EnumSet.of(Callback.PROCESS, Callback.PARK, Callback.SHARD_STOPPED) : all;
+            return this == RECORDS ? EnumSet.of(EntryPoint.PROCESS, EntryPoint.PARK, EntryPoint.SHARD_STOPPED) : all;
         }
     }
 
@@ -124,7 +124,7 @@ final class FailingShard {
         BLOCKS_AND_THROWS
     }
 
-    enum Callback {
+    enum EntryPoint {
         CREATE,
         STARTED,
         PROCESS,
@@ -169,7 +169,7 @@ final class FailingShard {
     private boolean isComplete;
     private Optional<Position> checkpoint = Optional.empty();
     private int calls;
-    private @Nullable Callback faultAt;
+    private @Nullable EntryPoint faultAt;
     private long outageUntilNanos;
     private long badUntilNanos;
     private int badRecord = -1;
@@ -203,7 +203,7 @@ final class FailingShard {
     }
 
     /** Processes the shard to its end. Returns the callback that had the fault, or empty if there were too few calls. */
-    Optional<Callback> run() {
+    Optional<EntryPoint> run() {
         assign();
         // Earlier trouble brings about the callbacks that a healthy shard never gets.
         if (random.nextBoolean()) {
@@ -335,7 +335,7 @@ final class FailingShard {
     // ---- The application
 
     /** Every callback begins here. */
-    private void enter(Callback callback, List<ConsumerRecord> records) {
+    private void enter(EntryPoint callback, List<ConsumerRecord> records) {
         if (calls++ == scenario.call()) {
             faultAt = callback;
             beginFault(records);
@@ -412,13 +412,13 @@ final class FailingShard {
 
         @Override
         public void started(String stream, String shardId) {
-            enter(Callback.STARTED, List.of());
+            enter(EntryPoint.STARTED, List.of());
         }
 
         @Override
         public void process(List<ConsumerRecord> records, Checkpointer checkpointer) {
             attempts.call(records, () -> {
-                enter(Callback.PROCESS, records);
+                enter(EntryPoint.PROCESS, records);
                 work(records, checkpointer);
             });
         }
@@ -441,7 +441,7 @@ final class FailingShard {
                     succeed(number(record));
                     if (application == Application.CHECKPOINTS_EACH_RECORD) {
                         checkpointer.checkpoint(record);
-                        enter(Callback.AFTER_CHECKPOINT, List.of());
+                        enter(EntryPoint.AFTER_CHECKPOINT, List.of());
                     }
                 }
                 if (application != Application.CHECKPOINTS_EACH_BATCH) {
@@ -449,7 +449,7 @@ final class FailingShard {
                 }
                 checkpointer.checkpoint();
             }
-            enter(Callback.AFTER_CHECKPOINT, List.of());
+            enter(EntryPoint.AFTER_CHECKPOINT, List.of());
         }
 
         private static List<OutputRecord> output(List<ConsumerRecord> records) {
@@ -460,19 +460,19 @@ final class FailingShard {
 
         @Override
         public void handOver(Checkpointer checkpointer) {
-            enter(Callback.HAND_OVER, List.of());
+            enter(EntryPoint.HAND_OVER, List.of());
             checkpointer.commit(output(collected));
             collected.clear();
         }
 
         @Override
         public void leaseLost() {
-            enter(Callback.LEASE_LOST, List.of());
+            enter(EntryPoint.LEASE_LOST, List.of());
         }
 
         @Override
         public void shardEnded(Checkpointer checkpointer) throws Exception {
-            enter(Callback.SHARD_ENDED, List.of());
+            enter(EntryPoint.SHARD_ENDED, List.of());
             ShardProcessor.super.shardEnded(checkpointer);
         }
     }
@@ -484,13 +484,13 @@ final class FailingShard {
         if (scenario.application() == Application.RECORDS) {
             Attempts attempts = new Attempts();
             return draft.perRecord(record -> attempts.call(List.of(record), () -> {
-                        enter(Callback.PROCESS, List.of(record));
+                        enter(EntryPoint.PROCESS, List.of(record));
                         succeed(number(record));
                     }))
                     .shape();
         }
         return draft.perShard(() -> {
-                    enter(Callback.CREATE, List.of());
+                    enter(EntryPoint.CREATE, List.of());
                     return new Processor();
                 })
                 .shape();
@@ -520,7 +520,7 @@ final class FailingShard {
                 this::deaggregate,
                 event -> tasks.add(() -> heard(event)),
                 () -> {},
-                stopped -> enter(Callback.SHARD_STOPPED, List.of()));
+                stopped -> enter(EntryPoint.SHARD_STOPPED, List.of()));
         private final LeasedShards shards = new LeasedShards(lease -> parts);
 
         Worker() {
@@ -554,7 +554,7 @@ final class FailingShard {
         private Producer letters() {
             return (Producer) Proxy.newProxyInstance(
                     getClass().getClassLoader(), new Class<?>[] {Producer.class}, (proxy, send, arguments) -> {
-                        enter(Callback.PARK, List.of());
+                        enter(EntryPoint.PARK, List.of());
                         DeadLetter letter =
                                 DeadLetter.parse(Objects.requireNonNull(((NewRecord) arguments[0]).value()));
                         if (scenario.policy().heals() && !letter.cause().contains(BadRecord.class.getName())) {
