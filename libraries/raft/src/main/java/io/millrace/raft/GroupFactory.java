@@ -63,8 +63,8 @@ final class GroupFactory {
         LeadershipTracker leadership = new LeadershipTracker(config.self(), threads.events());
         leadership.listen(state::leadershipChanged);
         MemberList membership = new MemberList(members);
-        CheckpointSource source = (id, from, minIndex) -> fetcher.fetch(
-                id, () -> endpoint(from, membership.current()), minIndex, state.reuse(), progress::copying);
+        CheckpointSource source = (id, from, minIndex) ->
+                fetcher.fetch(id, new Senders(from, membership), minIndex, state.reuse(), progress::copying);
         RatisStateMachine<R> machine =
                 new RatisStateMachine<>(group, state, leadership, progress, source, fatal, membership);
         LeadershipCheck check = new LeadershipCheck(
@@ -84,6 +84,33 @@ final class GroupFactory {
                 handle,
                 lag,
                 new CommitMark(progress.directory()));
+    }
+
+    /** The members that a transfer asks in turn, beginning with the leader. Only the transfer's thread uses it. */
+    private final class Senders implements CheckpointFetcher.Source {
+        private final MemberList membership;
+        private NodeId current;
+
+        Senders(NodeId leader, MemberList membership) {
+            this.current = leader;
+            this.membership = membership;
+        }
+
+        @Override
+        public Optional<String> endpoint() {
+            return GroupFactory.this.endpoint(current, membership.current());
+        }
+
+        @Override
+        public void next() {
+            List<NodeId> others = membership.current().stream()
+                    .map(RaftMember::id)
+                    .filter(id -> !id.equals(config.self()))
+                    .toList();
+            if (!others.isEmpty()) {
+                current = others.get((others.indexOf(current) + 1) % others.size());
+            }
+        }
     }
 
     /** The cluster's image knows best; a member that it does not list yet is taken from the group's creation. */

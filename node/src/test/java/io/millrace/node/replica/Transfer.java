@@ -80,6 +80,7 @@ final class Transfer {
                 return false;
             }
             beforePacks.accept(staging);
+            reuse.verify(staging);
             reuse.complete(offeredFiles, staging, new Link(offered));
             receiver.rig.install(new DirectoryCheckpoint(staging, offered.position(), () -> {}));
             receiver.log.beginAfter(offered.position().index());

@@ -29,6 +29,13 @@ public interface FileReuse {
      */
     Plan prepare(List<Checkpoint.File> offered, Path staging) throws IOException;
 
+    /**
+     * Checks the needed files after they have arrived. A transfer proves only that they are what the sender has. Slow.
+     *
+     * @throws io.millrace.common.error.MillraceException with CORRUPT if the checkpoint must not be installed
+     */
+    default void verify(Path staging) throws IOException {}
+
     /** Adds what a plan has left out, after its needed files have arrived. This may change those files. Slow. */
     default void complete(List<Checkpoint.File> offered, Path staging, Sender sender)
             throws IOException, SpaceBudget.NoSpaceException {}

@@ -61,6 +61,9 @@ public final class CheckpointFetcher implements AutoCloseable {
     /** The server to fetch from. It is looked up before each attempt, because addresses can change. */
     public interface Source {
         Optional<String> endpoint();
+
+        /** Turns to another member, because this one has a corrupt checkpoint. */
+        default void next() {}
     }
 
     /** Deletes what earlier processes have left behind, except what these groups can resume from. Call it before any transfer. */

@@ -77,6 +77,13 @@ final class CheckpointTransfer {
             try {
                 return attempt(source, minIndex, reuse);
             } catch (StatusRuntimeException | MillraceException e) {
+                if (GrpcErrors.fromStatus(e).code() == ErrorCode.CORRUPT) {
+                    LOG.error(
+                            "{}: the checkpoint from {} is corrupt, so another member is asked",
+                            group,
+                            source.endpoint().orElse("?"));
+                    source.next();
+                }
                 failed(e);
             }
         }
@@ -131,6 +138,7 @@ final class CheckpointTransfer {
                 space.confirm();
                 fetch(opened, file);
             }
+            reuse.verify(files.dir());
             reuse.complete(opened.files(), files.dir(), new Parts(opened));
         }
         StagedFiles complete = shared.staging().complete(group);

@@ -39,6 +39,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +116,44 @@ class CheckpointTransferTest {
         }
         assertThat(staging.resolve("in")).isEmptyDirectory();
         Await.until("the other side let it go", () -> source.allClosed());
+    }
+
+    @Test
+    void aCorruptCheckpointIsReplacedByThatOfTheNextMember() throws IOException {
+        byte[] intact = bytes(1_000);
+        source.files = Map.of("000008.sst", new byte[1_000]);
+        FileReuse verifying = new FileReuse() {
+            @Override
+            public Plan prepare(List<Checkpoint.File> offered, Path dir) {
+                return new Plan(Set.of(), offered);
+            }
+
+            @Override
+            public void verify(Path dir) throws IOException {
+                if (!Arrays.equals(Files.readAllBytes(dir.resolve("000008.sst")), intact)) {
+                    throw new MillraceException(ErrorCode.CORRUPT, "the sender's index is corrupt");
+                }
+            }
+        };
+        CheckpointFetcher.Source members = new CheckpointFetcher.Source() {
+            @Override
+            public Optional<String> endpoint() {
+                return Optional.of("there:1");
+            }
+
+            @Override
+            public void next() {
+                source.files = Map.of("000008.sst", intact);
+            }
+        };
+
+        try (Checkpoint fetched = fetcher.fetch(GROUP, members, POSITION.index(), verifying, statuses::add)
+                .join()
+                .checkpoint()) {
+            assertThat(source.files.get("000008.sst")).isEqualTo(intact);
+            assertSame(fetched);
+        }
+        assertThat(statuses).anyMatch(status -> status.activity().contains("the sender's index is corrupt"));
     }
 
     @Test

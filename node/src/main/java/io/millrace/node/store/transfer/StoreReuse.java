@@ -1,15 +1,19 @@
 package io.millrace.node.store.transfer;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.FileReuse;
 import io.millrace.node.store.files.StorageFailedException;
 import io.millrace.node.store.index.DatabaseGuard;
 import io.millrace.node.store.index.LogKeeper;
+import io.millrace.node.store.index.RocksDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import org.rocksdb.RocksDBException;
 
 /** Reuses a store's log files and packs. A failure here ends only the transfer. */
 record StoreReuse(DatabaseGuard database, LogKeeper log, ToLongFunction<byte[]> floors) implements FileReuse {
@@ -23,6 +27,25 @@ record StoreReuse(DatabaseGuard database, LogKeeper log, ToLongFunction<byte[]> 
         } catch (StorageFailedException e) {
             throw new IOException(e.getCause());
         }
+    }
+
+    /** Corrupt blocks are repaired later, but a corrupt table would end this replica too. */
+    @Override
+    public void verify(Path staging) throws IOException {
+        try (RocksDatabase staged = RocksDatabase.openReadOnly(staging, database.shared(), database.disk())) {
+            staged.rocks().verifyChecksum();
+        } catch (RocksDBException e) {
+            reject(StorageFailedException.of(staging, "verifying it", e));
+        } catch (StorageFailedException e) {
+            reject(e);
+        }
+    }
+
+    private static void reject(StorageFailedException failure) throws IOException {
+        if (failure.kind() != StorageFailedException.Kind.DAMAGED) {
+            throw new IOException(failure.getCause());
+        }
+        throw new MillraceException(ErrorCode.CORRUPT, "the sender's index is corrupt: " + failure.getCause(), failure);
     }
 
     @Override
