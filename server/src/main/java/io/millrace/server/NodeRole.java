@@ -144,6 +144,7 @@ final class NodeRole implements AutoCloseable {
                 () -> tier.report(dataPlane.tierProblems()),
                 certificates::report,
                 environment);
+        raft.watchController(heartbeats::silence);
         readiness = new NodeReadiness(
                 cluster,
                 () -> heartbeats.isRegistered()

@@ -15,6 +15,7 @@ import io.millrace.raft.checkpoint.CheckpointFetcher;
 import io.millrace.raft.checkpoint.CheckpointServer;
 import io.millrace.raft.log.LogFiles;
 import io.millrace.raft.member.ConfiguredVoters;
+import io.millrace.raft.member.DoubtResolver;
 import io.millrace.raft.member.GracefulStop;
 import io.millrace.raft.member.GroupStarter;
 import io.millrace.raft.member.MemberChange;
@@ -26,6 +27,7 @@ import io.millrace.raft.monitor.HostHealth;
 import io.millrace.raft.monitor.HostedReplicas;
 import io.millrace.raft.monitor.LogKeeper;
 import io.millrace.raft.monitor.StartNudge;
+import io.millrace.raft.monitor.UnheardLeaders;
 import io.millrace.raft.monitor.Watchdog;
 import io.millrace.raft.replica.HostedGroup;
 import io.millrace.raft.replica.RatisStateMachine;
@@ -95,6 +97,7 @@ public final class RaftHost implements AutoCloseable {
     private final PeerProbe probe;
     private final HostHealth health;
     private final ForkGuard forks;
+    private final UnheardLeaders unheard;
     private Optional<Founding> founding = Optional.empty();
     private boolean started;
     private volatile List<RaftMember> configured = List.of();
@@ -133,9 +136,11 @@ public final class RaftHost implements AutoCloseable {
         starter = new GroupStarter(server, config, memberFiles, env, probe, factory::endpoint);
         health = new HostHealth(config, groups::values, probe, factory::endpoint, env.time(), threads.probing(), fatal);
         forks = new ForkGuard(storage, probe, factory::endpoint, env.time(), fatal);
+        gracefulStop = new GracefulStop(self, probe, factory::endpoint);
+        unheard = new UnheardLeaders(groups::values, gracefulStop);
         checkpointServer = new CheckpointServer(
                 self.value(),
-                new HostedReplicas(groups, starter, health, () -> configured),
+                new HostedReplicas(groups, starter, health, unheard, () -> configured),
                 env,
                 tuning.checkpoints().bytesPerSecond(),
                 tuning.checkpoints().forgetAfter());
@@ -143,7 +148,6 @@ public final class RaftHost implements AutoCloseable {
         watchdog = new Watchdog(
                 groups::values, tuning.timeouts(), env.time(), fatal, new RemovalCheck(self, probe, factory::endpoint));
         nudge = new StartNudge(groups::values, self, probe, factory::endpoint);
-        gracefulStop = new GracefulStop(self, probe, factory::endpoint);
         memberChange = new MemberChange(self, probe, gracefulStop, threads.events());
         deadLeaders =
                 new DeadLeaders(self, groups::values, probe, factory::endpoint, env.timers(), threads.connecting());
@@ -284,6 +288,15 @@ public final class RaftHost implements AutoCloseable {
         registered = addresses;
     }
 
+    /**
+     * Makes this server give up its leaderships while it is the only member that the leading controller does not answer.
+     *
+     * @param silence returns the time since the last answer to a heartbeat, without blocking
+     */
+    public void watchController(Supplier<Duration> silence) {
+        unheard.watch(silence);
+    }
+
     /** Checks the sender of every Raft request before a replica sees it. Without this call, all senders are admitted. */
     public void checkPeers(PeerCheck check) {
         server.checkPeers(check);
@@ -380,7 +393,9 @@ public final class RaftHost implements AutoCloseable {
         threads.everySecond(health::run);
         threads.everySecond(watchdog::run);
         threads.everySecond(nudge::run);
+        threads.everySecond(unheard::run);
         threads.everySecond(() -> server.replaceDeadConnections(threads.disconnecting()));
+        threads.everySecondSlowly(new DoubtResolver(config.self(), groups::values, probe, factory::endpoint)::run);
         threads.everySecondSlowly(this::dropUnneededCopies);
         threads.everySecondSlowly(keeper::run);
         threads.everySecondSlowly(this::retryWaiting);

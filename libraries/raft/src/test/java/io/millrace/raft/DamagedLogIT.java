@@ -134,6 +134,43 @@ class DamagedLogIT {
     }
 
     @Test
+    void anIntactLogStaysIfRatisCannotOpenIt() throws IOException {
+        cluster.crash(victim);
+        Path obstacle = cluster.log(victim, DAMAGED, "current").resolve("raft-meta.tmp");
+        Files.createDirectories(obstacle.resolve("in-the-way"));
+
+        assertThatThrownBy(() -> cluster.restart(victim)).hasMessageContaining("is intact, but cannot be opened");
+
+        cluster.crash(victim);
+        FileTree.delete(obstacle);
+        restartAndCheck();
+        assertThat(quarantined()).isEmpty();
+    }
+
+    @Test
+    void anIntactLogStaysIfTheLimitOfEntriesWasLowered() throws IOException {
+        write(DAMAGED, "x".repeat(500 << 10));
+        awaitAll(victim);
+        cluster.crash(victim);
+        cluster.tune(RaftCluster.TUNING.withSizes(new RaftTuning.Sizes(100 << 10, 8 << 20, 64 << 10)));
+
+        assertThatThrownBy(() -> cluster.restart(victim)).hasMessageContaining("raft.max-entry is 102400 bytes");
+
+        cluster.crash(victim);
+        cluster.tune(RaftCluster.TUNING);
+        restartAndCheck();
+        assertThat(quarantined()).isEmpty();
+    }
+
+    @Test
+    void aCorruptListOfMembersIsMovedAsideAndRepaired() throws IOException {
+        cluster.crash(victim);
+        flipByteInTheMiddle(cluster.log(victim, DAMAGED, "current").resolve("raft-meta.conf"));
+        restartAndCheck();
+        assertThat(quarantined()).hasSize(1);
+    }
+
+    @Test
     void aLostLogWaitsUntilTheOthersAreWell() throws IOException {
         NodeId other = followers().get(1);
         cluster.machine(victim, DAMAGED).flush();

@@ -57,7 +57,7 @@ final class RaftCluster implements LogCluster {
     private final ToIntFunction<RaftMember> listenPorts;
     private final RaftTls tls;
     private final Path dir;
-    private final RaftTuning tuning;
+    private volatile RaftTuning tuning;
     private final List<GroupId> groups;
     private final List<RaftMember> members = new ArrayList<>();
     private final Map<NodeId, Node> nodes = new ConcurrentSkipListMap<>();
@@ -275,6 +275,11 @@ final class RaftCluster implements LogCluster {
         nodes.values().parallelStream().forEach(node -> node.stop(RaftHost::closeAtOnce));
         channels.values().forEach(ManagedChannel::shutdownNow);
         env.close();
+    }
+
+    /** Changes the settings of the hosts that start from now on. */
+    void tune(RaftTuning next) {
+        tuning = next;
     }
 
     static int port(String endpoint) {

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -70,6 +71,12 @@ final class ScriptedGroup implements AutoCloseable {
     /** Whether the peers tell a candidate that it has been removed. */
     volatile boolean dismissing;
 
+    /** Whether the peers grant pre-votes at once, which need no disk. */
+    volatile boolean grantingPreVotes;
+
+    /** The term of each request for a real vote. */
+    final List<Long> electionTerms = new CopyOnWriteArrayList<>();
+
     private final SystemEnvironment environment = new SystemEnvironment();
     private final List<Runnable> closers = new ArrayList<>();
 
@@ -78,11 +85,16 @@ final class ScriptedGroup implements AutoCloseable {
     }
 
     ScriptedGroup(Path directory, Duration electionTimeout) throws IOException {
+        this(directory, electionTimeout, NEVER);
+    }
+
+    /** @param stuckCommit how long a leader may commit nothing before its process is ended */
+    ScriptedGroup(Path directory, Duration electionTimeout, Duration stuckCommit) throws IOException {
         Duration max = electionTimeout.multipliedBy(2);
         cluster = RaftCluster.stopped(
                 directory,
                 RaftCluster.TUNING.withTimeouts(
-                        new RaftTuning.Timeouts(electionTimeout, max, electionTimeout, max, NEVER, NEVER)),
+                        new RaftTuning.Timeouts(electionTimeout, max, electionTimeout, max, NEVER, stuckCommit)),
                 member -> RaftCluster.port(member.raftAddress()));
         disk = new FaultyDisk(cluster, SELF);
         for (RaftMember peer : cluster.members().subList(1, 3)) {
@@ -263,7 +275,10 @@ final class ScriptedGroup implements AutoCloseable {
         @Override
         public void requestVote(RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> response) {
             voteRequests.incrementAndGet();
-            votes.thenRun(() -> {
+            if (!request.getPreVote()) {
+                electionTerms.add(request.getCandidateTerm());
+            }
+            (request.getPreVote() && grantingPreVotes ? CompletableFuture.completedFuture(null) : votes).thenRun(() -> {
                 response.onNext(RequestVoteReplyProto.newBuilder()
                         .setTerm(request.getCandidateTerm())
                         .setShouldShutdown(dismissing)

@@ -77,6 +77,7 @@ public final class Heartbeats implements AutoCloseable {
     private final AtomicBoolean underWay = new AtomicBoolean();
     private final Set<GroupId> transferring = ConcurrentHashMap.newKeySet();
     private long loadReported;
+    private volatile long answeredNanos;
     private volatile boolean registered;
     private volatile boolean closed;
     private volatile boolean stopping;
@@ -111,6 +112,7 @@ public final class Heartbeats implements AutoCloseable {
         this.certificates = certificates;
         this.env = env;
         clock = env.time();
+        answeredNanos = clock.monotonicNanos();
     }
 
     /** Begins. */
@@ -121,6 +123,11 @@ public final class Heartbeats implements AutoCloseable {
     /** True when the controllers have taken this process in. */
     public boolean isRegistered() {
         return registered;
+    }
+
+    /** Returns the time since the leading controller last answered a heartbeat, or since this process began. */
+    public Duration silence() {
+        return Duration.ofNanos(clock.monotonicNanos() - answeredNanos);
     }
 
     /** Returns the UIDs of the streams for which no live node has all data keys, as of the last response. */
@@ -213,6 +220,7 @@ public final class Heartbeats implements AutoCloseable {
         long sentNanos = clock.monotonicNanos();
         var unused = send(request.build(), TIMEOUT).whenComplete((response, failure) -> {
             if (failure == null) {
+                answeredNanos = clock.monotonicNanos();
                 takeTime(response, clock.monotonicNanos() - sentNanos);
                 heard(response);
             } else {

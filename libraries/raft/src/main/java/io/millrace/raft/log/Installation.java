@@ -1,6 +1,7 @@
 package io.millrace.raft.log;
 
 import io.millrace.common.log.LogPosition;
+import io.millrace.raft.ratis.ConfigurationFile;
 import io.millrace.raft.ratis.LogDisk;
 import io.millrace.raft.ratis.SyncMark;
 import java.io.IOException;
@@ -25,7 +26,7 @@ public record Installation(Path groupDir) {
 
     /** @param configuration the members, with the checkpoint's term and index */
     public void begin(LogEntryProto configuration) throws IOException {
-        LogDisk.replace(intent(), configuration.toByteArray());
+        LogDisk.replace(intent(), ConfigurationFile.encode(configuration));
     }
 
     public void finish() throws IOException {

@@ -2,6 +2,7 @@ package io.millrace.raft.log;
 
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.log.LogPosition;
+import io.millrace.raft.ratis.ConfigurationFile;
 import io.millrace.raft.ratis.LogDisk;
 import io.millrace.raft.ratis.SyncMark;
 import java.io.IOException;
@@ -19,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Validates a group's log before Ratis opens it. Ratis takes any early end of a file for an interrupted write and
  * truncates the file in place, so it must never see a corrupt one. The check changes nothing.
  *
- * <p>Only the end of the open file may be incomplete, and only beyond the {@link SyncMark}. Such a tail was never acknowledged. The
- * mark is only a lower bound, so the tail must also look like an interrupted write. Either it ends early and no intact entry follows, or
- * it has a hole: sectors of zeros, because unsynced pages reach the disk in any order.
+ * <p>Only the end of the open file may be incomplete, and only beyond the {@link SyncMark}. The mark is only a lower bound, so the
+ * tail must also look like an interrupted write. Either it ends early and no intact entry follows, or it has a hole: sectors of zeros,
+ * because unsynced pages reach the disk in any order. A file that ends inside an entry was never synced that far. Zeros could also be
+ * corruption of acknowledged entries, which makes the tail {@linkplain DoubtfulTail doubtful}.
  */
 public final class LogCheck {
     private final Path groupDir;
@@ -30,10 +32,11 @@ public final class LogCheck {
     private Optional<String> corruption = Optional.empty();
     private boolean unreadable;
     private LogPosition last = LogPosition.NONE;
+    private int largestEntryBytes;
     private @Nullable Tail tail;
 
     /** The part of the open file that an interrupted write left behind. */
-    private record Tail(Path file, int position, long bytes, boolean hasHole) {}
+    private record Tail(Path file, int position, long bytes, boolean hasHole, boolean isDoubtful) {}
 
     private LogCheck(Path groupDir, Optional<SyncMark.Synced> synced) {
         this.groupDir = groupDir;
@@ -52,6 +55,9 @@ public final class LogCheck {
         check.corruption = check.missingFile(files);
         if (check.corruption.isEmpty()) {
             check.corruption = check.staleTerm();
+        }
+        if (check.corruption.isEmpty()) {
+            check.corruption = check.corruptConfiguration();
         }
         return check;
     }
@@ -84,6 +90,16 @@ public final class LogCheck {
     /** Returns the index of the last entry, or -1 if the log has none. */
     public long lastIndex() {
         return last.index();
+    }
+
+    /** Returns the size of the largest entry, with its length and checksum. */
+    public int largestEntryBytes() {
+        return largestEntryBytes;
+    }
+
+    /** Returns whether the tail that {@link #truncateTornTail} removes may have held acknowledged entries. */
+    public boolean hasDoubtfulTail() {
+        return tail != null && tail.isDoubtful();
     }
 
     /** Copies a tail with a hole, because corruption could look the same. Returns false if there is no such tail. */
@@ -123,6 +139,7 @@ public final class LogCheck {
             SegmentBytes.Entry entry = file.entryAt(position);
             while (entry != null && entry.index() == next && next <= segment.last()) {
                 last = new LogPosition(entry.term(), next++);
+                largestEntryBytes = Math.max(largestEntryBytes, entry.end() - position);
                 position = entry.end();
                 entry = file.entryAt(position);
             }
@@ -147,7 +164,9 @@ public final class LogCheck {
                     path.getFileName() + " has " + position + " intact bytes, but " + syncedBytes + " were synced");
         }
         if (position < file.size()) {
-            tail = new Tail(path, position, file.size() - position, hasHole);
+            boolean endsInsideEntry = position >= SegmentBytes.HEADER.length && file.claimedEnd(position) > file.size();
+            boolean isDoubtful = hasHole || (!endsInsideEntry && file.size() > SegmentBytes.HEADER.length);
+            tail = new Tail(path, position, file.size() - position, hasHole, isDoubtful);
         }
         return Optional.empty();
     }
@@ -179,6 +198,14 @@ public final class LogCheck {
                 .filter(first -> first > start.get().index())
                 .filter(first -> files.segments().stream().noneMatch(segment -> segment.first() >= first))
                 .map(first -> "the file that starts at log index " + first + " is missing");
+    }
+
+    /** Ratis would take a corrupt list of members for the truth, or start without one. */
+    private Optional<String> corruptConfiguration() throws IOException {
+        Path file = groupDir.resolve("current").resolve("raft-meta.conf");
+        return Files.exists(file) && !ConfigurationFile.isIntact(Files.readAllBytes(file))
+                ? Optional.of("raft-meta.conf is corrupt")
+                : Optional.empty();
     }
 
     /** Ratis stores the current term without a checksum. A replica whose term decreased could vote twice. */

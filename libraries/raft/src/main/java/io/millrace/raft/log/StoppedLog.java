@@ -87,6 +87,11 @@ public final class StoppedLog {
             return new Replayed(at, Optional.of("it had lost its log, and had not caught up yet"));
         }
         LogCheck check = LogCheck.of(groupDir, files);
+        DoubtfulTail doubt = new DoubtfulTail(groupDir);
+        doubt.load();
+        if (doubt.exists() || check.hasDoubtfulTail()) {
+            return new Replayed(at, Optional.of("its log may have lost entries at its end"));
+        }
         return new Replayed(
                 at,
                 check.lastIndex() > at.index()

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +60,12 @@ public final class GracefulStop {
      * Hands one group's leadership to the member of {@code heirs} that is furthest; done at once when none of them runs.
      */
     public CompletableFuture<Void> handOver(HostedGroup<?> group, List<RaftMember> heirs) {
+        return handOver(group, heirs, any -> true);
+    }
+
+    /** Does the same, but considers only the heirs whose replicas are suitable. */
+    public CompletableFuture<Void> handOver(
+            HostedGroup<?> group, List<RaftMember> heirs, Predicate<DescribeReplicaResponse> isSuitable) {
         List<CompletableFuture<Map.Entry<NodeId, DescribeReplicaResponse>>> others = heirs.stream()
                 .map(RaftMember::id)
                 .filter(id -> !id.equals(self))
@@ -67,7 +74,7 @@ public final class GracefulStop {
         return CompletableFuture.allOf(others.toArray(CompletableFuture[]::new))
                 .thenCompose(all -> others.stream()
                         .map(CompletableFuture::join)
-                        .filter(other -> mayLead(other.getValue()))
+                        .filter(other -> mayLead(other.getValue()) && isSuitable.test(other.getValue()))
                         .max(Comparator.comparingLong(other -> other.getValue().getAppliedIndex()))
                         .map(other -> group.log().transferLeadership(other.getKey(), TRANSFER))
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));

@@ -11,10 +11,11 @@ import io.millrace.common.log.ReplicatedStateMachine.OnDamage;
 import io.millrace.raft.Founding;
 import io.millrace.raft.RaftHostConfig;
 import io.millrace.raft.RaftMember;
+import io.millrace.raft.RaftTuning;
+import io.millrace.raft.log.DoubtfulTail;
 import io.millrace.raft.log.ForgottenLogs;
 import io.millrace.raft.log.FoundFiles;
 import io.millrace.raft.log.LogCheck;
-import io.millrace.raft.log.LogFailure;
 import io.millrace.raft.log.LogFiles;
 import io.millrace.raft.log.RestoredGroups;
 import io.millrace.raft.replica.HostedGroup;
@@ -22,7 +23,6 @@ import io.millrace.raft.transport.ForkGuard;
 import io.millrace.raft.transport.PeerProbe;
 import io.millrace.raft.transport.RatisServer;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,6 +53,7 @@ public final class GroupStarter {
     private final Path storageDir;
     private final Path quarantine;
     private final NodeId self;
+    private final int maxCommandBytes;
     private final Environment env;
     private final PeerProbe probe;
     private final BiFunction<NodeId, List<RaftMember>, Optional<String>> endpoints;
@@ -76,6 +77,7 @@ public final class GroupStarter {
         this.restored = new RestoredGroups(storageDir);
         this.forgotten = new ForgottenLogs(storageDir);
         this.self = config.self();
+        this.maxCommandBytes = config.tuning().sizes().maxCommandBytes();
         this.env = env;
         this.probe = probe;
         this.endpoints = endpoints;
@@ -231,6 +233,19 @@ public final class GroupStarter {
     }
 
     private void tryToStart(HostedGroup<?> group, LogPosition state, LogCheck check) throws IOException {
+        requireReadableEntries(group, check);
+        DoubtfulTail doubt = group.progress().doubt();
+        if (check.hasDoubtfulTail()) {
+            doubt.mark();
+        }
+        doubt.load();
+        if (doubt.exists() && hasOthers(group)) {
+            LOG.warn(
+                    "{}: the log may have lost acknowledged entries at its end, as {} records. Until the replica has caught up,"
+                            + " it votes only for a member that is known to have them. If no leader is elected, start all other members",
+                    group.group(),
+                    doubt.marker());
+        }
         Path copy = quarantine.resolve(group.group() + "-tail-" + env.time().wallMillis());
         if (check.saveTailWithHole(copy)) {
             LOG.warn(
@@ -241,7 +256,7 @@ public final class GroupStarter {
         long torn = check.truncateTornTail();
         if (torn > 0) {
             LOG.warn(
-                    "{}: truncated {} bytes of an interrupted, unacknowledged write at the end of the log",
+                    "{}: truncated {} bytes that look like an interrupted write at the end of the log",
                     group.group(),
                     torn);
         }
@@ -250,10 +265,21 @@ public final class GroupStarter {
         try {
             server.add(group);
         } catch (IOException e) {
-            if (isNotTheLogsFault(e)) {
-                throw e;
-            }
-            moveAside(group, state, "it cannot be read: " + rootOf(e));
+            // The same passing error on two servers would otherwise cost the group its majority of logs.
+            throw new IOException(
+                    group.group() + ": the log at " + group.progress().directory()
+                            + " is intact, but cannot be opened: " + rootOf(e)
+                            + ". Nothing was moved or deleted. Remove the cause, and start the server again",
+                    e);
+        }
+    }
+
+    /** Ratis applies its limit for new entries to stored ones too. */
+    private void requireReadableEntries(HostedGroup<?> group, LogCheck check) throws IOException {
+        if (check.largestEntryBytes() > maxCommandBytes + RaftTuning.Sizes.ENVELOPE) {
+            throw new IOException(group.group() + ": its log has an entry of " + check.largestEntryBytes()
+                    + " bytes, but raft.max-entry is " + maxCommandBytes + " bytes. Nothing was moved or deleted. Set"
+                    + " raft.max-entry to its earlier value, and start the server again");
         }
     }
 
@@ -262,20 +288,6 @@ public final class GroupStarter {
         if (state.index() >= 0) {
             group.machine().keptFiles().giveAll(LogFiles.list(group.progress().directory()), state.index());
         }
-    }
-
-    /** Full or locked disks, missing rights, too many open files: moving the log aside would make it worse. */
-    private static boolean isNotTheLogsFault(Throwable failure) {
-        for (Throwable t = failure; t != null; t = t.getCause()) {
-            String text = String.valueOf(t.getMessage());
-            boolean files = t instanceof AccessDeniedException
-                    || text.contains("Too many open files")
-                    || text.contains("No file descriptors available");
-            if (files || t instanceof Error || text.contains("in_use.lock") || LogFailure.isDiskFull(t)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static Throwable rootOf(Throwable failure) {

@@ -30,6 +30,7 @@ public record HostedReplicas(
         Map<GroupId, HostedGroup<?>> groups,
         GroupStarter starter,
         HostHealth health,
+        UnheardLeaders unheard,
         Supplier<List<RaftMember>> configured)
         implements Replicas {
     @Override
@@ -72,6 +73,7 @@ public record HostedReplicas(
         }
         Optional<Admission> admission = starter.admission(hosted);
         DescribeReplicaResponse.Builder response = describe(hosted).toBuilder()
+                .setReachesController(unheard.reachesController())
                 .setWaiting(admission.isPresent())
                 .setUnused(admission.filter(Admission::mayFound).isPresent());
         if (group.equals(GroupId.METADATA)) {
@@ -93,6 +95,7 @@ public record HostedReplicas(
         // Ratis does not announce the term of an election that is still in progress.
         long term = Math.max(leadership.term(), division.getInfo().getCurrentTerm());
         LogStatus status = hosted.log().status();
+        long appliedTerm = hosted.machine().applied().term();
         TermIndex last = hosted.handle().lastEntry();
         return DescribeReplicaResponse.newBuilder()
                 .setRunning(!hosted.progress().hasFailed())
@@ -100,6 +103,7 @@ public record HostedReplicas(
                 .setLeaderId(leadership.knownLeader().map(NodeId::value).orElse(""))
                 .setTerm(term)
                 .setAppliedIndex(status.appliedIndex())
+                .setAppliedTerm(appliedTerm)
                 .setFirstLogIndex(status.firstLogIndex())
                 .addAllMembers(hosted.handle().voters().stream()
                         .map(peer -> peer.getId().toString())

@@ -9,6 +9,7 @@ import io.millrace.raft.RaftTuning;
 import io.millrace.raft.member.RemovalCheck;
 import io.millrace.raft.replica.HostedGroup;
 import io.millrace.raft.replica.LeadershipTracker;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Set;
@@ -74,12 +75,31 @@ public final class Watchdog {
         refresh(group, info);
         group.lag().sample(division);
 
-        boolean waiting = info.isLeader() && group.log().pendingBytes() > 0;
+        boolean waiting = info.isLeader() && group.log().pendingBytes() > 0 && !waitsForFollowers(division);
         if (commits.isStuck(group.group(), waiting, division.getRaftLog().getLastCommittedIndex())
                 && group.progress().failed()) {
             fatal.hung(group.group() + " leads but has committed nothing for "
                     + timeouts.stuckCommit().toSeconds() + " s with commands waiting: restart the server");
         }
+    }
+
+    /**
+     * Returns whether a leader has done its part: it has synced entries that no majority has yet. A restart would not help, and it may
+     * have the only complete replica. Its status reports the stall.
+     */
+    private static boolean waitsForFollowers(Division division) {
+        long committed = division.getRaftLog().getLastCommittedIndex();
+        long[] matched = division.getInfo().getFollowerMatchIndices();
+        if (matched == null || division.getRaftLog().getFlushIndex() <= committed) {
+            return false;
+        }
+        long haveMore =
+                1 + Arrays.stream(matched).filter(index -> index > committed).count();
+        int members = matched.length + 1;
+        // While the members change, the indexes do not tell which majorities they belong to.
+        boolean isChanging = !division.getRaftConf().getPreviousPeers().isEmpty()
+                || division.getRaftConf().getCurrentPeers().size() != members;
+        return isChanging ? haveMore < members : 2 * haveMore <= members;
     }
 
     /** A member that was removed while it was away hears of it by being closed, before it hears of it from the image. */

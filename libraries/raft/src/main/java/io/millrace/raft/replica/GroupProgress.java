@@ -4,6 +4,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.log.LogPosition;
 import io.millrace.raft.RaftTuning;
 import io.millrace.raft.checkpoint.CopyStatus;
+import io.millrace.raft.log.DoubtfulTail;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ public final class GroupProgress {
 
     private final Path directory;
     private final TimeSource time;
+    private final DoubtfulTail doubt;
     private long unflushedBytes;
     private long oldestUnflushedNanos;
     private LogPosition applied = LogPosition.NONE;
@@ -26,6 +28,12 @@ public final class GroupProgress {
     public GroupProgress(Path directory, TimeSource time) {
         this.directory = directory;
         this.time = time;
+        doubt = new DoubtfulTail(directory);
+    }
+
+    /** Says whether the log may have lost acknowledged entries at its end. */
+    public DoubtfulTail doubt() {
+        return doubt;
     }
 
     /** Where the log is stored. */

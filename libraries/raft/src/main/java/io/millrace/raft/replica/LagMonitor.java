@@ -143,6 +143,10 @@ public final class LagMonitor {
         if (copy.isPresent()) {
             return copy.map(CopyStatus::activity);
         }
+        if (progress.doubt().exists()) {
+            return Optional.of("may have lost the end of its log, and votes only for a member that is known to have it;"
+                    + " start all other members, or see docs/operate/recovery.md#a-replica-doubts-its-log");
+        }
         // Such a replica may be empty, and cannot tell how much it lacks.
         if (firstCommit.get() < 0 && !division.getInfo().isLeader()) {
             return Optional.of("has not heard from a leader since it started");

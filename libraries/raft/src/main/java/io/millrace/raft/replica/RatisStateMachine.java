@@ -14,6 +14,7 @@ import io.millrace.raft.log.KeptFiles;
 import io.millrace.raft.log.LogFailure;
 import io.millrace.raft.log.LogStart;
 import io.millrace.raft.ratis.Joining;
+import io.millrace.raft.ratis.VoteFloor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -49,7 +50,8 @@ import org.slf4j.LoggerFactory;
  * set from what is durable, for Ratis replays from there, and empty for a replica that lost its log, so that Ratis
  * counts it as an empty voter until the leader brings it up again.
  */
-public final class RatisStateMachine<R> extends BaseStateMachine implements SnapshotControl.Installer, Joining {
+public final class RatisStateMachine<R> extends BaseStateMachine
+        implements SnapshotControl.Installer, Joining, VoteFloor {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
 
@@ -304,6 +306,11 @@ public final class RatisStateMachine<R> extends BaseStateMachine implements Snap
     @Override
     public boolean isJoining() {
         return !membership.ids().contains(new NodeId(getId().toString()));
+    }
+
+    @Override
+    public boolean mayVoteFor(TermIndex lastEntry) {
+        return progress.doubt().isCoveredBy(new LogPosition(lastEntry.getTerm(), lastEntry.getIndex()));
     }
 
     /** Gives up an unfinished copy if a leader has sent the entries after all. */

@@ -3,6 +3,7 @@ package io.millrace.raft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.file.DurableFiles;
+import io.millrace.raft.ratis.ConfigurationFile;
 import io.millrace.raft.ratis.SyncMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -94,6 +95,9 @@ class LogCheckTest {
             Files.write(open, Arrays.copyOf(Arrays.copyOf(intact, written), written + zeros));
             LogCheck check = check();
             assertThat(check.corruption()).as("%d bytes", written).isEmpty();
+            assertThat(check.hasDoubtfulTail())
+                    .as("the doubt after %d bytes", written)
+                    .isEqualTo(zeros > 0);
             check.truncateTornTail();
             int complete = ends.stream().filter(end -> end <= written).reduce(0, Math::max);
             assertThat(open).hasBinaryContent(Arrays.copyOf(intact, complete));
@@ -135,6 +139,26 @@ class LogCheckTest {
         Arrays.fill(intact, ends.get(1), ends.get(2), (byte) 0);
         Files.write(open, intact);
         assertThat(check().corruption()).isPresent();
+    }
+
+    @Test
+    void everyFlippedBitOfTheConfigurationIsFoundAndEarlierVersionsCanReadIt() throws IOException {
+        LogEntryProto.Builder members = LogEntryProto.newBuilder().setTerm(3).setIndex(7);
+        members.getConfigurationEntryBuilder().addPeersBuilder().setId(ByteString.copyFromUtf8("n1"));
+        byte[] whole = ConfigurationFile.encode(members.build());
+        Path file = open.resolveSibling("raft-meta.conf");
+        for (byte[] valid : List.of(whole, members.build().toByteArray())) {
+            Files.write(file, valid);
+            assertThat(check().corruption()).isEmpty();
+            assertThat(LogEntryProto.parseFrom(valid).getConfigurationEntry())
+                    .isEqualTo(members.getConfigurationEntry());
+        }
+        for (int bit = 0; bit < whole.length * Byte.SIZE; bit++) {
+            byte[] bytes = whole.clone();
+            bytes[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            Files.write(file, bytes);
+            assertThat(check().corruption()).as("bit %d", bit).contains("raft-meta.conf is corrupt");
+        }
     }
 
     @Test

@@ -1,0 +1,72 @@
+package io.millrace.raft.log;
+
+import io.millrace.common.log.LogPosition;
+import io.millrace.raft.ratis.LogDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * Remembers that a replica has truncated a tail that may have held acknowledged entries (ADR 0015). Thread-safe.
+ *
+ * <p>Zeros at the end of a log are either a write that a power failure interrupted, or corruption of synced entries. The replica cannot
+ * tell which, so it has a <em>floor</em>: it follows any leader, but votes only for logs that reach the floor. The floor begins above
+ * every log, and falls as the other members show what can have been committed. The doubt ends when the replica has applied that much.
+ *
+ * <p>Only the doubt is stored, as the empty file {@code log-doubtful} in the group's directory. Earlier versions ignore it.
+ */
+public final class DoubtfulTail {
+
+    /** The order in which Raft compares the ends of logs. */
+    public static final Comparator<LogPosition> RECENCY =
+            Comparator.comparingLong(LogPosition::term).thenComparingLong(LogPosition::index);
+
+    private final Path marker;
+    private volatile Optional<LogPosition> floor = Optional.empty();
+
+    public DoubtfulTail(Path groupDir) {
+        marker = groupDir.resolve("log-doubtful");
+    }
+
+    /** Durably notes the doubt. Call this before the tail is truncated. */
+    public void mark() throws IOException {
+        LogDisk.replace(marker, new byte[0]);
+    }
+
+    /** Reads the marker, before the replica starts. */
+    public synchronized void load() {
+        floor = Files.notExists(marker)
+                ? Optional.empty()
+                : Optional.of(new LogPosition(Long.MAX_VALUE, Long.MAX_VALUE));
+    }
+
+    public Path marker() {
+        return marker;
+    }
+
+    public boolean exists() {
+        return floor.isPresent();
+    }
+
+    /** Returns whether a log that ends here has every committed entry that the replica may have lost. */
+    public boolean isCoveredBy(LogPosition end) {
+        return floor.filter(it -> RECENCY.compare(end, it) < 0).isEmpty();
+    }
+
+    /** Notes that every log that reaches this position has those entries. */
+    public synchronized void lowerTo(LogPosition position) {
+        floor = floor.map(it -> RECENCY.compare(position, it) < 0 ? position : it);
+    }
+
+    /** Ends the doubt if the replica has applied up to the floor, and returns whether it has. */
+    public synchronized boolean endAt(LogPosition applied) throws IOException {
+        if (!exists() || !isCoveredBy(applied)) {
+            return false;
+        }
+        LogDisk.delete(marker);
+        floor = Optional.empty();
+        return true;
+    }
+}

@@ -1,0 +1,171 @@
+package io.millrace.raft;
+
+import static io.millrace.raft.RaftCluster.GROUP;
+import static io.millrace.raft.ScriptedGroup.SELF;
+import static io.millrace.raft.ScriptedGroup.at;
+import static io.millrace.raft.ScriptedGroup.entries;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.common.id.NodeId;
+import io.millrace.raft.log.LogFiles;
+import io.millrace.raft.ratis.SyncMark;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.BackgroundFailures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** After a power failure, zeros in synced entries look like an interrupted write. They must not cost an acknowledged entry. */
+class DoubtfulTailIT {
+
+    private static final int SECTOR = 512;
+
+    /** Nothing is flushed by itself, so only the logs have the commands. */
+    private static final RaftTuning TUNING = RaftCluster.TUNING.withFlush(
+            new RaftTuning.FlushPolicy(1 << 30, Duration.ofHours(1), 0, Duration.ofHours(1)));
+
+    @TempDir
+    private Path directory;
+
+    private final List<String> commands = new ArrayList<>();
+
+    /** Takes back the marks that are never synced, and zeroes the second sector, or all from there on. */
+    private static void loseSectors(RaftCluster cluster, NodeId node, boolean toTheEnd) throws IOException {
+        Path log = cluster.log(node, GROUP, "");
+        List<LogFiles.Segment> segments = LogFiles.list(log).segments();
+        Path open = segments.get(segments.size() - 1).in(log);
+        SyncMark.start(open, 0).close();
+        Files.deleteIfExists(log.resolve("log-committed"));
+        byte[] bytes = Files.readAllBytes(open);
+        Arrays.fill(bytes, SECTOR, toTheEnd ? bytes.length : 2 * SECTOR, (byte) 0);
+        Files.write(open, bytes);
+    }
+
+    private static boolean doubts(RaftCluster cluster, NodeId node) {
+        return Files.exists(cluster.log(node, GROUP, "log-doubtful"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaVotesOnlyForALogThatHasWhatItMayHaveLost(boolean toTheEnd) throws IOException {
+        try (ScriptedGroup group = new ScriptedGroup(directory)) {
+            group.append(1, null, entries(1, 0, 99)).join();
+            group.cluster.crash(SELF);
+            loseSectors(group.cluster, SELF, toTheEnd);
+            group.cluster.restart(SELF);
+            // The second start finds a log without a tail.
+            group.cluster.crash(SELF);
+            group.cluster.restart(SELF);
+            long end = group.replica().getRaftLog().getNextIndex() - 1;
+            assertThat(end).isBetween(1L, 50L);
+            assertThat(group.cluster.log(SELF).problem().orElseThrow()).contains("may have lost the end of its log");
+
+            group.votes.complete(null);
+            group.handOver(at(1, end));
+            Await.until(
+                    "its own candidacy has ended",
+                    () -> group.replica().getInfo().getCurrentTerm() == 2
+                            && !group.replica().getInfo().isCandidate());
+            assertThat(group.voteRequests).hasValue(0);
+
+            assertThat(group.vote("n2", 3, at(1, 60))).isFalse();
+        }
+    }
+
+    @Test
+    void entriesThatOnlyTheOldLeaderHasSurviveItsLateReturn() throws IOException {
+        try (RaftCluster cluster = new RaftCluster(directory, TUNING, List.of(GROUP))) {
+            write(cluster, 1);
+            List<NodeId> followers = followers(cluster);
+            NodeId damaged = followers.get(0);
+            NodeId away = followers.get(1);
+            cluster.crash(away);
+            write(cluster, 30);
+            cluster.nodes().forEach(cluster::crash);
+            loseSectors(cluster, damaged, false);
+
+            followers.forEach(cluster::restart);
+            assertThat(doubts(cluster, damaged)).isTrue();
+            cluster.await(
+                    "they have had no leader for long",
+                    () -> cluster.host(damaged).stalls().toString().contains("no leader")
+                            || followers.stream()
+                                    .anyMatch(node ->
+                                            cluster.log(node).leadership().ready()));
+            cluster.nodes().stream().filter(node -> !followers.contains(node)).forEach(cluster::restart);
+
+            awaitWhole(cluster);
+        }
+    }
+
+    @Test
+    void aPowerFailureThatTearsEveryLogNeedsNoOperator() throws IOException {
+        try (RaftCluster cluster = new RaftCluster(directory, TUNING, List.of(GROUP))) {
+            write(cluster, 5);
+            awaitWhole(cluster);
+            cluster.nodes().forEach(cluster::crash);
+            for (NodeId node : cluster.nodes()) {
+                Path log = cluster.log(node, GROUP, "");
+                List<LogFiles.Segment> segments = LogFiles.list(log).segments();
+                Files.write(segments.get(segments.size() - 1).in(log), new byte[4096], StandardOpenOption.APPEND);
+            }
+
+            for (NodeId node : cluster.nodes().subList(0, 2)) {
+                cluster.restart(node);
+                assertThat(doubts(cluster, node)).isTrue();
+            }
+            cluster.restart(cluster.nodes().get(2));
+
+            write(cluster, 1);
+            awaitWhole(cluster);
+        }
+    }
+
+    @Test
+    void aLeaderAloneEndsTheDoubtOfItsFollower() throws IOException {
+        try (RaftCluster cluster = new RaftCluster(directory, TUNING, List.of(GROUP))) {
+            write(cluster, 30);
+            awaitWhole(cluster);
+            NodeId damaged = followers(cluster).get(0);
+            NodeId other = followers(cluster).get(1);
+            cluster.crash(damaged);
+            loseSectors(cluster, damaged, false);
+            cluster.stopServing(other);
+
+            cluster.restart(damaged);
+
+            awaitWhole(cluster);
+        }
+    }
+
+    private static List<NodeId> followers(RaftCluster cluster) {
+        return cluster.nodes().stream()
+                .filter(node -> !cluster.log(node).leadership().ready())
+                .toList();
+    }
+
+    private void write(RaftCluster cluster, int count) {
+        for (int i = 0; i < count; i++) {
+            String command = commands.size() + " " + "x".repeat(200);
+            cluster.write(GROUP, command);
+            commands.add(command);
+        }
+    }
+
+    private void awaitWhole(RaftCluster cluster) {
+        cluster.await(
+                "every replica has all commands, and no doubt",
+                () -> cluster.nodes().stream()
+                        .allMatch(node -> cluster.machine(node).commands().equals(commands) && !doubts(cluster, node)));
+        BackgroundFailures.assertNone();
+    }
+}

@@ -1,0 +1,67 @@
+package io.millrace.raft.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.common.log.LogPosition;
+import io.millrace.proto.internal.v1.DescribeReplicaResponse;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The replica "b" is in term 5, and may have lost entries. */
+class FloorsTest {
+
+    private static final LogPosition LATER_TERMS = new LogPosition(5, Long.MAX_VALUE);
+
+    private static LogPosition floor(Map<String, DescribeReplicaResponse> answers) {
+        return Floors.lowest("b", 5, Set.of("a", "b", "c"), answers);
+    }
+
+    private static DescribeReplicaResponse.Builder endsAt(long term, long index) {
+        return DescribeReplicaResponse.newBuilder()
+                .setRunning(true)
+                .setTerm(term)
+                .setLastLogTerm(term)
+                .setLastLogIndex(index);
+    }
+
+    @Test
+    void oneFollowerOrADeposedLeaderProvesNothing() {
+        assertThat(floor(Map.of())).isEqualTo(LATER_TERMS);
+        assertThat(floor(Map.of("c", endsAt(5, 10).build()))).isEqualTo(LATER_TERMS);
+        assertThat(floor(Map.of("c", endsAt(4, 10).setLeads(true).build()))).isEqualTo(LATER_TERMS);
+    }
+
+    @Test
+    void theLeaderHasEverything() {
+        assertThat(floor(Map.of("a", endsAt(5, 10).setLeads(true).build()))).isEqualTo(new LogPosition(5, 10));
+    }
+
+    @Test
+    void theMostRecentOfAllLogsHasEverything() {
+        assertThat(floor(Map.of("a", endsAt(5, 10).build(), "c", endsAt(4, 90).build())))
+                .isEqualTo(new LogPosition(5, 10));
+        DescribeReplicaResponse installed =
+                endsAt(0, 0).setAppliedTerm(5).setAppliedIndex(20).build();
+        assertThat(floor(Map.of("a", endsAt(5, 10).build(), "c", installed))).isEqualTo(new LogPosition(5, 20));
+        DescribeReplicaResponse withoutLog =
+                DescribeReplicaResponse.newBuilder().setWaiting(true).build();
+        assertThat(floor(Map.of("a", endsAt(5, 10).build(), "c", withoutLog))).isEqualTo(new LogPosition(5, 10));
+    }
+
+    @Test
+    void aMemberThatDoesNotTellItsEndHasNotAnswered() {
+        DescribeReplicaResponse a = endsAt(5, 10).build();
+        assertThat(floor(Map.of("a", a, "c", DescribeReplicaResponse.getDefaultInstance())))
+                .isEqualTo(LATER_TERMS);
+        assertThat(floor(Map.of("a", a, "c", endsAt(0, 0).setAppliedIndex(20).build())))
+                .isEqualTo(LATER_TERMS);
+        assertThat(floor(Map.of("a", a, "c", endsAt(5, 9).addMembers("d").build())))
+                .isEqualTo(LATER_TERMS);
+    }
+
+    @Test
+    void anOnlyReplicaHasNobodyToAsk() {
+        assertThat(Floors.lowest("b", 5, Set.of("b"), Map.of())).isEqualTo(LogPosition.NONE);
+    }
+}
