@@ -466,6 +466,49 @@
                   </artifactItems>
                 </configuration>
               </execution>
+              <!-- What an application gets if it declares one of gRPC's libraries before the SDK. -->
+              <execution>
+                <id>conflicts</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <stripVersion>true</stripVersion>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>com.google.protobuf</groupId>
+                      <artifactId>protobuf-java</artifactId>
+                      <version>3.25.9</version>
+                      <outputDirectory>${project.build.directory}/applications/protobuf-3</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>com.google.protobuf</groupId>
+                      <artifactId>protobuf-java</artifactId>
+                      <version>4.26.1</version>
+                      <outputDirectory>${project.build.directory}/applications/early-protobuf-4</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>io.grpc</groupId>
+                      <artifactId>grpc-api</artifactId>
+                      <version>1.68.1</version>
+                      <outputDirectory>${project.build.directory}/applications/older-grpc-api</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>io.grpc</groupId>
+                      <artifactId>grpc-netty-shaded</artifactId>
+                      <version>1.83.1</version>
+                      <outputDirectory>${project.build.directory}/applications/older-grpc-transport</outputDirectory>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>io.grpc</groupId>
+                      <artifactId>grpc-core</artifactId>
+                      <version>1.83.1</version>
+                      <outputDirectory>${project.build.directory}/applications/older-grpc-transport</outputDirectory>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>

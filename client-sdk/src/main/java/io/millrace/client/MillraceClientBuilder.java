@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.grpc.ManagedChannel;
 import io.millrace.client.internal.ClientCore;
+import io.millrace.client.internal.LibraryCheck;
 import io.millrace.client.internal.net.CallerCredentials;
 import io.millrace.client.internal.net.ChannelSecurity;
 import io.millrace.client.internal.net.NettyChannels;
@@ -278,6 +279,8 @@ public final class MillraceClientBuilder {
      * {@return a new client, which connects on first use}
      *
      * @throws IllegalArgumentException if no endpoint was added
+     * @throws IllegalStateException if the SDK cannot work with the versions of Protocol Buffers or gRPC on the class
+     *     path
      * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if the TLS files or the token file
      *     cannot be read, or if the token would be sent to another machine without TLS
      */
@@ -285,6 +288,7 @@ public final class MillraceClientBuilder {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("specify at least one endpoint, for example localhost:7400");
         }
+        LibraryCheck.run();
         @Nullable SystemEnvironment owned = environment == null ? new SystemEnvironment() : null;
         Environment used = environment == null ? Optional.ofNullable(owned).orElseThrow() : environment;
         Function<String, ManagedChannel> opener =

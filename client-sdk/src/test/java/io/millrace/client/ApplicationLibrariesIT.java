@@ -22,6 +22,7 @@ import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client beside the libraries that an application has already: frameworks pin them, and older ones than ours win. */
@@ -32,7 +33,7 @@ class ApplicationLibrariesIT {
 
     /** The directories are filled by the build. */
     @ParameterizedTest
-    @ValueSource(strings = {"spring-boot-4.1", OLDEST})
+    @ValueSource(strings = {"spring-boot-4.1", OLDEST, "older-grpc-transport"})
     void recordsArePutAndRead(String application) throws Exception {
         try (FakeCluster cluster = new FakeCluster("orders", 1, "a:1")) {
             String output = run(classPath(application), cluster.portOf("a:1"));
@@ -40,7 +41,21 @@ class ApplicationLibrariesIT {
         }
     }
 
-    /** The test above takes one path through the client; this one looks at every call in it. */
+    @ParameterizedTest
+    @CsvSource({
+        "protobuf-3, has protobuf-java 3.25.9, com.google.protobuf:protobuf-java",
+        "early-protobuf-4, has protobuf-java 4.26.1, com.google.protobuf:protobuf-java",
+        "older-grpc-api, grpc-api 1.68.1, io.grpc:grpc-bom"
+    })
+    void theBuilderNamesAConflictAndBothFixes(String application, String found, String toManage) throws Exception {
+        try (FakeCluster cluster = new FakeCluster("orders", 1, "a:1")) {
+            assertThat(run(classPath(application), cluster.portOf("a:1")))
+                    .contains("IllegalStateException", "MillraceClientBuilder.build")
+                    .contains(found, toManage, "millrace-client-sdk-shaded");
+        }
+    }
+
+    /** The first test takes one path through the client; this one looks at every call in it. */
     @Test
     void whatTheClientCallsIsInTheOldestLibraries() throws IOException {
         List<JarFile> jars = new ArrayList<>();
