@@ -23,7 +23,7 @@
     </developer>
   </developers>
 
-  <!-- Profiles add the modules of the system tests, and analytics, which needs Apache Flink. -->
+  <!-- Profiles add the modules of the system tests, the shaded SDK, and analytics, which needs Apache Flink. -->
   <modules>
     <module>libraries/bom</module>
     <module>proto</module>
@@ -211,6 +211,8 @@
     <!-- When the bundle of the Flink connector is built, and when SQL copies it. -->
     <flink-bundle.phase>package</flink-bundle.phase>
     <flink-bundle.copy-phase>prepare-package</flink-bundle.copy-phase>
+    <!-- When the jar of the shaded SDK is built. -->
+    <shaded-sdk.phase>package</shaded-sdk.phase>
     <!-- The build directory of the two programs that the launcher starts, with copies of their libraries. The launcher's builds have
          another one, so that a test run does not replace the jars of a running process. All builds share the other modules' classes. -->
     <program.directory>target</program.directory>
@@ -1197,6 +1199,7 @@
         <module>testing/kafka-clients</module>
         <module>testing/kinesis-libs</module>
         <module>analytics</module>
+        <module>client-sdk-shaded</module>
       </modules>
       <properties>
         <it.classes>**/*IT.java</it.classes>
@@ -1238,6 +1241,7 @@
         <protobuf.skip>true</protobuf.skip>
         <flink-bundle.phase>none</flink-bundle.phase>
         <flink-bundle.copy-phase>none</flink-bundle.copy-phase>
+        <shaded-sdk.phase>none</shaded-sdk.phase>
         <maven.source.skip>true</maven.source.skip>
       </properties>
       <build>
@@ -1263,6 +1267,7 @@
       </activation>
       <modules>
         <module>analytics</module>
+        <module>client-sdk-shaded</module>
       </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
@@ -1275,6 +1280,7 @@
       <id>dist</id>
       <modules>
         <module>analytics</module>
+        <module>client-sdk-shaded</module>
       </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
@@ -1320,6 +1326,7 @@
         <module>testing/kafka-clients</module>
         <module>testing/kinesis-libs</module>
         <module>analytics</module>
+        <module>client-sdk-shaded</module>
       </modules>
       <properties>
         <japicmp.skip>false</japicmp.skip>

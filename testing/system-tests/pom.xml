@@ -41,6 +41,14 @@
       <artifactId>millrace-test-cluster</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The jar must be built first, but it stays off the class path, because its classes have the names of the plain SDK's. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-client-sdk-shaded</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
     <!-- The real clients that the gateway is for. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -61,8 +61,8 @@ class GettingStartedTest {
     void theBillOfMaterialsManagesOurLibrariesAlone() throws Exception {
         Document bom = pom("libraries/bom/pom.xml");
         assertThat(value(bom, "count(/project/parent)")).isEqualTo("0");
-        assertThat(value(bom, "count(//dependency)")).isEqualTo("4");
-        assertThat(value(bom, "count(//dependency[groupId='io.millrace'])")).isEqualTo("4");
+        assertThat(value(bom, "count(//dependency)")).isEqualTo("5");
+        assertThat(value(bom, "count(//dependency[groupId='io.millrace'])")).isEqualTo("5");
     }
 
     /** What Maven Central asks for; modules inherit it. */
