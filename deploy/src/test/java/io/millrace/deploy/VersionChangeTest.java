@@ -26,7 +26,7 @@ class VersionChangeTest {
         run("""
                 cd "$SOURCE"
                 { find . -type d \\( -name target -o -name node_modules -o -name '.?*' \\) -prune -o -name pom.xml -print
-                  printf '%s\\n' .ci/set-version CHANGELOG.md docs/start deploy/k8s millrace deploy/dist/class-archive.sh
+                  printf '%s\\n' .ci/set-version CHANGELOG.md docs/start docs/build deploy/k8s millrace deploy/dist/class-archive.sh
                 } | tar -cf - -T - | tar -xf - -C "$ROOT"
                 """);
         current =
@@ -42,7 +42,7 @@ class VersionChangeTest {
     void aReleaseFollowsASnapshotInEveryFile() throws IOException {
         List<String> files = run("""
                 grep -rl --include=pom.xml '<groupId>io.millrace</groupId>' . | grep -v /src/
-                printf './%s\\n' docs/start/getting-started.md docs/start/test-container.md \\
+                printf './%s\\n' docs/start/getting-started.md docs/start/test-container.md docs/build/spring-boot.md \\
                     deploy/k8s/helm/millrace/Chart.yaml deploy/k8s/overlays/production/kustomization.yaml
                 """).lines().sorted().toList();
 
