@@ -148,7 +148,7 @@ class ShadedSdkIT {
                         .lines()
                         .filter(line -> line.startsWith(" ") && line.endsWith("not found"))
                         .map(line -> line.strip().split("\\s+", -1)[2]))
-                .contains("org.slf4j", "io.micrometer.core.instrument", "io.prometheus.client")
+                .contains("org.slf4j", "io.micrometer.core.instrument", "io.prometheus.client", "io.opentelemetry.api")
                 .allMatch(name -> name.matches(theirs));
     }
 }
