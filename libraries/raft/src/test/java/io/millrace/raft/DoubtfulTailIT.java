@@ -40,14 +40,22 @@ class DoubtfulTailIT {
 
     /** Takes back the marks that are never synced, and zeroes the second sector, or all from there on. */
     private static void loseSectors(RaftCluster cluster, NodeId node, boolean toTheEnd) throws IOException {
-        Path log = cluster.log(node, GROUP, "");
-        List<LogFiles.Segment> segments = LogFiles.list(log).segments();
-        Path open = segments.get(segments.size() - 1).in(log);
+        Path open = openFile(cluster, node);
         SyncMark.start(open, 0).close();
-        Files.deleteIfExists(log.resolve("log-committed"));
+        Files.deleteIfExists(cluster.log(node, GROUP, "log-committed"));
         byte[] bytes = Files.readAllBytes(open);
         Arrays.fill(bytes, SECTOR, toTheEnd ? bytes.length : 2 * SECTOR, (byte) 0);
         Files.write(open, bytes);
+    }
+
+    private static void tearAWrite(RaftCluster cluster, NodeId node) throws IOException {
+        Files.write(openFile(cluster, node), new byte[4096], StandardOpenOption.APPEND);
+    }
+
+    private static Path openFile(RaftCluster cluster, NodeId node) throws IOException {
+        Path log = cluster.log(node, GROUP, "");
+        List<LogFiles.Segment> segments = LogFiles.list(log).segments();
+        return segments.get(segments.size() - 1).in(log);
     }
 
     private static boolean doubts(RaftCluster cluster, NodeId node) {
@@ -114,9 +122,7 @@ class DoubtfulTailIT {
             awaitWhole(cluster);
             cluster.nodes().forEach(cluster::crash);
             for (NodeId node : cluster.nodes()) {
-                Path log = cluster.log(node, GROUP, "");
-                List<LogFiles.Segment> segments = LogFiles.list(log).segments();
-                Files.write(segments.get(segments.size() - 1).in(log), new byte[4096], StandardOpenOption.APPEND);
+                tearAWrite(cluster, node);
             }
 
             for (NodeId node : cluster.nodes().subList(0, 2)) {
@@ -145,6 +151,90 @@ class DoubtfulTailIT {
 
             awaitWhole(cluster);
         }
+    }
+
+    @Test
+    void theLastLeaderIsElectedAgainWhileTheThirdMemberIsDown() throws IOException {
+        try (RaftCluster cluster = new RaftCluster(directory, TUNING, List.of(GROUP))) {
+            write(cluster, 1);
+            awaitWhole(cluster);
+            List<NodeId> followers = followers(cluster);
+            NodeId leader = cluster.nodes().stream()
+                    .filter(node -> !followers.contains(node))
+                    .findAny()
+                    .orElseThrow();
+            followers.forEach(cluster::crash);
+            tearAWrite(cluster, followers.get(0));
+            cluster.await(
+                    "the leader steps down",
+                    () -> !cluster.log(leader).leadership().ready());
+
+            cluster.restart(followers.get(0));
+
+            write(cluster, 1);
+        }
+    }
+
+    @Test
+    void aMemberThatMissedAMoveDoesNotKeepTheOthersInDoubt() throws IOException {
+        try (RaftCluster cluster = new RaftCluster(directory, TUNING, List.of(GROUP))) {
+            write(cluster, 1);
+            awaitWhole(cluster);
+            NodeId stale = followers(cluster).get(0);
+            NodeId replaced = followers(cluster).get(1);
+            List<NodeId> members = replace(cluster, replaced, stale);
+            cluster.leave(replaced);
+            for (NodeId node : members) {
+                if (!node.equals(stale)) {
+                    cluster.crash(node);
+                    tearAWrite(cluster, node);
+                }
+            }
+
+            members.forEach(cluster::restart);
+
+            write(cluster, 1);
+        }
+    }
+
+    @Test
+    void aDoubtingMemberStillLearnsThatItWasRemoved() throws IOException {
+        try (RaftCluster cluster = new RaftCluster(directory, TUNING, List.of(GROUP))) {
+            write(cluster, 1);
+            awaitWhole(cluster);
+            NodeId removed = followers(cluster).get(0);
+            replace(cluster, removed, removed);
+            tearAWrite(cluster, removed);
+
+            cluster.restart(removed);
+
+            cluster.await("it has closed", () -> cluster.host(removed).division(GROUP) == null);
+        }
+    }
+
+    /** Replaces a member with a new host while one member is away, and returns the new members. */
+    private List<NodeId> replace(RaftCluster cluster, NodeId old, NodeId away) {
+        List<RaftMember> before = List.copyOf(cluster.members());
+        RaftMember added = cluster.addHost();
+        List<RaftMember> after = new ArrayList<>(before);
+        after.removeIf(member -> member.id().equals(old));
+        after.add(added);
+        cluster.join(added.id(), before);
+        cluster.crash(away);
+        cluster.await(
+                "the members have changed",
+                () -> after.stream()
+                        .map(RaftMember::id)
+                        .filter(node -> !node.equals(away))
+                        .anyMatch(node -> cluster.host(node)
+                                .setMembers(GROUP, after)
+                                .handle((done, failure) -> failure == null)
+                                .join()));
+        write(cluster, 1);
+        cluster.await(
+                "the new member has it all",
+                () -> cluster.machine(added.id()).commands().equals(commands));
+        return after.stream().map(RaftMember::id).toList();
     }
 
     private static List<NodeId> followers(RaftCluster cluster) {

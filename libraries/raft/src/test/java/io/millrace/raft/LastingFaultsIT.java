@@ -37,7 +37,7 @@ class LastingFaultsIT {
     }
 
     @Test
-    void aLeaderThatWaitsForItsFollowersReportsThatAndKeepsRunning() throws IOException {
+    void aLeaderWhoseFollowersStoreNothingStepsDownAndKeepsRunning() throws IOException {
         try (ScriptedGroup group = new ScriptedGroup(directory, Duration.ofSeconds(30), Duration.ofSeconds(4))) {
             group.append(1, null, entries(1, 0, 5)).join();
             group.acknowledging = true;
@@ -47,12 +47,10 @@ class LastingFaultsIT {
 
             group.acknowledging = false;
             var write = group.cluster.log(SELF).propose(UTF_8.encode("waits"));
-            Await.until(
-                    "it reports a stall of more than twice the limit",
-                    () -> group.cluster.host(SELF).stalls().toString().contains("unable to commit") || write.isDone());
+            Await.until("the write has failed", write::isCompletedExceptionally);
 
+            assertThat(group.replica().getInfo().isFollower()).isTrue();
             BackgroundFailures.assertNone();
-            assertThat(write).isNotDone();
         }
     }
 

@@ -62,7 +62,7 @@ public final class CheckpointFetcher implements AutoCloseable {
     public interface Source {
         Optional<String> endpoint();
 
-        /** Turns to another member, because this one has a corrupt checkpoint. */
+        /** Turns to another member, because the first has a corrupt checkpoint. */
         default void next() {}
     }
 

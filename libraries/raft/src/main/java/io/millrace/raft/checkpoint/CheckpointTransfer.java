@@ -73,6 +73,7 @@ final class CheckpointTransfer {
     /** Blocks until the checkpoint is synced to disk, or until several attempts in a row have made no progress. */
     FetchedCheckpoint run(CheckpointFetcher.Source source, long minIndex, FileReuse reuse)
             throws IOException, SpaceBudget.NoSpaceException {
+        boolean hasMetCorruption = false;
         while (true) {
             try {
                 return attempt(source, minIndex, reuse);
@@ -82,6 +83,10 @@ final class CheckpointTransfer {
                             "{}: the checkpoint from {} is corrupt, so another member is asked",
                             group,
                             source.endpoint().orElse("?"));
+                    hasMetCorruption = true;
+                }
+                // The next member may be down, and the one after it intact.
+                if (hasMetCorruption) {
                     source.next();
                 }
                 failed(e);

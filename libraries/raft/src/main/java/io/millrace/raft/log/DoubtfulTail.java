@@ -25,6 +25,7 @@ public final class DoubtfulTail {
 
     private final Path marker;
     private volatile Optional<LogPosition> floor = Optional.empty();
+    private long startTerm = Long.MAX_VALUE;
 
     public DoubtfulTail(Path groupDir) {
         marker = groupDir.resolve("log-doubtful");
@@ -48,6 +49,12 @@ public final class DoubtfulTail {
 
     public boolean exists() {
         return floor.isPresent();
+    }
+
+    /** Returns the earliest term that the replica is known to have had since it started. No lost entry has a later one. */
+    public synchronized long term(long currentTerm) {
+        startTerm = Math.min(startTerm, currentTerm);
+        return startTerm;
     }
 
     /** Returns whether a log that ends here has every committed entry that the replica may have lost. */

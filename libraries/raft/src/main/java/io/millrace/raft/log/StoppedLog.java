@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -45,6 +46,15 @@ public final class StoppedLog {
 
     public boolean exists() {
         return Files.isDirectory(groupDir);
+    }
+
+    /** Returns whether the log may have lost acknowledged entries at its end. This reads its open file. */
+    public boolean hasDoubtfulTail() throws IOException {
+        List<LogFiles.Segment> open = LogFiles.list(groupDir).segments().stream()
+                .filter(segment -> !segment.closed())
+                .toList();
+        return Files.exists(new DoubtfulTail(groupDir).marker())
+                || LogCheck.of(groupDir, new LogFiles(open)).hasDoubtfulTail();
     }
 
     /**
@@ -87,11 +97,6 @@ public final class StoppedLog {
             return new Replayed(at, Optional.of("it had lost its log, and had not caught up yet"));
         }
         LogCheck check = LogCheck.of(groupDir, files);
-        DoubtfulTail doubt = new DoubtfulTail(groupDir);
-        doubt.load();
-        if (doubt.exists() || check.hasDoubtfulTail()) {
-            return new Replayed(at, Optional.of("its log may have lost entries at its end"));
-        }
         return new Replayed(
                 at,
                 check.lastIndex() > at.index()

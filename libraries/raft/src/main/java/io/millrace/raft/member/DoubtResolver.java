@@ -2,6 +2,7 @@ package io.millrace.raft.member;
 
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.log.LogPosition;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.raft.RaftMember;
 import io.millrace.raft.log.DoubtfulTail;
@@ -15,10 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,19 +67,40 @@ public final class DoubtResolver {
         }
     }
 
+    /** Asks the members that the replica knows, and then also those that they name. */
     private void ask(HostedGroup<?> group, Division division) {
-        long term = division.getInfo().getCurrentTerm();
-        Set<String> members = new HashSet<>();
-        group.members().forEach(member -> members.add(member.id().value()));
-        group.handle().quorums().forEach(quorum -> quorum.forEach(peer -> members.add(peer.toString())));
-        List<NodeId> others =
-                members.stream().map(NodeId::new).filter(id -> !id.equals(self)).toList();
-        var unused = probe.describeAll(others, id -> endpoints.apply(id, group.members()), group.group())
-                .thenAccept(responses -> {
-                    Map<String, DescribeReplicaResponse> answers = new HashMap<>();
-                    responses.forEach((id, response) -> answers.put(id.value(), response));
-                    group.progress().doubt().lowerTo(Floors.lowest(self.value(), term, members, answers));
+        DoubtfulTail doubt = group.progress().doubt();
+        long term = doubt.term(division.getInfo().getCurrentTerm());
+        TermIndex last = group.handle().lastEntry();
+        LogPosition ownEnd = new LogPosition(last.getTerm(), last.getIndex());
+        Set<String> voters = new HashSet<>();
+        group.handle().quorums().forEach(quorum -> quorum.forEach(peer -> voters.add(peer.toString())));
+        Set<String> known = new HashSet<>(voters);
+        group.members().forEach(member -> known.add(member.id().value()));
+        // The list from the metadata may lag in either direction, so it decides only for a replica that has no other.
+        Set<String> own = voters.isEmpty() ? known : voters;
+        var unused = describe(group, known)
+                .thenCompose(first -> {
+                    Set<String> named = Floors.witnesses(known, ownEnd, first);
+                    return named.equals(known) ? CompletableFuture.completedFuture(first) : describe(group, named);
+                })
+                .thenAccept(answers -> {
+                    Set<String> others = Floors.witnesses(own, ownEnd, answers);
+                    others.remove(self.value());
+                    doubt.lowerTo(Floors.lowest(term, others, answers));
                 })
                 .whenComplete((done, failure) -> asking.remove(group.group()));
+    }
+
+    private CompletableFuture<Map<String, DescribeReplicaResponse>> describe(
+            HostedGroup<?> group, Set<String> members) {
+        List<NodeId> others =
+                members.stream().map(NodeId::new).filter(id -> !id.equals(self)).toList();
+        return probe.describeAll(others, id -> endpoints.apply(id, group.members()), group.group())
+                .thenApply(responses -> {
+                    Map<String, DescribeReplicaResponse> answers = new HashMap<>();
+                    responses.forEach((id, response) -> answers.put(id.value(), response));
+                    return answers;
+                });
     }
 }

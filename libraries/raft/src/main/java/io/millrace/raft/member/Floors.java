@@ -3,10 +3,13 @@ package io.millrace.raft.member;
 import io.millrace.common.log.LogPosition;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.raft.log.DoubtfulTail;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BinaryOperator;
-import java.util.stream.Stream;
 
 /** Derives the floor of a replica with a {@link DoubtfulTail} from what the other members have said since it started. Pure. */
 final class Floors {
@@ -14,38 +17,49 @@ final class Floors {
     private Floors() {}
 
     /**
+     * Returns the members that may have what the replica has lost. A log that is more recent than the replica's may have a change of
+     * members that the replica has lost too, whereas an older one may name members that are long gone.
+     *
+     * @param voters the members in the replica's own log, old and new
+     */
+    static Set<String> witnesses(Set<String> voters, LogPosition ownEnd, Map<String, DescribeReplicaResponse> answers) {
+        Set<String> all = new HashSet<>(voters);
+        answers.values().stream()
+                .filter(other -> DoubtfulTail.RECENCY.compare(end(other), ownEnd) > 0)
+                .forEach(other -> all.addAll(other.getMembersList()));
+        return all;
+    }
+
+    /**
      * Returns a position such that every log that reaches it has all committed entries that the replica may have lost. Three facts
      * give one:
      *
      * <ul>
      *   <li>A log with an entry of a later term than the replica's has everything that was committed before that term.
-     *   <li>So does the log of a leader in the replica's term or a later one, up to its present end.
-     *   <li>A committed entry was synced on two replicas, of which one may be corrupt. So the most recent log of all members has it.
+     *   <li>So does the log of a process that has led in the replica's term or a later one, up to its present end.
+     *   <li>A committed entry was synced on two replicas, so the most recent log of all witnesses has it. A witness that has lost
+     *       its log proves nothing, because it may have been the other one.
      * </ul>
      *
-     * @param term the replica's current term
-     * @param members all members that the replica knows, with itself
-     * @param answers the responses of the others, by their IDs
+     * @param term the replica's term at its start, or a later one
+     * @param others the {@link #witnesses} without the replica itself
+     * @param answers the responses, by the IDs of the members
      */
-    static LogPosition lowest(
-            String self, long term, Set<String> members, Map<String, DescribeReplicaResponse> answers) {
-        Stream<LogPosition> ofLeaders = answers.values().stream()
-                .filter(other -> other.getRunning() && other.getLeads() && other.getTerm() >= term)
-                .filter(Floors::tellsItsEnd)
-                .map(Floors::end);
-        // Another member may know of members that were added in the lost entries.
-        boolean haveAllAnswered = Stream.concat(
-                        members.stream(), answers.values().stream().flatMap(other -> other.getMembersList().stream()))
-                .filter(member -> !member.equals(self))
-                .map(answers::get)
-                .allMatch(other -> other != null && (other.getWaiting() || (other.getRunning() && tellsItsEnd(other))));
-        LogPosition latest = answers.values().stream()
-                .filter(DescribeReplicaResponse::getRunning)
-                .map(Floors::end)
-                .max(DoubtfulTail.RECENCY)
-                .orElse(LogPosition.NONE);
-        return Stream.concat(ofLeaders, haveAllAnswered ? Stream.of(latest) : Stream.empty())
-                .reduce(new LogPosition(term, Long.MAX_VALUE), BinaryOperator.minBy(DoubtfulTail.RECENCY));
+    static LogPosition lowest(long term, Set<String> others, Map<String, DescribeReplicaResponse> answers) {
+        Map<String, LogPosition> ends = new HashMap<>();
+        List<LogPosition> floors = new ArrayList<>(List.of(new LogPosition(term, Long.MAX_VALUE)));
+        answers.forEach((member, other) -> {
+            if (other.getRunning() && tellsItsEnd(other)) {
+                ends.put(member, end(other));
+                if (Math.max(other.getLastLedTerm(), other.getLeads() ? other.getTerm() : 0) >= Math.max(1, term)) {
+                    floors.add(end(other));
+                }
+            }
+        });
+        if (ends.keySet().containsAll(others)) {
+            floors.add(ends.values().stream().max(DoubtfulTail.RECENCY).orElse(LogPosition.NONE));
+        }
+        return Collections.min(floors, DoubtfulTail.RECENCY);
     }
 
     /** Earlier versions name no term if their log is empty, and the earliest never do. */

@@ -96,6 +96,8 @@ public record HostedReplicas(
         long term = Math.max(leadership.term(), division.getInfo().getCurrentTerm());
         LogStatus status = hosted.log().status();
         long appliedTerm = hosted.machine().applied().term();
+        // This is read before the end of the log, which therefore has all that was committed before that term.
+        long lastLedTerm = hosted.leadership().lastLedTerm();
         TermIndex last = hosted.handle().lastEntry();
         return DescribeReplicaResponse.newBuilder()
                 .setRunning(!hosted.progress().hasFailed())
@@ -104,6 +106,7 @@ public record HostedReplicas(
                 .setTerm(term)
                 .setAppliedIndex(status.appliedIndex())
                 .setAppliedTerm(appliedTerm)
+                .setLastLedTerm(lastLedTerm)
                 .setFirstLogIndex(status.firstLogIndex())
                 .addAllMembers(hosted.handle().voters().stream()
                         .map(peer -> peer.getId().toString())

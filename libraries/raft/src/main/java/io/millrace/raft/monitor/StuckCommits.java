@@ -36,5 +36,10 @@ final class StuckCommits {
         return now - before.sinceNanos > limitNanos;
     }
 
+    /** Begins to count anew. */
+    void reset(GroupId group) {
+        commits.remove(group);
+    }
+
     private record Commit(long index, long sinceNanos) {}
 }

@@ -23,10 +23,14 @@ public final class UnheardLeaders {
     /** Longer than an election of the controllers. */
     private static final Duration MAX_SILENCE = Duration.ofSeconds(6);
 
+    /** After an outage of the controllers, all servers reach them again within this many rounds. */
+    private static final int SETTLED_ROUNDS = 5;
+
     private final Supplier<Collection<HostedGroup<?>>> groups;
     private final GracefulStop leadership;
     private final Set<GroupId> handingOver = ConcurrentHashMap.newKeySet();
     private volatile Supplier<Duration> silence = () -> Duration.ZERO;
+    private volatile int heardRounds;
 
     public UnheardLeaders(Supplier<Collection<HostedGroup<?>>> groups, GracefulStop leadership) {
         this.groups = groups;
@@ -39,12 +43,17 @@ public final class UnheardLeaders {
     }
 
     boolean reachesController() {
-        return silence.get().compareTo(RECENT) < 0;
+        return heardRounds >= SETTLED_ROUNDS;
     }
 
-    /** Makes one round, without blocking. */
+    private boolean isUnheard() {
+        return silence.get().compareTo(MAX_SILENCE) >= 0;
+    }
+
+    /** Makes one round, without blocking. One thread calls this once a second. */
     public void run() {
-        if (silence.get().compareTo(MAX_SILENCE) < 0) {
+        heardRounds = silence.get().compareTo(RECENT) < 0 ? Math.min(SETTLED_ROUNDS, heardRounds + 1) : 0;
+        if (!isUnheard()) {
             return;
         }
         for (HostedGroup<?> group : groups.get()) {
@@ -52,13 +61,15 @@ public final class UnheardLeaders {
                     && group.leadership().current().ready()
                     && handingOver.add(group.group())) {
                 var unused = leadership
-                        .handOver(group, group.members(), UnheardLeaders::isBetter)
+                        .handOver(group, group.members(), this::isBetter)
                         .whenComplete((done, failure) -> handingOver.remove(group.group()));
             }
         }
     }
 
-    private static boolean isBetter(DescribeReplicaResponse member) {
-        return member.getReachesController() && member.getProblem().isEmpty();
+    private boolean isBetter(DescribeReplicaResponse member) {
+        return isUnheard()
+                && member.getReachesController()
+                && member.getProblem().isEmpty();
     }
 }

@@ -75,9 +75,24 @@ public final class Watchdog {
         refresh(group, info);
         group.lag().sample(division);
 
-        boolean waiting = info.isLeader() && group.log().pendingBytes() > 0 && !waitsForFollowers(division);
-        if (commits.isStuck(group.group(), waiting, division.getRaftLog().getLastCommittedIndex())
-                && group.progress().failed()) {
+        boolean waiting = info.isLeader() && group.log().pendingBytes() > 0;
+        if (commits.isStuck(group.group(), waiting, division.getRaftLog().getLastCommittedIndex())) {
+            stuck(group, division);
+        }
+    }
+
+    /** A new leader has new senders, in case those of this one are stuck. But a follower that is copying needs the time. */
+    private void stuck(HostedGroup<?> group, Division division) {
+        if (waitsForFollowers(division)) {
+            commits.reset(group.group());
+            if (!hasFollowerBeforeLog(division)) {
+                LOG.warn(
+                        "{}: no majority has stored anything for {} s, so this leader steps down",
+                        group.group(),
+                        timeouts.stuckCommit().toSeconds());
+                var unused = group.handle().transfer(null, timeouts.electionMax());
+            }
+        } else if (group.progress().failed()) {
             fatal.hung(group.group() + " leads but has committed nothing for "
                     + timeouts.stuckCommit().toSeconds() + " s with commands waiting: restart the server");
         }
@@ -100,6 +115,13 @@ public final class Watchdog {
         boolean isChanging = !division.getRaftConf().getPreviousPeers().isEmpty()
                 || division.getRaftConf().getCurrentPeers().size() != members;
         return isChanging ? haveMore < members : 2 * haveMore <= members;
+    }
+
+    private static boolean hasFollowerBeforeLog(Division division) {
+        long[] next = division.getInfo().getFollowerNextIndices();
+        return next != null
+                && Arrays.stream(next)
+                        .anyMatch(index -> index < division.getRaftLog().getStartIndex());
     }
 
     /** A member that was removed while it was away hears of it by being closed, before it hears of it from the image. */

@@ -21,6 +21,7 @@ public final class LeadershipTracker {
     private final List<Consumer<Leadership>> listeners = new CopyOnWriteArrayList<>();
     private final Queue<Leadership> undelivered = new ArrayDeque<>();
     private volatile Leadership current = Leadership.UNKNOWN;
+    private volatile long lastLedTerm;
 
     public LeadershipTracker(NodeId self, Executor events) {
         this.self = self;
@@ -48,7 +49,13 @@ public final class LeadershipTracker {
 
     /** This replica leads and has applied everything of earlier terms. */
     synchronized void ready(long term) {
+        lastLedTerm = term;
         change(new Leadership(term, self, true));
+    }
+
+    /** Returns the last term in which this process has led, or 0. */
+    public long lastLedTerm() {
+        return lastLedTerm;
     }
 
     /** This replica leads no more. */

@@ -14,7 +14,7 @@ class FloorsTest {
     private static final LogPosition LATER_TERMS = new LogPosition(5, Long.MAX_VALUE);
 
     private static LogPosition floor(Map<String, DescribeReplicaResponse> answers) {
-        return Floors.lowest("b", 5, Set.of("a", "b", "c"), answers);
+        return Floors.lowest(5, Set.of("a", "c"), answers);
     }
 
     private static DescribeReplicaResponse.Builder endsAt(long term, long index) {
@@ -44,9 +44,6 @@ class FloorsTest {
         DescribeReplicaResponse installed =
                 endsAt(0, 0).setAppliedTerm(5).setAppliedIndex(20).build();
         assertThat(floor(Map.of("a", endsAt(5, 10).build(), "c", installed))).isEqualTo(new LogPosition(5, 20));
-        DescribeReplicaResponse withoutLog =
-                DescribeReplicaResponse.newBuilder().setWaiting(true).build();
-        assertThat(floor(Map.of("a", endsAt(5, 10).build(), "c", withoutLog))).isEqualTo(new LogPosition(5, 10));
     }
 
     @Test
@@ -56,12 +53,28 @@ class FloorsTest {
                 .isEqualTo(LATER_TERMS);
         assertThat(floor(Map.of("a", a, "c", endsAt(0, 0).setAppliedIndex(20).build())))
                 .isEqualTo(LATER_TERMS);
-        assertThat(floor(Map.of("a", a, "c", endsAt(5, 9).addMembers("d").build())))
-                .isEqualTo(LATER_TERMS);
+        DescribeReplicaResponse withoutLog =
+                DescribeReplicaResponse.newBuilder().setWaiting(true).build();
+        assertThat(floor(Map.of("a", a, "c", withoutLog))).isEqualTo(LATER_TERMS);
+    }
+
+    @Test
+    void aFormerLeaderOfItsTermHasEverythingUnlessItHasRestarted() {
+        assertThat(floor(Map.of("a", endsAt(5, 10).setLastLedTerm(5).build()))).isEqualTo(new LogPosition(5, 10));
+        assertThat(floor(Map.of("a", endsAt(5, 10).setLastLedTerm(4).build()))).isEqualTo(LATER_TERMS);
+    }
+
+    @Test
+    void onlyAMoreRecentLogNamesFurtherWitnesses() {
+        Map<String, DescribeReplicaResponse> answers = Map.of(
+                "a", endsAt(5, 10).addMembers("added").build(),
+                "c", endsAt(4, 3).addMembers("removed").build());
+        assertThat(Floors.witnesses(Set.of("a", "b", "c"), new LogPosition(5, 8), answers))
+                .containsExactlyInAnyOrder("a", "b", "c", "added");
     }
 
     @Test
     void anOnlyReplicaHasNobodyToAsk() {
-        assertThat(Floors.lowest("b", 5, Set.of("b"), Map.of())).isEqualTo(LogPosition.NONE);
+        assertThat(Floors.lowest(5, Set.of(), Map.of())).isEqualTo(LogPosition.NONE);
     }
 }

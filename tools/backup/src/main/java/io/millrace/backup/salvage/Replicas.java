@@ -90,7 +90,11 @@ final class Replicas {
                         .add("The replica of group " + group.value() + " in " + server.path() + " is incomplete: "
                                 + fault.get() + ".");
             } else {
-                intact.computeIfAbsent(group, any -> new HashSet<>()).add(server.node());
+                // A doubtful replica is no loss, but does not count toward the majority that rules one out.
+                Set<NodeId> complete = intact.computeIfAbsent(group, any -> new HashSet<>());
+                if (!log.getValue().hasDoubtfulTail()) {
+                    complete.add(server.node());
+                }
             }
         }
     }
