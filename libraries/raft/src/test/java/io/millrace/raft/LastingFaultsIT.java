@@ -10,10 +10,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.id.NodeId;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.BackgroundFailures;
+import io.millrace.testkit.TestPorts;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +64,55 @@ class LastingFaultsIT {
             assertThat(group.replica().getInfo().isFollower()).isTrue();
             BackgroundFailures.assertNone();
         }
+    }
+
+    @Test
+    void aFailedChangeOfMembersKeepsARestartedSender() throws Exception {
+        try (RaftCluster cluster = RaftCluster.start(directory)) {
+            cluster.write(GROUP, "first");
+            NodeId leader = cluster.nodes().stream()
+                    .filter(node -> cluster.log(node).leadership().ready())
+                    .findAny()
+                    .orElseThrow();
+            Division division = Objects.requireNonNull(cluster.host(leader).division(GROUP));
+            LogAppender sender = senders(division).get(0);
+            sender.getLeaderState().restart(sender);
+            assertThat(senders(division)).hasSize(2).doesNotContain(sender);
+            List<RaftPeer> peers = new ArrayList<>(division.getRaftConf().getCurrentPeers());
+            peers.add(RaftPeer.newBuilder()
+                    .setId("absent")
+                    .setAddress("127.0.0.1:" + TestPorts.next())
+                    .build());
+
+            RaftClientReply reply = division.getRaftServer()
+                    .setConfigurationAsync(new SetConfigurationRequest(
+                            ClientId.randomId(),
+                            division.getId(),
+                            division.getGroup().getGroupId(),
+                            1,
+                            peers))
+                    .exceptionally(failure -> null)
+                    .join();
+
+            assertThat(reply == null || !reply.isSuccess())
+                    .as("the change has failed")
+                    .isTrue();
+            assertThat(senders(division)).hasSize(2);
+        }
+    }
+
+    /** Ratis has no public way to its senders. */
+    private static List<LogAppender> senders(Division division) throws ReflectiveOperationException {
+        Object leader = ((Optional<?>) call(call(division, "getRole"), "getLeaderState")).orElseThrow();
+        return ((Stream<?>) call(leader, "getLogAppenders"))
+                .map(LogAppender.class::cast)
+                .toList();
+    }
+
+    private static Object call(Object target, String name) throws ReflectiveOperationException {
+        Method method = target.getClass().getDeclaredMethod(name);
+        method.setAccessible(true);
+        return method.invoke(target);
     }
 
     @Test
