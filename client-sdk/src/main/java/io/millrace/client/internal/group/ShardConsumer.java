@@ -14,7 +14,6 @@ import io.millrace.proto.api.v1.FailedStep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,14 +62,12 @@ final class ShardConsumer implements ShardFeed.Listener {
     // Guarded by the lock.
     private final ShardIntake intake;
     private final ShardLanes lanes;
+    private final ShardHealth health;
     private State state = State.RUNNING;
     private int active;
     private int checksWithoutMemory;
     private boolean distributing;
     private boolean finishing;
-    private boolean hasStopped;
-    /** The failure of the whole shard, or of its previous lease. The lanes have those of single keys. */
-    private @Nullable ShardFailure failure;
 
     ShardConsumer(Lease lease, ShardParts parts) {
         this.lease = lease;
@@ -81,6 +78,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         this.rule = new FailureRule(parts.failures());
         this.intake = new ShardIntake(parts.budget(), lease.checkpoint());
         this.lanes = new ShardLanes(lease, parts);
+        this.health = new ShardHealth(parts, intake, lanes, counters);
     }
 
     Lease lease() {
@@ -116,7 +114,7 @@ final class ShardConsumer implements ShardFeed.Listener {
     /** Returns what keeps the shard from making progress, if anything. */
     Optional<ShardFailure> problem() {
         synchronized (lock) {
-            return lastingFailure().filter(ShardFailure::isReported);
+            return health.failure().filter(ShardFailure::isReported);
         }
     }
 
@@ -125,49 +123,11 @@ final class ShardConsumer implements ShardFeed.Listener {
         return problem().filter(it -> !it.isRead()).map(ShardFailure::cause);
     }
 
-    /** The caller must hold the lock. */
-    private Optional<ShardFailure> lastingFailure() {
-        if (hasStopped) {
-            return Optional.ofNullable(failure);
-        }
-        if (failure != null && isOver(failure)) {
-            failure = null;
-        }
-        return lanes.failure().or(() -> Optional.ofNullable(failure));
-    }
-
-    private boolean isOver(ShardFailure earlier) {
-        boolean unconfirmed =
-                parts.stores() == ShardParts.Stores.APPLICATION && !earlier.isPassedBy(counters.checkpoint());
-        return earlier.isOver(
-                lanes.processed(),
-                backlogMillis() == 0,
-                unconfirmed,
-                parts.gate().serverMillis());
-    }
-
-    /**
-     * Returns the age of the oldest unprocessed record in milliseconds. It is at least 1 until a server reports that no
-     * records remain. A failing shard may not even know its records, so it is at least as far behind as its failure is old.
-     */
+    /** See {@link ShardHealth#millisBehind}. */
     long millisBehind() {
         synchronized (lock) {
-            return Math.max(
-                    backlogMillis(),
-                    lastingFailure().map(it -> age(it.sinceMillis())).orElse(0L));
+            return health.millisBehind();
         }
-    }
-
-    /** The caller must hold the lock. A feed returns its lag without a lock of its own. */
-    private long backlogMillis() {
-        OptionalLong arrival = lanes.isDone() ? intake.oldestArrival() : lanes.oldestArrival();
-        return arrival.isPresent()
-                ? age(arrival.getAsLong())
-                : intake.feed().map(ShardFeed::millisBehind).orElse(1L);
-    }
-
-    private long age(long millis) {
-        return Math.max(1, parts.gate().serverMillis() - millis);
     }
 
     /** Returns the state of the shard as it is reported to the application. */
@@ -196,7 +156,7 @@ final class ShardConsumer implements ShardFeed.Listener {
     /** Continues the failure of the shard's previous lease, until this one gets past it. */
     void inherit(ShardFailure earlier) {
         synchronized (lock) {
-            failure = earlier;
+            health.inherit(earlier);
         }
     }
 
@@ -282,9 +242,7 @@ final class ShardConsumer implements ShardFeed.Listener {
             }
             lanes.clear();
             intake.releaseMemory();
-            noted = occurrence(step, items, cause, restarts);
-            failure = noted;
-            hasStopped = true;
+            noted = health.stopped(step, items, cause, restarts);
             if (state == State.DRAINING) {
                 return; // the next holder retries the record
             }
@@ -307,22 +265,6 @@ final class ShardConsumer implements ShardFeed.Listener {
                 finishIfIdle();
             }
         }
-    }
-
-    /** Returns a failure that continues the present one, if there is any. The caller must hold the lock. */
-    private ShardFailure occurrence(FailedStep step, List<LaneRecord> items, Throwable cause, boolean isRetried) {
-        long now = parts.gate().serverMillis();
-        ShardFailure occurrence = new ShardFailure(
-                step,
-                cause,
-                items.stream().findFirst().map(item -> item.record().sequenceNumber()),
-                items.size(),
-                lanes.processed(),
-                now,
-                now,
-                1,
-                isRetried);
-        return lastingFailure().map(earlier -> earlier.followedBy(occurrence)).orElse(occurrence);
     }
 
     /** Logs a failure. The application is told when it begins, and when it becomes final. */
@@ -423,8 +365,8 @@ final class ShardConsumer implements ShardFeed.Listener {
     @Override
     public void retrying(MillraceException cause) {
         synchronized (lock) {
-            if (state == State.RUNNING && lanes.failure().isEmpty()) {
-                failure = occurrence(FailedStep.STEP_READ, List.of(), cause, true);
+            if (state == State.RUNNING) {
+                health.unreadable(cause);
             }
         }
     }
@@ -600,10 +542,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         }
         Optional<ShardFailure> noted;
         synchronized (lock) {
-            noted = state == State.RUNNING
-                    ? Optional.of(occurrence(FailedStep.STEP_PROCESS, items, thrown, true))
-                    : Optional.empty();
-            lane.failure = noted.or(() -> lane.failure);
+            noted = state == State.RUNNING ? Optional.of(health.retried(lane, items, thrown)) : Optional.empty();
         }
         retry(lane);
         noted.ifPresent(it -> report(it, thrown));
@@ -676,7 +615,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         @Nullable Throwable thrown = processor.shardEnded();
         if (thrown == null) {
             synchronized (lock) {
-                failure = null;
+                health.completed();
             }
             rest(new WorkerEvent.Ended(token()));
             return;
