@@ -9,6 +9,8 @@ tests:
         values: '1x240'
       - series: 'millrace_consumer_group_uncommitted_topics{group="console-consumer-4711",instance="a"}'
         values: '1x240'
+      - series: 'millrace_consumer_group_leases_failing{group="g",instance="a"}'
+        values: '0x240'
       - series: 'millrace_mirror_lag_seconds{mirror="dr",stream="orders",instance="a"}'
         values: '2x240'
       - series: 'millrace_consumer_group_exhausted_records{group="jobs",instance="a"}'
@@ -162,6 +164,9 @@ tests:
         exp_alerts: []
       - eval_time: 60m
         alertname: MillraceGroupBehind
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: MillraceGroupFailing
         exp_alerts: []
       - eval_time: 20m
         alertname: MillraceGroupNeverCommitted

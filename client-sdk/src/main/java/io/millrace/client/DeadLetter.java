@@ -1,6 +1,8 @@
 package io.millrace.client;
 
 import io.millrace.client.internal.group.DeadLetterEnvelope;
+import io.millrace.client.internal.group.DeadLetterHeader;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -48,7 +50,18 @@ public record DeadLetter(
      * @throws IllegalArgumentException if the bytes are not a dead letter
      */
     public static DeadLetter parse(byte[] bytes) {
-        return DeadLetterEnvelope.parse(bytes);
+        Map<String, String> head = DeadLetterEnvelope.head(bytes);
+        return new DeadLetter(
+                DeadLetterHeader.text(head, "application"),
+                DeadLetterHeader.text(head, "stream"),
+                DeadLetterHeader.text(head, "shardId"),
+                DeadLetterHeader.text(head, "sequenceNumber"),
+                Integer.parseInt(DeadLetterHeader.text(head, "subSequenceNumber")),
+                DeadLetterHeader.text(head, "partitionKey"),
+                Long.parseLong(DeadLetterHeader.text(head, "arrivalMillis")),
+                Integer.parseInt(DeadLetterHeader.text(head, "attempts")),
+                DeadLetterHeader.text(head, "cause"),
+                DeadLetterEnvelope.data(bytes));
     }
 
     /**
@@ -75,6 +88,17 @@ public record DeadLetter(
 
     /** {@return the serialized form, without the optional members} */
     public byte[] toBytes() {
-        return DeadLetterEnvelope.toBytes(this, Map.of());
+        Map<String, Object> head = new LinkedHashMap<>();
+        head.put("version", DeadLetterEnvelope.VERSION);
+        head.put("application", application);
+        head.put("stream", stream);
+        head.put("shardId", shardId);
+        head.put("sequenceNumber", sequenceNumber);
+        head.put("subSequenceNumber", subSequenceNumber);
+        head.put("partitionKey", partitionKey);
+        head.put("arrivalMillis", arrivalMillis);
+        head.put("attempts", attempts);
+        head.put("cause", cause);
+        return DeadLetterEnvelope.join(DeadLetterHeader.format(head), data);
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.hash.HashKey;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,21 @@ public interface Producer extends AutoCloseable {
             HashKey partition, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
         return CompletableFuture.failedFuture(new PutFailedException(
                 ErrorCode.UNSUPPORTED, getClass().getName() + " cannot choose a partition", List.of()));
+    }
+
+    /**
+     * Queues a record from the {@link CloseReport} of another producer, in the way in which it was sent first.
+     *
+     * @param record the record
+     * @return a future that completes with the location of the stored record, or fails with {@link PutFailedException}
+     */
+    default CompletableFuture<PutResult> resend(SentRecord record) {
+        if (record.partition().isPresent()) {
+            return sendTo(record.partition().get(), record.key(), record.value(), record.headers());
+        }
+        return record.explicitHashKey().isPresent()
+                ? send(record.partitionKey(), record.explicitHashKey().get(), record.data())
+                : send(new NewRecord(Objects.requireNonNull(record.key()), record.value(), record.headers()));
     }
 
     /**

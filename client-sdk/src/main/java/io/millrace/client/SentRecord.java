@@ -2,9 +2,7 @@ package io.millrace.client;
 
 import io.millrace.common.hash.HashKey;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,20 +35,5 @@ public record SentRecord(
     /** {@return the headers, in order} */
     public List<Header> headers() {
         return details == null ? List.of() : details.headers();
-    }
-
-    /**
-     * Sends the record again, in the way in which it was sent first.
-     *
-     * @param producer an open producer
-     * @return the result of that producer's {@code send}
-     */
-    public CompletableFuture<PutResult> sendWith(Producer producer) {
-        if (partition.isPresent()) {
-            return producer.sendTo(partition.get(), key(), value(), headers());
-        }
-        return explicitHashKey.isPresent()
-                ? producer.send(partitionKey, explicitHashKey.get(), data)
-                : producer.send(new NewRecord(Objects.requireNonNull(key()), value(), headers()));
     }
 }

@@ -203,7 +203,7 @@ class EndingWaitsTest {
         assertThat(left).map(EndingWaitsTest::text).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(left).map(SentRecord::key).contains(binary);
         Producer next = client.producer("orders");
-        var unusedResults = left.stream().map(record -> record.sendWith(next)).toList();
+        var unusedResults = left.stream().map(next::resend).toList();
         assertThat(unfinished(next)).map(EndingWaitsTest::text).containsExactlyInAnyOrderElementsOf(expected);
     }
 

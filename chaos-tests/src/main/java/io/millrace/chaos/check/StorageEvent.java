@@ -14,7 +14,7 @@ public enum StorageEvent {
     INSTALLATION(false, "installed a checkpoint at log index"),
     PACK(false, "wrote a pack of"),
     FINAL_LOG_FILE(false, "is final, and needs no packing"),
-    TORN_TAIL(false, "bytes of an interrupted, unacknowledged write"),
+    TORN_TAIL(false, "write at the end of the log"),
     MOVED_LOG(true, "The replica rejoins with an empty log"),
     STORE_PUT_ASIDE(true, "state cannot be loaded and is rebuilt", "is corrupt beyond repair on this disk"),
     /** Its readers get the copy of a peer. */

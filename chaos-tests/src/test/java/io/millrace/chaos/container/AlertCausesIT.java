@@ -55,6 +55,9 @@ class AlertCausesIT {
             "MillraceGroupLosesRecords",
             "MillraceGroupNeverCommitted");
 
+    /** The containers run no application: {@code FailingApplicationIT} has the cause and reads the metric. */
+    private static final String GROUP_FAILING = "MillraceGroupFailing";
+
     /** Ten real minutes without progress: {@code DeliveryStreamsIT} has the cause and reads the metric. */
     private static final String DELIVERY_STALLED = "MillraceDeliveryStalled";
 
@@ -122,6 +125,7 @@ class AlertCausesIT {
         Set<String> caused = new TreeSet<>();
         caused.add(SLOW_CONSUMER);
         caused.add(CLOCK_FOLLOWED);
+        caused.add(GROUP_FAILING);
         caused.add(DELIVERY_STALLED);
         caused.add(FUNCTION_STALLED);
         caused.add(WORKER_STALLED);

@@ -162,6 +162,8 @@ class FailingApplicationIT {
             assertThat(awaitFailure(name).isRetried()).isFalse();
             assertThat(group.problems()).extracting(Problem::kind).containsExactly(Problem.Kind.SHARD_STOPPED);
             assertThat(run("group", "explain", name)).contains("FAILING", "not retried until the worker restarts");
+            String sample = "millrace_consumer_group_leases_failing{group=\"" + name + "\",} 1.0";
+            Await.until("the alert has its metric", () -> cluster.metrics(0).contains(sample));
         }
         assertThat(group.problems()).extracting(Problem::kind).containsExactly(Problem.Kind.WORKER_ENDED);
     }

@@ -51,6 +51,10 @@ class TracePropagationIT {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-javaagent:" + jars.get(true).get(0),
+                // The agent's other instrumentations would only slow the start.
+                "-Dotel.instrumentation.common.default-enabled=false",
+                "-Dotel.instrumentation.kafka.enabled=true",
+                "-Dotel.instrumentation.opentelemetry-api.enabled=true",
                 "-Dotel.traces.exporter=none",
                 "-Dotel.metrics.exporter=none",
                 "-Dotel.logs.exporter=none",

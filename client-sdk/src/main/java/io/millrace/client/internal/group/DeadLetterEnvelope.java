@@ -1,7 +1,6 @@
 package io.millrace.client.internal.group;
 
 import io.millrace.client.ConsumerRecord;
-import io.millrace.client.DeadLetter;
 import io.millrace.client.Header;
 import io.millrace.client.NewRecord;
 import io.millrace.client.RecordDetails;
@@ -19,10 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between a whole record and its dead letter, in the format that {@link DeadLetter} describes. Pure. */
+/** Converts between a whole record and its dead letter, in the format that {@code DeadLetter} describes. Pure. */
 public final class DeadLetterEnvelope {
 
-    private static final int VERSION = 1;
+    public static final int VERSION = 1;
     private static final String KEY = "key";
     private static final String VALUE = "value";
     private static final String TIMESTAMP = "timestampMillis";
@@ -32,8 +31,8 @@ public final class DeadLetterEnvelope {
 
     private DeadLetterEnvelope() {}
 
-    /** Returns the record to write to the dead-letter stream. */
-    static NewRecord wrap(DeadLetter letter, ConsumerRecord record) {
+    /** Returns the record to write to the dead-letter stream, given its data without the optional members. */
+    static NewRecord wrap(byte[] letter, ConsumerRecord record) {
         Map<String, Object> more = new LinkedHashMap<>();
         byte[] key = record.key();
         if (key == null || key.length == 0) {
@@ -49,12 +48,12 @@ public final class DeadLetterEnvelope {
             more.put(TIMESTAMP, details.timestampMillis());
         }
         record.explicitHashKey().ifPresent(hash -> more.put(EXPLICIT_HASH_KEY, hash.toString()));
-        return new NewRecord(key, toBytes(letter, more), record.headers());
+        return new NewRecord(key, withMembers(letter, more), record.headers());
     }
 
     /** Restores the record from the key, data and headers of its dead letter. */
     public static ConsumerRecord unwrap(byte @Nullable [] key, byte[] bytes, List<Header> headers) {
-        DeadLetter letter = parse(bytes);
+        byte[] data = data(bytes);
         Map<String, String> head = head(bytes);
         RecordDetails details = null;
         if (head.containsKey(TIMESTAMP)) {
@@ -65,7 +64,7 @@ public final class DeadLetterEnvelope {
             };
             details = new RecordDetails(new BatchRecord(
                     buffer(originalKey),
-                    NULL.equals(head.get(VALUE)) ? null : ByteBuffer.wrap(letter.data()),
+                    NULL.equals(head.get(VALUE)) ? null : ByteBuffer.wrap(data),
                     RecordHeaders.of(headers.stream()
                             .map(header -> new RecordHeader(
                                     ByteBuffer.wrap(header.name().getBytes(StandardCharsets.UTF_8)),
@@ -74,14 +73,14 @@ public final class DeadLetterEnvelope {
                     Long.parseLong(DeadLetterHeader.text(head, TIMESTAMP))));
         }
         return new ConsumerRecord(
-                letter.stream(),
-                letter.shardId(),
-                SequenceNumber.parse(letter.sequenceNumber()),
-                letter.subSequenceNumber(),
-                letter.partitionKey(),
+                DeadLetterHeader.text(head, "stream"),
+                DeadLetterHeader.text(head, "shardId"),
+                SequenceNumber.parse(DeadLetterHeader.text(head, "sequenceNumber")),
+                Integer.parseInt(DeadLetterHeader.text(head, "subSequenceNumber")),
+                DeadLetterHeader.text(head, "partitionKey"),
                 Optional.ofNullable(head.get(EXPLICIT_HASH_KEY)).map(HashKey::parse),
-                letter.data(),
-                letter.arrivalMillis(),
+                data,
+                Long.parseLong(DeadLetterHeader.text(head, "arrivalMillis")),
                 details);
     }
 
@@ -89,23 +88,13 @@ public final class DeadLetterEnvelope {
         return bytes == null ? null : ByteBuffer.wrap(bytes);
     }
 
-    /** Implements {@link DeadLetter#parse}. */
-    public static DeadLetter parse(byte[] bytes) {
-        Map<String, String> head = head(bytes);
-        return new DeadLetter(
-                DeadLetterHeader.text(head, "application"),
-                DeadLetterHeader.text(head, "stream"),
-                DeadLetterHeader.text(head, "shardId"),
-                DeadLetterHeader.text(head, "sequenceNumber"),
-                Integer.parseInt(DeadLetterHeader.text(head, "subSequenceNumber")),
-                DeadLetterHeader.text(head, "partitionKey"),
-                Long.parseLong(DeadLetterHeader.text(head, "arrivalMillis")),
-                Integer.parseInt(DeadLetterHeader.text(head, "attempts")),
-                DeadLetterHeader.text(head, "cause"),
-                Arrays.copyOfRange(bytes, endOfLine(bytes) + 1, bytes.length));
+    /** Returns the original data. */
+    public static byte[] data(byte[] bytes) {
+        return Arrays.copyOfRange(bytes, endOfLine(bytes) + 1, bytes.length);
     }
 
-    private static Map<String, String> head(byte[] bytes) {
+    /** Returns the members of the first line. */
+    public static Map<String, String> head(byte[] bytes) {
         Map<String, String> head =
                 DeadLetterHeader.parse(new String(bytes, 0, endOfLine(bytes), StandardCharsets.UTF_8));
         if (!String.valueOf(VERSION).equals(head.get("version"))) {
@@ -123,23 +112,20 @@ public final class DeadLetterEnvelope {
         throw new IllegalArgumentException("not a dead letter: it does not start with a line of JSON");
     }
 
-    /** Released parsers ignore further members, but only if their values are strings or whole numbers. */
-    public static byte[] toBytes(DeadLetter letter, Map<String, Object> more) {
-        Map<String, Object> head = new LinkedHashMap<>();
-        head.put("version", VERSION);
-        head.put("application", letter.application());
-        head.put("stream", letter.stream());
-        head.put("shardId", letter.shardId());
-        head.put("sequenceNumber", letter.sequenceNumber());
-        head.put("subSequenceNumber", letter.subSequenceNumber());
-        head.put("partitionKey", letter.partitionKey());
-        head.put("arrivalMillis", letter.arrivalMillis());
-        head.put("attempts", letter.attempts());
-        head.put("cause", letter.cause());
-        head.putAll(more);
-        byte[] line = (DeadLetterHeader.format(head) + "\n").getBytes(StandardCharsets.UTF_8);
-        byte[] bytes = Arrays.copyOf(line, line.length + letter.data().length);
-        System.arraycopy(letter.data(), 0, bytes, line.length, letter.data().length);
+    /** Joins the first line and the data. */
+    public static byte[] join(String line, byte[] data) {
+        byte[] start = (line + "\n").getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = Arrays.copyOf(start, start.length + data.length);
+        System.arraycopy(data, 0, bytes, start.length, data.length);
         return bytes;
+    }
+
+    /** Released parsers ignore further members, but only if their values are strings or whole numbers. */
+    private static byte[] withMembers(byte[] letter, Map<String, Object> more) {
+        if (more.isEmpty()) {
+            return letter;
+        }
+        String withoutLastBrace = new String(letter, 0, endOfLine(letter) - 1, StandardCharsets.UTF_8);
+        return join(withoutLastBrace + "," + DeadLetterHeader.format(more).substring(1), data(letter));
     }
 }

@@ -60,7 +60,7 @@ public final class DeadLetters implements AutoCloseable {
                 text.substring(0, Math.min(text.length(), LONGEST_CAUSE)),
                 record.data());
         try {
-            producer().send(DeadLetterEnvelope.wrap(letter, record)).get();
+            producer().send(DeadLetterEnvelope.wrap(letter.toBytes(), record)).get();
         } catch (ExecutionException e) {
             MillraceException failure = GrpcErrors.fromStatus(e);
             throw new MillraceException(

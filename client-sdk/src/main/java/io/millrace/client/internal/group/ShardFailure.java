@@ -2,7 +2,7 @@ package io.millrace.client.internal.group;
 
 import io.millrace.client.internal.lease.Lease;
 import io.millrace.client.internal.lease.Position;
-import io.millrace.common.group.LeaseFailures;
+import io.millrace.common.group.ReportedFailure;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.proto.api.v1.FailedStep;
 import io.millrace.proto.api.v1.LeaseFailure;
@@ -79,8 +79,8 @@ record ShardFailure(
 
     /** Returns a sentence that names the shard, and quotes no record. */
     String describe(Lease lease) {
-        return "Shard " + lease.stream() + "/" + lease.shardId() + " is stalled: " + LeaseFailures.describe(toProto())
-                + ".";
+        return "Shard " + lease.stream() + "/" + lease.shardId() + " is stalled: "
+                + new ReportedFailure(toProto()).describe() + ".";
     }
 
     LeaseFailure toProto() {

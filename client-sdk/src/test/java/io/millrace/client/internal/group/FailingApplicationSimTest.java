@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 class FailingApplicationSimTest {
 
     private static final Logger LOG = (Logger) LoggerFactory.getLogger(ShardConsumer.class.getPackageName());
-    private static final int SEEDS = Seeds.count("failing.seeds", 1, 20);
+    private static final int SEEDS = Integer.getInteger("failing.seeds", 1);
 
     @BeforeAll
     static void silenceStackTraces() {

@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.api;
 
+import io.millrace.common.group.ReportedFailure;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.coordination.LeasePosition;
@@ -153,7 +154,7 @@ final class GroupMessages {
 
     private static LeaseProgress progress(Progress said) {
         LeaseProgress.Builder proto = LeaseProgress.newBuilder();
-        said.failure().ifPresent(proto::setFailure);
+        said.failure().map(ReportedFailure::failure).ifPresent(proto::setFailure);
         return proto.setLease(token(said.token()))
                 .setSequenceNumber(said.sequenceNumber())
                 .setMillisBehindLatest(said.millisBehind())
@@ -215,7 +216,7 @@ final class GroupMessages {
 
     static io.millrace.proto.api.v1.ShardExplanation explanation(ShardExplanation explanation) {
         var proto = io.millrace.proto.api.v1.ShardExplanation.newBuilder();
-        explanation.failure().ifPresent(proto::setFailure);
+        explanation.failure().map(ReportedFailure::failure).ifPresent(proto::setFailure);
         return proto.setStreamName(explanation.stream())
                 .setShardId(explanation.shardId())
                 .setWorkerId(explanation.owner())

@@ -4,6 +4,7 @@ import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.function.Functions;
+import io.millrace.common.group.ReportedFailure;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.controller.coordination.CoordinationCodec;
 import io.millrace.controller.coordination.GroupSettings;
@@ -166,7 +167,7 @@ final class GroupRequests {
                 said.getMillisBehindLatest(),
                 said.getRecords(),
                 said.getProcessingMillis(),
-                said.hasFailure() ? Optional.of(failure(said.getFailure())) : Optional.empty());
+                said.hasFailure() ? Optional.of(new ReportedFailure(failure(said.getFailure()))) : Optional.empty());
     }
 
     /** A failure is kept in memory and shown in terminals. An odd one is cleaned, because a rejection would end the worker. */

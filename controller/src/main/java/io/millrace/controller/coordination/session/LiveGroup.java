@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.session;
 
+import io.millrace.common.group.ReportedFailure;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.coordination.ConsumerGroup;
@@ -8,7 +9,6 @@ import io.millrace.controller.coordination.ShardStanding;
 import io.millrace.controller.coordination.assign.Assignor.Moves;
 import io.millrace.controller.coordination.assign.Candidate;
 import io.millrace.controller.coordination.command.LeaseMoves;
-import io.millrace.proto.api.v1.LeaseFailure;
 import io.millrace.proto.storage.v1.LeasePositionState;
 import io.millrace.proto.storage.v1.LeaseRelease;
 import io.millrace.proto.storage.v1.MoveLeasesCommand;
@@ -34,7 +34,7 @@ final class LiveGroup {
     private final Map<Long, String> moving = new HashMap<>();
 
     /** The reported failures by shard. They outlive leases, because a failing shard gets a new lease whenever it restarts. */
-    private final Map<Long, LeaseFailure> failures = new HashMap<>();
+    private final Map<Long, ReportedFailure> failures = new HashMap<>();
 
     private final Arrivals arrivals = new Arrivals();
 
@@ -142,7 +142,7 @@ final class LiveGroup {
     }
 
     /** Returns the failure of a shard that is still to be read, as its latest holder reported it. */
-    Optional<LeaseFailure> failure(ShardStanding standing) {
+    Optional<ReportedFailure> failure(ShardStanding standing) {
         return Optional.ofNullable(failures.get(standing.shard().uid())).filter(failure -> standing.isReadable());
     }
 

@@ -1,6 +1,6 @@
 package io.millrace.controller.coordination.session;
 
-import io.millrace.proto.api.v1.LeaseFailure;
+import io.millrace.common.group.ReportedFailure;
 import java.util.Optional;
 
 /**
@@ -19,4 +19,4 @@ public record Progress(
         long millisBehind,
         long records,
         long processingMillis,
-        Optional<LeaseFailure> failure) {}
+        Optional<ReportedFailure> failure) {}

@@ -1,7 +1,6 @@
 package io.millrace.controller.coordination.session;
 
-import io.millrace.common.group.LeaseFailures;
-import io.millrace.proto.api.v1.LeaseFailure;
+import io.millrace.common.group.ReportedFailure;
 import java.util.Optional;
 
 /**
@@ -15,16 +14,16 @@ import java.util.Optional;
  * @param failure what its worker reports
  */
 public record ShardExplanation(
-        String stream, String shardId, State state, String owner, String reason, Optional<LeaseFailure> failure) {
+        String stream, String shardId, State state, String owner, String reason, Optional<ReportedFailure> failure) {
 
     /** Explains a shard without a failure. */
     public ShardExplanation(String stream, String shardId, State state, String owner, String reason) {
         this(stream, shardId, state, owner, reason, Optional.empty());
     }
 
-    ShardExplanation failingWith(LeaseFailure reported) {
+    ShardExplanation failingWith(ReportedFailure reported) {
         return new ShardExplanation(
-                stream, shardId, state, owner, LeaseFailures.describe(reported) + "; " + reason, Optional.of(reported));
+                stream, shardId, state, owner, reported.describe() + "; " + reason, Optional.of(reported));
     }
 
     /** Where a lease is in its life. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.group.ReportedFailure;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.controller.command.MetadataCommands;
@@ -56,8 +57,8 @@ class GroupCoordinatorTest extends CoordinatorRig {
     void aFailureOutlivesItsLeaseUntilTheNextHolderReports() {
         FakeSession ann = join("ann");
         LeaseEpoch first = ann.held.values().iterator().next();
-        Optional<LeaseFailure> failure =
-                Optional.of(LeaseFailure.newBuilder().setExceptionClass("Away").build());
+        Optional<ReportedFailure> failure = Optional.of(new ReportedFailure(
+                LeaseFailure.newBuilder().setExceptionClass("Away").build()));
         coordinator.heartbeat(ann, 1, List.of(new Progress(first, "", 1, 0, 0, failure)));
 
         ann.revoked.add(first);

@@ -4,19 +4,17 @@ import io.millrace.proto.api.v1.LeaseFailure;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** Describes the failure of a shard in the same words for the worker's log, health checks and the servers' reports. */
-public final class LeaseFailures {
-
-    private LeaseFailures() {}
+/** The failure of a shard, which has the same words in the worker's log, in health checks and in the servers' reports. */
+public record ReportedFailure(LeaseFailure failure) {
 
     /** Returns a clause without a final period. */
-    public static String describe(LeaseFailure failure) {
-        return step(failure) + " has failed with " + failure.getExceptionClass() + " since "
+    public String describe() {
+        return step() + " has failed with " + failure.getExceptionClass() + " since "
                 + Instant.ofEpochMilli(failure.getSinceMillis()).truncatedTo(ChronoUnit.SECONDS)
                 + (failure.getRetrying() ? ", and is being retried" : ", and is not retried until the worker restarts");
     }
 
-    private static String step(LeaseFailure failure) {
+    private String step() {
         return switch (failure.getStep()) {
             case STEP_START -> "starting the processor";
             case STEP_READ -> "reading the shard";
