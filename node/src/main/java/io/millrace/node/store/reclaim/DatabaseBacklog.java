@@ -39,6 +39,8 @@ final class DatabaseBacklog implements Survey {
             if (stored > 0) {
                 context.shards().uids().forEach(uid -> waiting.add(uid, Range.closedOpen(0L, Long.MAX_VALUE), 0));
                 waiting.setBytes(stored);
+                // Blocks that were packed before a crash keep their blob files until their keys are compacted.
+                context.shards().uids().forEach(uid -> context.index().deleted(uid, Long.MAX_VALUE, 0));
             }
         }
         if ((waiting.bytes() < enoughBytes() && !context.hasWaited(emptiedNanos))
