@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.file.FileTree;
 import io.millrace.testkit.FileSearch;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,9 @@ import java.util.stream.IntStream;
  * <p>The third server is down whenever records are promised, so each acknowledgment needed the follower's disk. A state first
  * starts alone, and must run with its own logs. A <em>witness</em> then joins it: a copy of the third server from before the
  * first record. The witness completes the majority but has nothing to give, so every record must come from the state.
+ *
+ * <p>A follower that has truncated a torn write waits for the successor, which alone could show that the write was not acknowledged.
+ * The check ends that doubt as the recovery guide says, and then proves that no acknowledged record was in the tail.
  */
 final class FollowerScenario implements Scenario {
     private static final String FOLLOWER = "follower";
@@ -55,16 +59,13 @@ final class FollowerScenario implements Scenario {
         Path witnessSettings =
                 site.passiveMember(Integer.parseInt(promises.facts().get(WITNESS)), state.resolve(WITNESS));
         RecoveryCheck.Halfway begun;
-        try (RunningServer follower = new RunningServer(followerSettings)) {
-            follower.await("both replicas run without a peer", () -> follower.sum("millrace_raft_running") == 2);
-            follower.assertSound();
-            try (RunningServer witness = new RunningServer(witnessSettings)) {
-                begun = RecoveryCheck.begin(follower, promises);
-                witness.assertSound();
-                if (witness.sum("millrace_checkpoint_received_bytes_total") == 0) {
-                    RecoveryCheck.finish(follower, begun);
-                    return true;
-                }
+        try (RunningServer follower = startWithoutDoubt(followerSettings);
+                RunningServer witness = new RunningServer(witnessSettings)) {
+            begun = RecoveryCheck.begin(follower, promises);
+            witness.assertSound();
+            if (witness.sum("millrace_checkpoint_received_bytes_total") == 0) {
+                RecoveryCheck.finish(follower, begun);
+                return true;
             }
         }
         // A leader keeps its log for half a minute after it has sent a checkpoint. A restart spares that wait.
@@ -75,6 +76,31 @@ final class FollowerScenario implements Scenario {
             witness.assertSound();
         }
         return true;
+    }
+
+    private static RunningServer startWithoutDoubt(Path settings) throws IOException {
+        RunningServer follower = startAlone(settings);
+        List<Path> doubts = follower.files().doubts();
+        if (doubts.isEmpty()) {
+            return follower;
+        }
+        follower.close();
+        for (Path doubt : doubts) {
+            Files.delete(doubt);
+        }
+        return startAlone(settings);
+    }
+
+    private static RunningServer startAlone(Path settings) {
+        RunningServer follower = new RunningServer(settings);
+        try {
+            follower.await("both replicas run without a peer", () -> follower.sum("millrace_raft_running") == 2);
+            follower.assertSound();
+            return follower;
+        } catch (RuntimeException | AssertionError e) {
+            follower.close();
+            throw e;
+        }
     }
 
     /** The three servers of one recording. Their roles follow from the first election. */

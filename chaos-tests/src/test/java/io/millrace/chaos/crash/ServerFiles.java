@@ -1,6 +1,7 @@
 package io.millrace.chaos.crash;
 
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,6 +14,14 @@ record ServerFiles(Path data) {
         return Stream.concat(
                         names("raft/quarantine").filter(name -> !name.contains("-tail-")),
                         names("groups/" + RunningServer.DATA_GROUP).filter("damaged"::equals))
+                .toList();
+    }
+
+    /** Returns the markers of the logs whose truncated ends may have held acknowledged entries. */
+    List<Path> doubts() {
+        return names("raft/log")
+                .map(log -> data.resolve("raft/log/" + log + "/log-doubtful"))
+                .filter(Files::exists)
                 .toList();
     }
 
