@@ -1171,6 +1171,8 @@
           <forkedProcessTimeoutInSeconds>${test.timeout-seconds}</forkedProcessTimeoutInSeconds>
           <forkCount>${it.forks}</forkCount>
           <runOrder>${it.order}</runOrder>
+          <!-- These tests see a module's jar, whose descriptor would otherwise hide the test libraries. -->
+          <useModulePath>false</useModulePath>
           <reuseForks>true</reuseForks>
           <failIfNoTests>false</failIfNoTests>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>

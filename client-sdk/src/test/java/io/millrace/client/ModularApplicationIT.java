@@ -75,6 +75,9 @@ class ModularApplicationIT {
                         new PrintWriter(out),
                         "--module-path",
                         modules(),
+                        // The compiler would otherwise take the class path of this test.
+                        "--class-path",
+                        directory.resolve("classes").toString(),
                         "-d",
                         directory.resolve("classes").toString(),
                         descriptor.toString(),
