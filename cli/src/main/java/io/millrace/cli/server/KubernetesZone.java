@@ -3,6 +3,7 @@ package io.millrace.cli.server;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.file.TextFile;
+import io.millrace.common.net.HttpCalls;
 import io.millrace.common.tls.TlsFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -52,17 +53,15 @@ public final class KubernetesZone {
 
     private static String label(URI machine, String label, Path credentials)
             throws IOException, GeneralSecurityException, InterruptedException {
-        HttpClient client = HttpClient.newBuilder()
+        HttpClient client = HttpCalls.client(TIMEOUT)
                 .sslContext(trusting(credentials.resolve("ca.crt")))
-                .connectTimeout(TIMEOUT)
                 .build();
         HttpRequest request = HttpRequest.newBuilder(machine)
                 .header(
                         "Authorization",
                         "Bearer " + TextFile.read(credentials.resolve("token")).strip())
-                .timeout(TIMEOUT)
                 .build();
-        HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = HttpCalls.send(client, request, HttpResponse.BodyHandlers.ofString(), TIMEOUT);
         if (response.statusCode() != OK) {
             throw new IOException("the Kubernetes API responded with status " + response.statusCode()
                     + "; the pod's service account needs the permission to get nodes: " + response.body());

@@ -1,6 +1,7 @@
 package io.millrace.objectstore;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -13,6 +14,7 @@ import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
@@ -21,9 +23,13 @@ import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.utils.AttributeMap;
 
 /** The client of one S3 store, shared by its buckets. It neither connects nor looks up credentials before the first call. Thread-safe. */
 public final class S3Connection implements StoreConnection {
+
+    /** Longer than the SDK's timeout for a response. */
+    private static final Duration UPLOAD_TIMEOUT = Duration.ofSeconds(45);
 
     private final S3Settings settings;
     private @Nullable S3Client client;
@@ -77,7 +83,15 @@ public final class S3Connection implements StoreConnection {
     }
 
     private static S3ClientBuilder builder() {
-        return S3Client.builder().httpClientBuilder(UrlConnectionHttpClient.builder());
+        return S3Client.builder().httpClientBuilder(new Transport());
+    }
+
+    /** The SDK closes only a transport that it has built. */
+    private static final class Transport implements SdkHttpClient.Builder<Transport> {
+        @Override
+        public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
+            return new WatchedUploads(UrlConnectionHttpClient.builder().buildWithDefaults(defaults), UPLOAD_TIMEOUT);
+        }
     }
 
     /** Reads the region from the environment or the profile. The instance metadata service is consulted only for Amazon S3. */

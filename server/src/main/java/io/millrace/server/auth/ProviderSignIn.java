@@ -6,6 +6,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.MessageDigests;
+import io.millrace.common.net.HttpCalls;
 import io.millrace.console.IdentityProvider;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.server.config.OidcConfig;
@@ -51,7 +52,7 @@ public final class ProviderSignIn implements IdentityProvider {
         this.config = config;
         this.tokens = tokens;
         this.time = time;
-        HttpClient.Builder client = HttpClient.newBuilder().connectTimeout(CONNECT);
+        HttpClient.Builder client = HttpCalls.client(CONNECT);
         TrustedAuthorities.of(config.trustedCertificates(), time).ifPresent(client::sslContext);
         http = client.build();
     }
@@ -193,7 +194,7 @@ public final class ProviderSignIn implements IdentityProvider {
     private HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return http.send(request, BodyHandlers.ofString());
+                return HttpCalls.send(http, request, BodyHandlers.ofString(), ANSWER);
             } catch (IOException e) {
                 if (e instanceof HttpTimeoutException || attempt == MAX_ATTEMPTS) {
                     throw e;
@@ -203,7 +204,7 @@ public final class ProviderSignIn implements IdentityProvider {
     }
 
     private static HttpRequest.Builder request(String url) {
-        return HttpRequest.newBuilder(URI.create(url)).timeout(ANSWER).header("accept", "application/json");
+        return HttpRequest.newBuilder(URI.create(url)).header("accept", "application/json");
     }
 
     /** Something that needs the provider's answers. */

@@ -11,19 +11,17 @@ import io.millrace.common.encryption.KeyService.Wrapped;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.TextFile;
+import io.millrace.common.net.HttpCalls;
 import io.millrace.server.config.VaultConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -47,8 +45,7 @@ final class VaultTransit implements KeyService {
     VaultTransit(VaultConfig config, Optional<SSLContext> tls, Duration timeout) {
         this.config = config;
         this.timeout = timeout;
-        HttpClient.Builder builder =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
+        HttpClient.Builder builder = HttpCalls.client(timeout);
         tls.ifPresent(builder::sslContext);
         client = builder.build();
     }
@@ -131,21 +128,16 @@ final class VaultTransit implements KeyService {
         return json.path("data");
     }
 
-    /** The timeout of a request would not cover the response's body. */
     private HttpResponse<String> send(HttpRequest request) {
-        CompletableFuture<HttpResponse<String>> response =
-                client.sendAsync(request, HttpResponse.BodyHandlers.ofString());
         try {
-            return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw unavailable("cannot be reached: " + e.getCause(), e);
-        } catch (TimeoutException e) {
+            return HttpCalls.send(client, request, HttpResponse.BodyHandlers.ofString(), timeout);
+        } catch (HttpTimeoutException e) {
             throw unavailable("did not respond within " + timeout.toSeconds() + " s", e);
+        } catch (IOException e) {
+            throw unavailable("cannot be reached: " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw unavailable("did not respond before this server began to stop", e);
-        } finally {
-            response.cancel(true);
         }
     }
 

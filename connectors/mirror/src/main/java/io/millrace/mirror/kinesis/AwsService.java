@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.net.HttpCalls;
 import io.millrace.mirror.migration.MigrationException;
 import java.io.IOException;
 import java.net.URI;
@@ -31,6 +32,10 @@ public final class AwsService {
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** A response has up to 14 MB. */
+    private static final Duration BODY_TIMEOUT = Duration.ofMinutes(3);
+
     private static final int MAX_ATTEMPTS = 7;
     private static final Set<String> THROTTLED = Set.of(
             "ProvisionedThroughputExceededException",
@@ -39,10 +44,7 @@ public final class AwsService {
             "KMSThrottlingException",
             "RequestLimitExceeded");
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(TIMEOUT)
-            .build();
+    private final HttpClient http = HttpCalls.client(TIMEOUT).build();
     private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
     private final AwsCredentialsProvider credentials = AwsCredentialsProviderChain.of(
             SystemPropertyCredentialsProvider.create(),
@@ -89,8 +91,8 @@ public final class AwsService {
         try {
             byte[] body = JSON.writeValueAsBytes(input);
             for (int attempt = 1; ; attempt++) {
-                HttpResponse<byte[]> response =
-                        http.send(signed(operation, body), HttpResponse.BodyHandlers.ofByteArray());
+                HttpResponse<byte[]> response = HttpCalls.send(
+                        http, signed(operation, body), HttpResponse.BodyHandlers.ofByteArray(), BODY_TIMEOUT);
                 if (response.statusCode() == 200) {
                     return JSON.readTree(response.body());
                 }

@@ -3,7 +3,6 @@ package io.millrace.delivery.destination.postgres;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.Socket;
 import java.util.List;
 import java.util.Properties;
@@ -34,7 +33,7 @@ public final class CheckedSockets extends SocketFactory {
     public Socket createSocket() throws IOException {
         IOException failure = new IOException("the host has no address");
         for (String address : addresses) {
-            Socket socket = new Socket(Proxy.NO_PROXY);
+            Socket socket = new WriteTimeoutSocket();
             try {
                 socket.connect(new InetSocketAddress(InetAddress.getByName(address), port), CONNECT_TIMEOUT_MILLIS);
                 return socket;
