@@ -4,9 +4,11 @@ import static io.millrace.chaos.Recoveries.configOf;
 import static io.millrace.chaos.Recoveries.millrace;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.id.GroupId;
 import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalClusterBuilder;
 import io.millrace.local.LocalServer;
+import io.millrace.raft.log.Quarantine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +53,35 @@ class SurvivorIT {
             assertThat(Recoveries.hashes(server.dataDir())).isEqualTo(before);
         }
         assertThat(writer.acknowledgedCount()).isEqualTo(2000);
+        restoreAndCheck(1, writer);
+    }
+
+    @Test
+    void theLastRecordsAreReadFromALogInQuarantine() throws IOException {
+        NumberedWriter writer;
+        try (ClusterUnderTest cluster =
+                ClusterUnderTest.of(servers("survivor-quarantine", 1).start())) {
+            LocalServer server = cluster.server(0);
+            cluster.createStream(STREAM, 2);
+            writer = new NumberedWriter(cluster.client().producer(STREAM), new Payload(200), 50).write(1000);
+            writer.finish();
+            server.kill();
+            Path raft = server.dataDir().resolve("raft");
+            Path log = SmallCluster.files(raft, "log/[^/]*00000001").get(0);
+            new Quarantine(raft).add(new GroupId(1), log, 1);
+
+            assertThat(millrace(
+                            "cluster",
+                            "backup",
+                            "--config",
+                            configOf(server),
+                            "--from-data-dir",
+                            server.dataDir().toString(),
+                            "--accept-missing-records",
+                            "--to",
+                            backup.toString()))
+                    .contains("The replica of group 1", "is incomplete");
+        }
         restoreAndCheck(1, writer);
     }
 

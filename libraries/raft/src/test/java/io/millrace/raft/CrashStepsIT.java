@@ -226,7 +226,7 @@ class CrashStepsIT {
         group.cluster.crash(SELF);
         group.disk.restore(image);
         RecordingStateMachine state = new RecordingStateMachine(group.cluster.disk(SELF, RaftCluster.GROUP));
-        assertThat(StoppedLog.of(group.cluster.storage(SELF), "test", RaftCluster.GROUP)
+        assertThat(StoppedLog.of(group.cluster.storage(SELF), List.of(), "test", RaftCluster.GROUP)
                         .replay(state, state.open(), scratch)
                         .fault())
                 .isEmpty();

@@ -113,7 +113,7 @@ class FailedFlushTest {
                 .resolve(new GroupUuid("cluster").of(ReplicaRig.GROUP).getUuid().toString())
                 .resolve("current"));
         DurableFiles.write(files.resolve("log_2-2"), EntryFile.contents(2, 2, index -> null));
-        return StoppedLog.of(root.resolve("raft"), "cluster", ReplicaRig.GROUP);
+        return StoppedLog.of(root.resolve("raft"), List.of(), "cluster", ReplicaRig.GROUP);
     }
 
     @Test

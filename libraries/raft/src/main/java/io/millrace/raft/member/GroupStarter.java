@@ -17,6 +17,7 @@ import io.millrace.raft.log.ForgottenLogs;
 import io.millrace.raft.log.FoundFiles;
 import io.millrace.raft.log.LogCheck;
 import io.millrace.raft.log.LogFiles;
+import io.millrace.raft.log.Quarantine;
 import io.millrace.raft.log.RestoredGroups;
 import io.millrace.raft.replica.HostedGroup;
 import io.millrace.raft.transport.ForkGuard;
@@ -51,7 +52,7 @@ public final class GroupStarter {
 
     private final RatisServer server;
     private final Path storageDir;
-    private final Path quarantine;
+    private final Quarantine quarantine;
     private final NodeId self;
     private final int maxCommandBytes;
     private final Environment env;
@@ -73,7 +74,7 @@ public final class GroupStarter {
         this.server = server;
         this.memberFiles = memberFiles;
         this.storageDir = config.storageDir();
-        this.quarantine = storageDir.resolve("quarantine");
+        this.quarantine = new Quarantine(storageDir);
         this.restored = new RestoredGroups(storageDir);
         this.forgotten = new ForgottenLogs(storageDir);
         this.self = config.self();
@@ -246,7 +247,7 @@ public final class GroupStarter {
                     group.group(),
                     doubt.marker());
         }
-        Path copy = quarantine.resolve(group.group() + "-tail-" + env.time().wallMillis());
+        Path copy = quarantine.tail(group.group(), env.time().wallMillis());
         if (check.saveTailWithHole(copy)) {
             LOG.warn(
                     "{}: the end of the log has a hole, as a power failure can leave; it is saved in {}, which you should keep until an audit has passed",
@@ -303,9 +304,8 @@ public final class GroupStarter {
         giveFiles(group, state);
         // The mark comes first: without it and without a log, the next start would take the replica for a new one.
         forgotten.add(group.group());
-        Files.createDirectories(quarantine);
-        Path target = quarantine.resolve(group.group() + "-" + env.time().wallMillis());
-        Files.move(group.progress().directory(), target);
+        Path target = quarantine.add(
+                group.group(), group.progress().directory(), env.time().wallMillis());
         LOG.error(
                 "{}: the log at {} was moved to {}, because {}. The replica rejoins with an empty log when the other"
                         + " members are healthy. It may hold the last copy of records, so keep the moved log until"

@@ -61,11 +61,19 @@ final class Replicas {
         this.narrator = narrator;
     }
 
-    /** Considers the replicas of a server. One that cannot be read does not stop the others. */
-    void add(StoppedDirectory server, String clusterName) throws IOException {
+    /**
+     * Considers the replicas of a server. One that cannot be read does not stop the others.
+     *
+     * @param all the servers whose logs may continue its stores
+     */
+    void add(StoppedDirectory server, List<StoppedDirectory> all, String clusterName) throws IOException {
+        List<Path> others = all.stream()
+                .filter(other -> !other.equals(server))
+                .map(other -> other.path().resolve(RestoreJob.RAFT))
+                .toList();
         Map<GroupId, StoppedLog> logs = new TreeMap<>();
         for (GroupId group : groupsOf(server.path())) {
-            logs.put(group, StoppedLog.of(server.path().resolve(RestoreJob.RAFT), clusterName, group));
+            logs.put(group, StoppedLog.of(server.path().resolve(RestoreJob.RAFT), others, clusterName, group));
         }
         if (logs.values().stream().noneMatch(StoppedLog::exists)) {
             narrator.result(server.path() + " has no log of a cluster named '" + clusterName

@@ -256,7 +256,7 @@ public final class Salvage implements AutoCloseable {
         }
         Replicas replicas = new Replicas(scratch.path(), storage, narrator);
         for (StoppedDirectory server : servers) {
-            replicas.add(server, config.cluster().name());
+            replicas.add(server, servers, config.cluster().name());
         }
         if (remains.base().isPresent()) {
             replicas.add(remains.base().get());
