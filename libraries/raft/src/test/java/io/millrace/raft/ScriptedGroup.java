@@ -36,6 +36,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase;
@@ -73,6 +74,12 @@ final class ScriptedGroup implements AutoCloseable {
 
     /** Whether the peers grant pre-votes at once, which need no disk. */
     volatile boolean grantingPreVotes;
+
+    /** Whether the peers respond to appends. */
+    volatile boolean responding = true;
+
+    /** Whether the peers reject a request to take over. Otherwise, the call fails, and its outcome is unknown. */
+    volatile boolean rejectingHandOvers;
 
     /** The term of each request for a real vote. */
     final List<Long> electionTerms = new CopyOnWriteArrayList<>();
@@ -196,13 +203,17 @@ final class ScriptedGroup implements AutoCloseable {
 
     /** Has n1 hand its leadership to the replica, which starts an election in the next term. */
     void handOver(TermIndex last) {
-        assertThat(call(server -> server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                                .setServerRequest(from("n1"))
-                                .setLeaderLastEntry(last.toProto())
-                                .build()))
-                        .getServerReply()
-                        .getSuccess())
-                .isTrue();
+        assertThat(takesOver(last)).isTrue();
+    }
+
+    /** Does the same, and returns whether the replica agrees, which it does only as a follower. */
+    boolean takesOver(TermIndex last) {
+        return call(server -> server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                        .setServerRequest(from("n1"))
+                        .setLeaderLastEntry(last.toProto())
+                        .build()))
+                .getServerReply()
+                .getSuccess();
     }
 
     /** Tells the replica where the log of n1 begins. The request names all three as members, since index 3. */
@@ -261,15 +272,36 @@ final class ScriptedGroup implements AutoCloseable {
         public StreamObserver<AppendEntriesRequestProto> appendEntries(
                 StreamObserver<AppendEntriesReplyProto> responses) {
             return FaultyNetwork.observer(
-                    append -> responses.onNext(AppendEntriesReplyProto.newBuilder()
-                            .setServerReply(RaftRpcReplyProto.newBuilder()
-                                    .setCallId(append.getServerRequest().getCallId()))
-                            .setIsHearbeat(append.getEntriesCount() == 0)
-                            .setMatchIndex(
-                                    acknowledging ? append.getPreviousLog().getIndex() + append.getEntriesCount() : -1)
-                            .build()),
+                    append -> respond(
+                            responses,
+                            AppendEntriesReplyProto.newBuilder()
+                                    .setServerReply(RaftRpcReplyProto.newBuilder()
+                                            .setCallId(append.getServerRequest().getCallId()))
+                                    .setIsHearbeat(append.getEntriesCount() == 0)
+                                    .setMatchIndex(
+                                            acknowledging
+                                                    ? append.getPreviousLog().getIndex() + append.getEntriesCount()
+                                                    : -1)
+                                    .build()),
                     failure -> {},
                     responses::onCompleted);
+        }
+
+        private void respond(StreamObserver<AppendEntriesReplyProto> responses, AppendEntriesReplyProto response) {
+            if (responding) {
+                responses.onNext(response);
+            }
+        }
+
+        @Override
+        public void startLeaderElection(
+                StartLeaderElectionRequestProto request, StreamObserver<StartLeaderElectionReplyProto> response) {
+            if (rejectingHandOvers) {
+                response.onNext(StartLeaderElectionReplyProto.getDefaultInstance());
+                response.onCompleted();
+            } else {
+                response.onError(new IOException("the request is still on its way"));
+            }
         }
 
         @Override

@@ -10,8 +10,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -43,8 +45,9 @@ public final class LeadershipCheck {
     private Map<RaftPeerId, Member> members = new HashMap<>();
     private @Nullable Object leadership;
     private long leadsSince;
-    private int handOvers;
-    private long noLeaseBefore;
+
+    /** The requests to take over, in this time of leading, that no member has rejected. */
+    private final Set<Object> handOvers = new HashSet<>();
 
     /** @param voters sets of members, of each of which a majority must agree: two while the members change, else one */
     public LeadershipCheck(
@@ -61,7 +64,6 @@ public final class LeadershipCheck {
         leaseNanos = timeouts.electionMin().toNanos() / 10 * 9;
         // Votes are waited for this long at most, first the pre-votes and then the real ones.
         electionNanos = 2 * timeouts.electionMax().toNanos();
-        noLeaseBefore = time.monotonicNanos();
     }
 
     /**
@@ -74,6 +76,7 @@ public final class LeadershipCheck {
             leadership = term;
             leadsSince = time.monotonicNanos();
             members = new HashMap<>();
+            handOvers.clear();
         }
         Member member = new Member(members.get(id));
         members.put(id, member);
@@ -102,19 +105,24 @@ public final class LeadershipCheck {
         List<? extends Collection<RaftPeerId>> sets = voters.get();
         synchronized (this) {
             long now = time.monotonicNanos();
-            return handOvers == 0 && now - noLeaseBefore >= 0 && majority(sets, member -> member.mayNotElect(now));
+            return handOvers.isEmpty() && majority(sets, member -> member.mayNotElect(now));
         }
     }
 
-    /** A member that is asked to take over stands for election at once, whatever the others have heard. */
-    synchronized void handOverBegins() {
-        handOvers++;
-    }
-
-    /** Also one that failed: the other member may still try. */
-    synchronized void handOverEnds() {
-        handOvers--;
-        noLeaseBefore = time.monotonicNanos() + electionNanos;
+    /**
+     * Ends the lease for this time of leading, before a member is asked to take over. That member stands for election whenever the
+     * request reaches it, whatever the others have heard, and neither the request nor the votes have a deadline.
+     *
+     * @return what to run if the member rejects the request
+     */
+    public synchronized Runnable handOverBegins() {
+        Object request = new Object();
+        handOvers.add(request);
+        return () -> {
+            synchronized (this) {
+                handOvers.remove(request);
+            }
+        };
     }
 
     /** The answers that a reader waits for may not be needed any more, and members that have left give none. */

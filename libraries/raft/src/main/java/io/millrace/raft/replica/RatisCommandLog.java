@@ -229,9 +229,7 @@ public final class RatisCommandLog<R> implements CommandLog<R> {
             return failed(ErrorCode.NOT_LEADER, "this server does not lead " + group);
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        check.handOverBegins();
         var unused = handle.transfer(target, timeout).whenComplete((reply, failure) -> {
-            check.handOverEnds();
             Throwable cause = failure != null ? failure : reply.getException();
             if (cause == null) {
                 done.complete(null);

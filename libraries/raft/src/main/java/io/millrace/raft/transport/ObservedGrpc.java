@@ -58,7 +58,11 @@ final class ObservedGrpc implements RpcType {
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            return new StampedRpc((GrpcServicesImpl) super.newRaftServerRpc(server), checks.gate(), checks.silent());
+            return new StampedRpc(
+                    (GrpcServicesImpl) super.newRaftServerRpc(server),
+                    checks.gate(),
+                    checks.silent(),
+                    checks.ofGroups());
         }
 
         @Override

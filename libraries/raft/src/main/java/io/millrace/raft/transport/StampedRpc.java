@@ -1,9 +1,11 @@
 package io.millrace.raft.transport;
 
+import io.millrace.raft.replica.LeadershipCheck;
 import io.millrace.raft.transport.SilentPeers.Kind;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -25,10 +27,12 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
 /** Ratis' calls to other servers, with the stamp of the {@link PeerGate} on each request. {@link SilentPeers} hears of them. */
-record StampedRpc(GrpcServicesImpl ratis, PeerGate gate, SilentPeers silent) implements GrpcServices {
+record StampedRpc(GrpcServicesImpl ratis, PeerGate gate, SilentPeers silent, Map<RaftGroupId, LeadershipCheck> checks)
+        implements GrpcServices {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
@@ -49,9 +53,16 @@ record StampedRpc(GrpcServicesImpl ratis, PeerGate gate, SilentPeers silent) imp
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
             throws IOException {
-        return ratis.startLeaderElection(request.toBuilder()
+        LeadershipCheck check =
+                checks.get(ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+        Runnable rejected = check == null ? () -> {} : check.handOverBegins();
+        StartLeaderElectionReplyProto reply = ratis.startLeaderElection(request.toBuilder()
                 .setServerRequest(gate.stamped(request.getServerRequest()))
                 .build());
+        if (!reply.getServerReply().getSuccess()) {
+            rejected.run();
+        }
+        return reply;
     }
 
     @Override

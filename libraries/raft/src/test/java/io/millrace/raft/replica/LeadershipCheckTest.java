@@ -153,15 +153,25 @@ class LeadershipCheckTest {
     }
 
     @Test
-    void holdsNoLeaseWhileItHandsOverAndUntilAnElectionAfterwardsIsOver() {
+    void holdsNoLeaseUntilEachRequestToTakeOverIsRejected() {
         heartbeats(b, 1);
-        check.handOverBegins();
+        Runnable first = check.handOverBegins();
+        Runnable second = check.handOverBegins();
+        second.run();
+        heartbeats(b, 1000);
         assertThat(check.holdsLease()).isFalse();
-        check.handOverEnds();
-        heartbeats(b, 5);
-        assertThat(check.holdsLease()).isFalse();
-        heartbeats(b, 1);
+        first.run();
         assertThat(check.holdsLease()).isTrue();
+    }
+
+    @Test
+    void aRequestToTakeOverEndsOnlyTheLeaseOfItsTerm() {
+        Runnable earlier = check.handOverBegins();
+        heartbeats(new Follower(B, new Object()), 1);
+        assertThat(check.holdsLease()).isTrue();
+        check.handOverBegins();
+        earlier.run();
+        assertThat(check.holdsLease()).isFalse();
     }
 
     @Test
