@@ -137,7 +137,7 @@ public final class RaftHost implements AutoCloseable {
         health = new HostHealth(config, groups::values, probe, factory::endpoint, env.time(), threads.probing(), fatal);
         forks = new ForkGuard(storage, probe, factory::endpoint, env.time(), fatal);
         gracefulStop = new GracefulStop(self, probe, factory::endpoint);
-        unheard = new UnheardLeaders(groups::values, gracefulStop);
+        unheard = new UnheardLeaders(groups::values, health, gracefulStop);
         checkpointServer = new CheckpointServer(
                 self.value(),
                 new HostedReplicas(groups, starter, health, unheard, () -> configured),

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.id.NodeId;
+import io.millrace.common.log.CommandLog;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.BackgroundFailures;
 import io.millrace.testkit.TestPorts;
@@ -16,9 +17,11 @@ import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -28,6 +31,8 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fault of one member does not stop the others, however long it lasts. */
 class LastingFaultsIT {
@@ -49,6 +54,22 @@ class LastingFaultsIT {
     }
 
     @Test
+    void aForcedElectionThatGetsNoResponseRaisesTheTermOnce() throws IOException {
+        try (ScriptedGroup group = new ScriptedGroup(directory, Duration.ofMillis(200))) {
+            // The replica stops following n1 after each election timeout.
+            Await.until("it stands for election", () -> {
+                group.append(1, null, entries(1, 0, 5)).join();
+                return group.takesOver(at(1, 5));
+            });
+            Await.until("it has asked for votes", () -> !group.electionTerms.isEmpty());
+            int requests = group.voteRequests.get();
+            Await.until("it has asked more often than one term allows", () -> group.voteRequests.get() > requests + 26);
+
+            assertThat(group.electionTerms).containsOnly(2L);
+        }
+    }
+
+    @Test
     void aLeaderWhoseFollowersStoreNothingStepsDownAndKeepsRunning() throws IOException {
         try (ScriptedGroup group = new ScriptedGroup(directory, Duration.ofSeconds(30), Duration.ofSeconds(4))) {
             group.append(1, null, entries(1, 0, 5)).join();
@@ -63,6 +84,33 @@ class LastingFaultsIT {
 
             assertThat(group.replica().getInfo().isFollower()).isTrue();
             BackgroundFailures.assertNone();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLeaderHasItsLeaseAgainOnlyIfTheRequestToTakeOverWasRejected(boolean isRejected) throws IOException {
+        try (ScriptedGroup group = new ScriptedGroup(directory)) {
+            group.append(1, null, entries(1, 0, 5)).join();
+            group.acknowledging = true;
+            group.rejectingHandOvers = isRejected;
+            group.votes.complete(null);
+            group.handOver(at(1, 5));
+            CommandLog<String> log = group.cluster.log(SELF);
+            Await.until("it leads", () -> log.leadership().ready());
+            Await.until(
+                    "both followers have its log",
+                    () -> Arrays.stream(group.replica().getInfo().getFollowerMatchIndices())
+                            .allMatch(index ->
+                                    index == group.replica().getRaftLog().getNextIndex() - 1));
+
+            assertThat(log.transferLeadership(new NodeId("n1"), Duration.ofSeconds(2)))
+                    .failsWithin(Await.LIMIT)
+                    .withThrowableOfType(ExecutionException.class);
+            // Only the lease can confirm a read now.
+            group.responding = false;
+
+            assertThat(log.leaseBarrier().isDone()).isEqualTo(isRejected);
         }
     }
 
@@ -113,6 +161,26 @@ class LastingFaultsIT {
         Method method = target.getClass().getDeclaredMethod(name);
         method.setAccessible(true);
         return method.invoke(target);
+    }
+
+    @Test
+    void aLeaderThatNoMemberCanCallHandsOver() {
+        try (RaftCluster cluster = RaftCluster.start(directory)) {
+            cluster.write(GROUP, "first");
+            List<NodeId> others = new ArrayList<>(cluster.nodes());
+            NodeId leader = others.stream()
+                    .filter(node -> cluster.log(node).leadership().ready())
+                    .findAny()
+                    .orElseThrow();
+            others.remove(leader);
+
+            cluster.stopServing(leader);
+
+            cluster.await(
+                    "another member leads",
+                    () -> others.stream()
+                            .anyMatch(node -> cluster.log(node).leadership().ready()));
+        }
     }
 
     @Test

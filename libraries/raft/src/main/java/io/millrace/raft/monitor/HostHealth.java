@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -49,6 +50,9 @@ public final class HostHealth {
     /** Rounds that were delayed run in a burst, and would count one pause several times. */
     private static final Duration MIN_ROUND = Duration.ofMillis(500);
 
+    /** Each peer calls once a second, and gives up a call after three. */
+    private static final int MAX_UNCALLED_ROUNDS = 6;
+
     /** What other threads may read. */
     public record Reading(Slowness.Sample median, Duration worst, Optional<String> problem) {}
 
@@ -65,6 +69,8 @@ public final class HostHealth {
     private final Stopwatch<Void> disk;
     private final Map<NodeId, Stopwatch<Duration>> peers = new HashMap<>();
     private final Set<GroupId> handingOver = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger uncalledRounds = new AtomicInteger();
+    private volatile boolean reachesPeer;
     private long roundNanos;
     private int hungSeconds;
     private volatile Reading reading;
@@ -97,6 +103,21 @@ public final class HostHealth {
         return reading;
     }
 
+    /** Notes that a peer measures its round trip to this server. */
+    void called() {
+        uncalledRounds.set(0);
+    }
+
+    /** Returns whether no peer has reached this server for some seconds, although it reaches one of them. */
+    boolean isUncalled() {
+        return uncalledRounds.get() >= MAX_UNCALLED_ROUNDS;
+    }
+
+    /** Returns whether calls between this server and its peers work in both directions. */
+    boolean isConnected() {
+        return reachesPeer && uncalledRounds.get() < MAX_UNCALLED_ROUNDS / 2;
+    }
+
     /** Returns a sentence if this server is very slow and its replicas do not say so, because it is no outlier. */
     public Optional<String> stall() {
         Reading now = reading;
@@ -114,6 +135,9 @@ public final class HostHealth {
         roundNanos = now;
         Map<NodeId, Duration> delays = new HashMap<>();
         peers.forEach((id, peer) -> peer.result().ifPresent(delay -> delays.put(id, delay)));
+        reachesPeer = !delays.isEmpty();
+        // Peers that have just returned need some rounds to call again.
+        uncalledRounds.updateAndGet(rounds -> reachesPeer ? Math.min(rounds + 1, MAX_UNCALLED_ROUNDS) : 0);
         slowness.observe(new Slowness.Sample(disk.duration(), nearestPeer()), delays.values());
         publish();
         hungSeconds = slowness.isOutlier() && disk.isRunning() ? hungSeconds + 1 : 0;

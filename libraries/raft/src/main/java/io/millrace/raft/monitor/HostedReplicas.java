@@ -35,6 +35,7 @@ public record HostedReplicas(
         implements Replicas {
     @Override
     public Duration worstDelay() {
+        health.called();
         return health.reading().worst();
     }
 
@@ -74,6 +75,7 @@ public record HostedReplicas(
         Optional<Admission> admission = starter.admission(hosted);
         DescribeReplicaResponse.Builder response = describe(hosted).toBuilder()
                 .setReachesController(unheard.reachesController())
+                .setConnected(health.isConnected())
                 .setWaiting(admission.isPresent())
                 .setUnused(admission.filter(Admission::mayFound).isPresent());
         if (group.equals(GroupId.METADATA)) {

@@ -11,9 +11,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Gives up this server's leaderships while it cannot reach the leading controller. The controller takes such a server for dead, and
- * names none of its leaders to Kafka clients. A leader stays unless another member does reach the controller, so an outage of the
- * controllers moves nothing. Thread-safe.
+ * Gives up the leaderships of a server that Raft is content with, because its appends arrive, but that others do not hear. Thread-safe.
+ *
+ * <ul>
+ *   <li>It cannot reach the leading controller, which takes it for dead and names none of its leaders to Kafka clients.
+ *   <li>No other server can call it, so none can forward a request to it. If it leads the controllers, it takes all others for dead.
+ * </ul>
+ *
+ * <p>A leader stays unless another member is free of that fault, so an outage of the controllers moves nothing.
  */
 public final class UnheardLeaders {
 
@@ -27,13 +32,15 @@ public final class UnheardLeaders {
     private static final int SETTLED_ROUNDS = 5;
 
     private final Supplier<Collection<HostedGroup<?>>> groups;
+    private final HostHealth health;
     private final GracefulStop leadership;
     private final Set<GroupId> handingOver = ConcurrentHashMap.newKeySet();
     private volatile Supplier<Duration> silence = () -> Duration.ZERO;
     private volatile int heardRounds;
 
-    public UnheardLeaders(Supplier<Collection<HostedGroup<?>>> groups, GracefulStop leadership) {
+    public UnheardLeaders(Supplier<Collection<HostedGroup<?>>> groups, HostHealth health, GracefulStop leadership) {
         this.groups = groups;
+        this.health = health;
         this.leadership = leadership;
     }
 
@@ -46,30 +53,27 @@ public final class UnheardLeaders {
         return heardRounds >= SETTLED_ROUNDS;
     }
 
-    private boolean isUnheard() {
-        return silence.get().compareTo(MAX_SILENCE) >= 0;
+    private boolean missesController(HostedGroup<?> group) {
+        return !group.group().equals(GroupId.METADATA) && silence.get().compareTo(MAX_SILENCE) >= 0;
     }
 
     /** Makes one round, without blocking. One thread calls this once a second. */
     public void run() {
         heardRounds = silence.get().compareTo(RECENT) < 0 ? Math.min(SETTLED_ROUNDS, heardRounds + 1) : 0;
-        if (!isUnheard()) {
-            return;
-        }
         for (HostedGroup<?> group : groups.get()) {
-            if (!group.group().equals(GroupId.METADATA)
+            if ((missesController(group) || health.isUncalled())
                     && group.leadership().current().ready()
                     && handingOver.add(group.group())) {
                 var unused = leadership
-                        .handOver(group, group.members(), this::isBetter)
+                        .handOver(group, group.members(), member -> isBetter(group, member))
                         .whenComplete((done, failure) -> handingOver.remove(group.group()));
             }
         }
     }
 
-    private boolean isBetter(DescribeReplicaResponse member) {
-        return isUnheard()
-                && member.getReachesController()
-                && member.getProblem().isEmpty();
+    private boolean isBetter(HostedGroup<?> group, DescribeReplicaResponse member) {
+        boolean isHeard =
+                health.isUncalled() ? member.getConnected() : missesController(group) && member.getReachesController();
+        return isHeard && member.getProblem().isEmpty();
     }
 }
