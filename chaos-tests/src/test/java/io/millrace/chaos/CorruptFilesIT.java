@@ -14,8 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -40,38 +40,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CorruptFilesIT {
     private static final long SEED = Long.getLong("corruption.seed", Seeds.shifted(1));
     private static final int RECORDS = 140;
-    private static final String DATA_LOG = "raft/log/.*00000001/";
 
     private final Map<Integer, Path> images = new HashMap<>();
     private Path directory;
-
-    /** The kinds of files in a data directory. */
-    enum Kind {
-        OPEN(DATA_LOG + "current/log_inprogress_[0-9]+"),
-        CLOSED(DATA_LOG + "current/log_[0-9]+-[0-9]+"),
-        RETAINED(""),
-        METADATA_LOG("raft/log/.*00000000/current/log_.*"),
-        METADATA_SNAPSHOT("metadata/.*snap.*"),
-        TABLE("groups/.*/db/.*sst"),
-        MANIFEST("groups/.*/db/MANIFEST.*"),
-        TERM(DATA_LOG + "current/raft-meta"),
-        CONFIGURATION(DATA_LOG + "current/raft-meta.conf"),
-        LOG_START(DATA_LOG + "log-start"),
-        SYNC_MARK(DATA_LOG + "log-synced"),
-        MEMBERS("raft/members/1");
-
-        private final String pattern;
-
-        Kind(String pattern) {
-            this.pattern = pattern;
-        }
-
-        Path any(Path dataDir, Random random) {
-            List<Path> files = this == RETAINED ? SmallCluster.retained(dataDir) : SmallCluster.files(dataDir, pattern);
-            assertThat(files).as("files of kind %s", this).isNotEmpty();
-            return files.get(random.nextInt(files.size()));
-        }
-    }
 
     @BeforeAll
     void directory(@TempDir Path temporary) {
@@ -86,27 +57,28 @@ class CorruptFilesIT {
         "1, RETAINED, PAYLOAD",
         "3, CLOSED, OVERLONG_LENGTH"
     })
-    void someCases(int replicas, Kind kind, Corruption corruption) throws IOException {
+    void someCases(int replicas, FileKind kind, Corruption corruption) throws IOException {
         check(replicas, kind, corruption);
     }
 
     @Tag("long")
     @ParameterizedTest
     @MethodSource("allCases")
-    void everyCase(int replicas, Kind kind, Corruption corruption) throws IOException {
+    void everyCase(int replicas, FileKind kind, Corruption corruption) throws IOException {
         check(replicas, kind, corruption);
     }
 
+    /** These servers have written no packs, which {@link BadSectorsIT} covers. */
     static Stream<Arguments> allCases() {
         return Stream.of(1, 3)
-                .flatMap(replicas -> Stream.of(Kind.values())
+                .flatMap(replicas -> EnumSet.complementOf(EnumSet.of(FileKind.PACK)).stream()
                         .flatMap(kind -> Stream.of(Corruption.values())
                                 .map(corruption -> Arguments.of(replicas, kind, corruption))))
                 .filter(arguments ->
                         Arrays.toString(arguments.get()).matches(System.getProperty("corruption.cases", ".*")));
     }
 
-    private void check(int replicas, Kind kind, Corruption corruption) throws IOException {
+    private void check(int replicas, FileKind kind, Corruption corruption) throws IOException {
         Random random = new Random(
                 SEED * 1000 + kind.name().hashCode() + corruption.name().hashCode());
         Path copy = copy(image(replicas), directory.resolve("case"));

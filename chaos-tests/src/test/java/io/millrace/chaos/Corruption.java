@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Ways in which a file goes bad. */
-enum Corruption {
+public enum Corruption {
     HEADER,
     /** The top bit of the last byte of an entry's length; in other files, of any byte. */
     LENGTH,
@@ -27,7 +27,7 @@ enum Corruption {
     private static final int TAIL = 100;
 
     /** Changes the file in place, so that its hard links see the change. */
-    void apply(Path file, Random random) throws IOException {
+    public void apply(Path file, Random random) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         int tail = Math.max(bytes.length / 2, bytes.length - TAIL);
         Span entry = anyEntry(bytes, random);

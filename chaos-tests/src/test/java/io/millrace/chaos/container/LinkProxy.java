@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Carries one server's connections to one port of another server. While the link is cut, connections stay open and
@@ -19,6 +20,8 @@ final class LinkProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final int port;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
+    private final AtomicLong withheld = new AtomicLong();
     private volatile CompletableFuture<Void> passable = CompletableFuture.completedFuture(null);
 
     /** Forwards a port of the given loopback address to the same port of 127.0.0.1. */
@@ -40,6 +43,16 @@ final class LinkProxy implements AutoCloseable {
 
     void heal() {
         passable.complete(null);
+    }
+
+    /** Drops everything on the present connections from now on, including their ends, as a firewall does that has forgotten them. */
+    void forget() {
+        forgotten.addAll(sockets);
+    }
+
+    /** Returns how many times data has been held up or dropped. */
+    long withheld() {
+        return withheld.get();
     }
 
     private void accept() {
@@ -74,15 +87,22 @@ final class LinkProxy implements AutoCloseable {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+                if (!passable.isDone() || forgotten.contains(from)) {
+                    withheld.incrementAndGet();
+                }
                 passable.join();
-                out.write(buffer, 0, read);
+                if (!forgotten.contains(from)) {
+                    out.write(buffer, 0, read);
+                }
             }
         } catch (IOException broken) {
             // One of the servers has closed the connection or was killed.
         }
         passable.join();
         close(from);
-        close(to);
+        if (!forgotten.contains(from)) {
+            close(to);
+        }
     }
 
     private static void start(Runnable task) {

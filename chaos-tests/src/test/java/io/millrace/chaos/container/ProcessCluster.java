@@ -21,8 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -49,6 +50,8 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
     private final Path directory;
     private final List<ProcessServer> servers;
     private final Map<List<ProcessServer>, List<LinkProxy>> links = new HashMap<>();
+    private final List<LinkProxy> abandoned = new ArrayList<>();
+    private final Set<ProcessServer> corrupted = new HashSet<>();
     private final List<Recorder> recorders = new ArrayList<>();
     private Set<StorageEvent> mustCover = Set.of();
     private boolean aged = true;
@@ -61,7 +64,22 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
         servers = IntStream.range(0, 3)
                 .mapToObj(index -> new ProcessServer(index, directory))
                 .toList();
-        servers.forEach(from -> servers.forEach(to -> links.put(List.of(from, to), from.linksTo(to))));
+        servers.forEach(this::openLinks);
+    }
+
+    private void openLinks(ProcessServer from) {
+        servers.forEach(to -> links.computeIfAbsent(List.of(from, to), pair -> new ArrayList<>())
+                .addAll(0, from.linksTo(to)));
+    }
+
+    /** Leaves out the past of its streams and the restore, which take longer than a short history. */
+    void withoutPast() {
+        aged = false;
+    }
+
+    /** Notes that the test corrupts the files of a server, which may therefore report corruption. */
+    void corrupts(ProcessServer server) {
+        corrupted.add(server);
     }
 
     /** Gives the servers small files before they start, and has each history fail unless it covers these events. */
@@ -86,6 +104,13 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
         aged &= classPath.equals(THIS_VERSION);
         some.forEach(server -> server.launch(classPath, controllers()));
         some.forEach(ProcessServer::awaitReady);
+    }
+
+    /** Starts a server with this version unless it runs, and does not wait. */
+    void revive(ProcessServer server) {
+        if (!server.isRunning()) {
+            server.launch(THIS_VERSION, controllers());
+        }
     }
 
     private String controllers() {
@@ -140,26 +165,62 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
 
     /** Holds up the gRPC connections that some servers have opened to another one while something is done. Raft is not affected. */
     public void stalled(List<ProcessServer> callers, ProcessServer target, Runnable meanwhile) {
-        List<LinkProxy> cut = callers.stream()
-                .map(caller -> links.get(List.of(caller, target)).get(0))
-                .toList();
-        cut.forEach(LinkProxy::cut);
-        try {
-            meanwhile.run();
-        } finally {
-            cut.forEach(LinkProxy::heal);
-        }
+        cut(
+                callers.stream()
+                        .map(caller -> links.get(List.of(caller, target)).get(0))
+                        .toList(),
+                meanwhile);
     }
 
     /** Cuts a server off from the others while something is done. Clients still reach it. */
     void isolated(ProcessServer server, Runnable meanwhile) {
-        List<LinkProxy> cut = links.entrySet().stream()
-                .filter(link -> Collections.frequency(link.getKey(), server) == 1)
+        cut(links((from, to) -> from.equals(server) || to.equals(server)), meanwhile);
+    }
+
+    /** Returns the links between different servers that match, by who opens their connections and who accepts them. */
+    List<LinkProxy> links(BiPredicate<ProcessServer, ProcessServer> fromAndTo) {
+        return links.entrySet().stream()
+                .filter(link -> !link.getKey().get(0).equals(link.getKey().get(1))
+                        && fromAndTo.test(link.getKey().get(0), link.getKey().get(1)))
                 .flatMap(link -> link.getValue().stream())
                 .toList();
-        cut.forEach(LinkProxy::cut);
-        meanwhile.run();
-        cut.forEach(LinkProxy::heal);
+    }
+
+    static void cut(List<LinkProxy> links, Runnable meanwhile) {
+        links.forEach(LinkProxy::cut);
+        try {
+            meanwhile.run();
+        } finally {
+            links.forEach(LinkProxy::heal);
+        }
+    }
+
+    /**
+     * Kills a server without a sign to the others, and gives its name a new address, as when the machine of a pod is lost. Returns the
+     * links to the old address, which never responds again.
+     */
+    List<LinkProxy> vanish(ProcessServer server) {
+        List<LinkProxy> old = links((from, to) -> to.equals(server));
+        old.forEach(LinkProxy::cut);
+        links((from, to) -> from.equals(server)).forEach(LinkProxy::forget);
+        server.kill();
+        abandoned.addAll(old);
+        for (ProcessServer other : others(server)) {
+            links.remove(List.of(other, server));
+            other.renumberLinks();
+            openLinks(other);
+            other.writeHosts();
+        }
+        return old;
+    }
+
+    List<ProcessServer> others(ProcessServer server) {
+        return servers.stream().filter(other -> !other.equals(server)).toList();
+    }
+
+    /** Returns whether the cluster reports no problem. */
+    boolean isHealthy() {
+        return status().filter(status -> status.getProblemsCount() == 0).isPresent();
     }
 
     /** Returns the server that the function names in the cluster's status, as soon as it names one. */
@@ -179,7 +240,7 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
         return Objects.requireNonNull(found.get());
     }
 
-    private Optional<ClusterStatusResponse> status() {
+    Optional<ClusterStatusResponse> status() {
         try {
             return Optional.of(servers.get(0).probe().status());
         } catch (StatusRuntimeException notNow) {
@@ -219,8 +280,11 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
             if (aged) {
                 restore();
             }
-            CoverageWatch coverage =
-                    new CoverageWatch(() -> servers.stream().flatMap(ProcessServer::logLines), mustCover);
+            CoverageWatch coverage = new CoverageWatch(
+                    () -> servers.stream()
+                            .filter(server -> !corrupted.contains(server))
+                            .flatMap(ProcessServer::logLines),
+                    mustCover);
             workloads.forEach(Workload::prepare);
             long start = System.nanoTime();
             recorders.forEach(recorder -> recorder.begin(start));
@@ -274,5 +338,6 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
     public void close() {
         servers.forEach(ProcessServer::close);
         links.values().forEach(link -> link.forEach(LinkProxy::close));
+        abandoned.forEach(LinkProxy::close);
     }
 }

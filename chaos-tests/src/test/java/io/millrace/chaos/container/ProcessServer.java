@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,7 @@ public final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
     private final int kafkaPort = TestPorts.next();
     private final ServerProbe probe = new ServerProbe(endpoint(), ContainerCluster.SECRET);
     private Optional<Program> program = Optional.empty();
+    private int network = 1;
     private final List<String> variables = new ArrayList<>();
     private final List<Program> runs = new ArrayList<>();
 
@@ -125,18 +127,28 @@ public final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
     }
 
     private String linkAddress() {
-        return "127.0.1." + (index + 1);
+        return "127.0." + network + "." + (index + 1);
+    }
+
+    /** Chooses another address for the links that are opened from now on. The server finds it after {@link #writeHosts}. */
+    void renumberLinks() {
+        network++;
+    }
+
+    /** Replaces the hosts file, which the server reads whenever it looks up a name. */
+    Path writeHosts() {
+        Path next = directory.resolve(id() + ".next-hosts");
+        try {
+            Files.writeString(next, linkAddress() + " localhost\n");
+            return Files.move(next, directory.resolve(id() + ".hosts"), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Starts the process without waiting. A version ignores the environment variables that it does not know. */
     void launch(String classPath, String controllers) {
         writeSettings(controllers, Map.of());
-        Path hosts = directory.resolve(id() + ".hosts");
-        try {
-            Files.writeString(hosts, linkAddress() + " localhost\n");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "-i",
@@ -159,7 +171,9 @@ public final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
                 "-Xms256m",
-                "-Djdk.net.hosts.file=" + hosts));
+                // As in the packaged options.
+                "-Dnetworkaddress.cache.ttl=1",
+                "-Djdk.net.hosts.file=" + writeHosts()));
         command.addAll(
                 classPath.equals(ProcessCluster.THIS_VERSION)
                         ? ProductJvm.options()
@@ -181,16 +195,22 @@ public final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
                 id() + " is ready",
                 TIMEOUT,
                 HistoryCluster.POLL,
-                () -> problem().isEmpty(),
+                () -> {
+                    if (!isRunning()) {
+                        throw new AssertionError(id() + " has ended by itself: "
+                                + program.orElseThrow().logTail());
+                    }
+                    return isReady();
+                },
                 () -> problem() + "\n" + program.orElseThrow().logTail());
+    }
+
+    boolean isReady() {
+        return problem().isEmpty();
     }
 
     /** Returns why the server is not ready. */
     private Optional<String> problem() {
-        Program running = program.orElseThrow();
-        if (!running.isAlive()) {
-            throw new AssertionError(id() + " has ended by itself: " + running.logTail());
-        }
         try {
             URI page = URI.create("http://127.0.0.1:" + adminPort + "/health/ready");
             HttpURLConnection call = (HttpURLConnection) page.toURL().openConnection();
@@ -203,6 +223,21 @@ public final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
             }
         } catch (IOException notYet) {
             return Optional.of(notYet.toString());
+        }
+    }
+
+    boolean isRunning() {
+        return program.filter(Program::isAlive).isPresent();
+    }
+
+    /** Stops the process where it is while something is done. Its kernel still accepts connections. */
+    void frozen(Runnable meanwhile) {
+        String pid = Long.toString(program.orElseThrow().pid());
+        Shell.run("kill", "-STOP", pid);
+        try {
+            meanwhile.run();
+        } finally {
+            Shell.run("kill", "-CONT", pid);
         }
     }
 
