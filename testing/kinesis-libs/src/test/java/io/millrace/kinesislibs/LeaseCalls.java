@@ -66,6 +66,19 @@ final class LeaseCalls implements AutoCloseable {
         return answers;
     }
 
+    /** Returns what Terraform learns about the backups of a table, before and after it is created. */
+    List<String> backups() {
+        Supplier<Object> status = () -> dynamo.describeContinuousBackups(r -> r.tableName(TABLE))
+                .continuousBackupsDescription()
+                .pointInTimeRecoveryDescription()
+                .pointInTimeRecoveryStatus();
+        note("before", status);
+        create();
+        note("after", status);
+        dynamo.deleteTable(r -> r.tableName(TABLE));
+        return answers;
+    }
+
     private void note(String call, Supplier<Object> answer) {
         String text;
         try {
@@ -115,6 +128,12 @@ final class LeaseCalls implements AutoCloseable {
                                     + index.projection())
                             .toList();
         });
+        note(
+                "list its tags",
+                () -> dynamo.listTagsOfResource(r -> r.resourceArn(dynamo.describeTable(d -> d.tableName(TABLE))
+                                .table()
+                                .tableArn()))
+                        .tags());
         note("find it among all tables", () -> dynamo.listTables().tableNames().contains(TABLE));
     }
 
@@ -361,6 +380,35 @@ final class LeaseCalls implements AutoCloseable {
                 "get nothing",
                 () -> dynamo.getItem(r -> r.tableName(TABLE).key(Map.of(KEY, text("shard-9"))))
                         .hasItem());
+        note(
+                "get some attributes",
+                () -> sorted(dynamo.getItem(r -> r.tableName(TABLE)
+                                .key(Map.of(KEY, text("shard-2")))
+                                .projectionExpression("#k, leaseOwner, absent, absent2.inner")
+                                .expressionAttributeNames(Map.of("#k", KEY)))
+                        .item()));
+        note(
+                "scan some attributes",
+                () -> dynamo
+                        .scan(r -> r.tableName(TABLE)
+                                .projectionExpression("leaseKey,leaseOwner")
+                                .select("SPECIFIC_ATTRIBUTES"))
+                        .items()
+                        .stream()
+                        .map(item -> sorted(item).toString())
+                        .sorted()
+                        .toList());
+        note("get a part of a map", () -> {
+            Map<String, AttributeValue> key = Map.of(KEY, text("nested"));
+            dynamo.putItem(r -> r.tableName(TABLE)
+                    .item(Map.of(
+                            KEY, text("nested"), "m", AttributeValue.fromM(Map.of("a", text("1"), "b", text("2"))))));
+            Object part = sorted(dynamo.getItem(r -> r.tableName(TABLE).key(key).projectionExpression("m.a"))
+                    .item());
+            dynamo.deleteItem(r -> r.tableName(TABLE).key(key));
+            return part;
+        });
+        note("overlapping paths", () -> dynamo.scan(r -> r.tableName(TABLE).projectionExpression("m, m.a")));
         note("get by another key", () -> dynamo.getItem(r -> r.tableName(TABLE).key(Map.of("id", text("shard-9")))));
         note(
                 "leases of a worker",

@@ -22,4 +22,12 @@ class LeaseTableIT {
             assertThat(calls.run()).containsExactlyElementsOf(expected);
         }
     }
+
+    /** The reference lacks this operation. */
+    @Test
+    void aTableHasNoPointInTimeRecovery() {
+        try (LeaseCalls calls = new LeaseCalls(KinesisServers.shared().url(0))) {
+            assertThat(calls.backups()).containsExactly("before: ResourceNotFoundException", "after: DISABLED");
+        }
+    }
 }

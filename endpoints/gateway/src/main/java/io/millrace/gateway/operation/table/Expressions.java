@@ -149,6 +149,18 @@ final class Expressions {
                 : AttributeTest.newBuilder().addAllPath(path);
     }
 
+    /** The whole expression as a list of paths. */
+    List<List<String>> paths() {
+        List<List<String>> paths = new ArrayList<>();
+        do {
+            paths.add(path(next()));
+        } while (accept(","));
+        if (!tokens.isEmpty()) {
+            throw unexpected(tokens.remove());
+        }
+        return paths;
+    }
+
     /** The whole expression as changes. */
     List<AttributeChange> changes() {
         List<AttributeChange> changes = new ArrayList<>();

@@ -176,7 +176,8 @@ final class ItemOperations {
     }
 
     private CompletionStage<ObjectNode> get(Input input, RequestContext context) {
-        refuse(input, "ProjectionExpression", "AttributesToGet");
+        refuse(input, "AttributesToGet");
+        Projection projection = new Projection(input);
         ReadItemsRequest request = ReadItemsRequest.newBuilder()
                 .setTableName(TableNames.of(input, context))
                 .setKey(AttributeTrees.key(input.tree().get("Key")))
@@ -184,7 +185,7 @@ final class ItemOperations {
         return backend.call(context, TableServiceGrpc.getReadItemsMethod(), request)
                 .thenApply(found -> {
                     ObjectNode output = NamedOperation.output();
-                    found.getItemsList().forEach(item -> output.set("Item", AttributeTrees.tree(item)));
+                    found.getItemsList().forEach(item -> output.set("Item", projection.of(item)));
                     return output;
                 });
     }
@@ -215,9 +216,15 @@ final class ItemOperations {
     }
 
     private CompletionStage<ObjectNode> read(Input input, RequestContext context, ReadItemsRequest.Builder request) {
-        refuse(input, "ProjectionExpression", "AttributesToGet");
+        refuse(input, "AttributesToGet");
+        Projection projection = new Projection(input);
         String select = input.text("Select");
-        if (!List.of("", "COUNT", input.has("IndexName") ? "ALL_PROJECTED_ATTRIBUTES" : "ALL_ATTRIBUTES")
+        if (input.has(Projection.MEMBER)) {
+            if (!List.of("", "SPECIFIC_ATTRIBUTES").contains(select)) {
+                throw Failures.validation(
+                        "Select " + select + " cannot be combined with a ProjectionExpression; leave it out.");
+            }
+        } else if (!List.of("", "COUNT", input.has("IndexName") ? "ALL_PROJECTED_ATTRIBUTES" : "ALL_ATTRIBUTES")
                 .contains(select)) {
             throw Failures.validation("Select " + select + " is not supported there; use COUNT, or leave it out.");
         }
@@ -234,14 +241,15 @@ final class ItemOperations {
             }
         }
         return backend.call(context, TableServiceGrpc.getReadItemsMethod(), request.build())
-                .thenApply(page -> select.equals("COUNT") ? page(page).without("Items") : page(page));
+                .thenApply(page ->
+                        select.equals("COUNT") ? page(page, projection).without("Items") : page(page, projection));
     }
 
     /** A place to go on is the key of an item alone, in an index too. */
-    private static ObjectNode page(ReadItemsResponse page) {
+    private static ObjectNode page(ReadItemsResponse page, Projection projection) {
         ObjectNode output = NamedOperation.output();
         ArrayNode items = JsonNodeFactory.instance.arrayNode();
-        page.getItemsList().forEach(item -> items.add(AttributeTrees.tree(item)));
+        page.getItemsList().forEach(item -> items.add(projection.of(item)));
         output.set("Items", items);
         output.put("Count", items.size());
         output.put("ScannedCount", page.getScannedCount());

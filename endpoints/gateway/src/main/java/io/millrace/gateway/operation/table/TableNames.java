@@ -13,7 +13,7 @@ final class TableNames {
     private TableNames() {}
 
     static String of(Input input, RequestContext context) {
-        String name = input.text("TableName");
+        String name = input.text(input.has("ResourceArn") ? "ResourceArn" : "TableName");
         if (!name.startsWith("arn:") || !name.contains(IN_ARN)) {
             return name;
         }

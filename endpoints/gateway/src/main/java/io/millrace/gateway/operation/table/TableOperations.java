@@ -43,6 +43,8 @@ final class TableOperations {
                 new NamedOperation("DescribeTable", this::describe),
                 new NamedOperation("UpdateTimeToLive", this::updateExpiry),
                 new NamedOperation("DescribeTimeToLive", this::describeExpiry),
+                new NamedOperation("DescribeContinuousBackups", this::describeBackups),
+                new NamedOperation("ListTagsOfResource", this::listTags),
                 new NamedOperation("ListTables", this::list));
     }
 
@@ -177,6 +179,21 @@ final class TableOperations {
             }
             return output("TimeToLiveDescription", expiry);
         });
+    }
+
+    /** Terraform asks this of every table. */
+    private CompletionStage<ObjectNode> describeBackups(Input input, RequestContext context) {
+        return description(input, context).thenApply(table -> {
+            ObjectNode backups = NamedOperation.output().put("ContinuousBackupsStatus", "DISABLED");
+            backups.putObject("PointInTimeRecoveryDescription").put("PointInTimeRecoveryStatus", "DISABLED");
+            return output("ContinuousBackupsDescription", backups);
+        });
+    }
+
+    /** Tables keep no tags, but Terraform asks for them. */
+    private CompletionStage<ObjectNode> listTags(Input input, RequestContext context) {
+        return description(input, context)
+                .thenApply(table -> NamedOperation.output().set("Tags", JsonNodeFactory.instance.arrayNode()));
     }
 
     private CompletionStage<ObjectNode> list(Input input, RequestContext context) {
