@@ -120,6 +120,18 @@ public final class MillraceClientBuilder {
     }
 
     /**
+     * As {@link #tls(Path, Path, Path)}, but trusts the certificate authorities of the JDK.
+     *
+     * @param certificate the PEM file that contains the client certificate
+     * @param privateKey the PEM file that contains the private key of the client certificate
+     * @return this builder
+     */
+    public MillraceClientBuilder tls(Path certificate, Path privateKey) {
+        security = new ChannelSecurity(true, Optional.empty(), Optional.of(certificate), Optional.of(privateKey));
+        return this;
+    }
+
+    /**
      * Signs every request with an access key. The secret itself is never sent. By default, the client uses the key in
      * the environment variables {@code MILLRACE_ACCESS_KEY_ID} and {@code MILLRACE_SECRET_ACCESS_KEY} if both are set.
      *

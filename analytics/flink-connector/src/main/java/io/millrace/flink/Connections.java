@@ -16,7 +16,9 @@ public final class Connections {
         MillraceClientBuilder builder = MillraceClient.builder().endpoint(options.get(MillraceOptions.ENDPOINT));
         String authorities = options.get(MillraceOptions.TLS_CA);
         String certificate = options.get(MillraceOptions.TLS_CERT);
-        if (certificate != null) {
+        if (certificate != null && authorities == null) {
+            builder.tls(Path.of(certificate), Path.of(options.get(MillraceOptions.TLS_KEY)));
+        } else if (certificate != null) {
             builder.tls(Path.of(authorities), Path.of(certificate), Path.of(options.get(MillraceOptions.TLS_KEY)));
         } else if (authorities != null) {
             builder.tls(Path.of(authorities));
@@ -33,7 +35,6 @@ public final class Connections {
     }
 
     static void check(ReadableConfig options) {
-        requires(options, MillraceOptions.TLS_CERT, MillraceOptions.TLS_CA);
         requires(options, MillraceOptions.TLS_CERT, MillraceOptions.TLS_KEY);
         requires(options, MillraceOptions.TLS_KEY, MillraceOptions.TLS_CERT);
         requires(options, MillraceOptions.ACCESS_KEY_ID, MillraceOptions.SECRET_ACCESS_KEY);

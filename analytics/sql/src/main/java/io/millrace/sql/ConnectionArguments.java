@@ -69,7 +69,7 @@ final class ConnectionArguments {
     @Option(
             names = "--tls-cert",
             paramLabel = "FILE",
-            description = "Client certificate in PEM format. Requires --tls-ca and --tls-key.")
+            description = "Client certificate in PEM format. Requires --tls-key.")
     private @Nullable Path certificate;
 
     @Option(

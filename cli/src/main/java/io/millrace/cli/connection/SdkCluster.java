@@ -31,6 +31,7 @@ import io.millrace.proto.api.v1.StreamLayout;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,10 +68,11 @@ public final class SdkCluster implements Cluster {
     /** Nothing comes from variables, whose credentials belong to another cluster. */
     private static void apply(ClusterContext context, MillraceClientBuilder builder) {
         if (context.certificate().isPresent()) {
-            builder.tls(
-                    context.authorities().orElseThrow(),
-                    context.certificate().get(),
-                    context.key().orElseThrow());
+            Path certificate = context.certificate().get();
+            Path key = context.key().orElseThrow();
+            context.authorities()
+                    .ifPresentOrElse(
+                            trusted -> builder.tls(trusted, certificate, key), () -> builder.tls(certificate, key));
         } else if (context.tls()) {
             context.authorities().ifPresentOrElse(builder::tls, builder::tls);
         }

@@ -31,7 +31,7 @@ final class TlsOptions {
             order = 113,
             names = "--tls-cert",
             paramLabel = "FILE",
-            description = "Client certificate in PEM format. Requires --tls-ca and --tls-key.")
+            description = "Client certificate in PEM format. Requires --tls-key.")
     private @Nullable Path certificate;
 
     @Option(
@@ -58,9 +58,11 @@ final class TlsOptions {
     void secure(MillraceClientBuilder builder) {
         if (authorities != null && certificate != null && key != null) {
             builder.tls(authorities, certificate, key);
+        } else if (certificate != null && key != null) {
+            builder.tls(certificate, key);
         } else if (certificate != null || key != null) {
-            throw CommandFailure.usage("a client certificate needs --tls-cert, --tls-key and --tls-ca; add "
-                    + (certificate == null ? "--tls-cert" : key == null ? "--tls-key" : "--tls-ca"));
+            throw CommandFailure.usage("a client certificate needs --tls-cert and --tls-key; add "
+                    + (certificate == null ? "--tls-cert" : "--tls-key"));
         } else if (authorities != null) {
             builder.tls(authorities);
         } else {

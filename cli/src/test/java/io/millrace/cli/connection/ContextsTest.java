@@ -7,6 +7,8 @@ import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.common.file.ClusterContext;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,5 +108,23 @@ class ContextsTest {
         Files.writeString(contexts.resolve("prod.yaml"), "endpoint: 127.0.0.2\n" + line);
         assertThat(cli.run("group", "list", "--context", "prod")).isEqualTo(ExitCode.USAGE);
         assertThat(cli.err).contains("prod.yaml", message).doesNotContain("s3cret");
+    }
+
+    @Test
+    void aClientCertificateImpliesTlsAndNeedsNoAuthorities() throws IOException {
+        Files.writeString(contexts.resolve("own.crt"), "not PEM");
+        Files.writeString(contexts.resolve("own.key"), "not PEM");
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+                CommandLineHarness connected = CommandLineHarness.connected()) {
+            Files.writeString(
+                    contexts.resolve("prod.yaml"),
+                    "endpoint: 127.0.0.1:" + listener.getLocalPort() + "\ntls-cert: own.crt\ntls-key: own.key\n");
+            assertThat(ClusterContext.chosen(Optional.of("prod"), cli.variables, option -> false))
+                    .hasValueSatisfying(context -> assertThat(context.tls()).isTrue());
+            connected.variables.putAll(cli.variables);
+            // The client gets as far as reading the certificate.
+            assertThat(connected.run("group", "list", "--context", "prod")).isNotZero();
+            assertThat(connected.err).contains("own.").doesNotContain("tls-ca");
+        }
     }
 }

@@ -26,11 +26,7 @@ class TlsOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "--tls-cert c --tls-key k, --tls-ca",
-        "--tls-ca a --tls-cert c, --tls-key",
-        "--tls-ca a --tls-key k, --tls-cert"
-    })
+    @CsvSource({"--tls-ca a --tls-cert c, --tls-key", "--tls-ca a --tls-key k, --tls-cert"})
     void anIncompleteClientCertificateIsRejected(String given, String missing) {
         assertThatThrownBy(() -> connect(TlsOptions.resolve(parse("--tls " + given), Map.of())))
                 .hasMessageEndingWith("add " + missing);

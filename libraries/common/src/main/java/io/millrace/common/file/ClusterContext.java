@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * read it, and bring SnakeYAML. It names the files that hold secrets, and has none itself. Immutable.
  *
  * @param accessKeyId present together with {@code secretFile}
- * @param certificate present together with {@code key} and {@code authorities}
+ * @param certificate present together with {@code key}
  */
 public record ClusterContext(
         String name,

@@ -65,7 +65,6 @@ final class ContextFile {
         require(SECRET_FILE, KEY_ID);
         require(TLS_CERT, TLS_KEY);
         require(TLS_KEY, TLS_CERT);
-        require(TLS_CERT, TLS_CA);
         if (values.containsKey(KEY_ID) && values.containsKey(TOKEN_FILE)) {
             throw invalid("it has both " + KEY_ID + " and " + TOKEN_FILE + ". Remove one of them.");
         }
@@ -116,7 +115,7 @@ final class ContextFile {
     }
 
     private boolean tls() {
-        boolean implied = values.containsKey(TLS_CA);
+        boolean implied = values.containsKey(TLS_CA) || values.containsKey(TLS_CERT);
         String value = values.getOrDefault(TLS, Boolean.toString(implied));
         if (value.equalsIgnoreCase("true")) {
             return true;
@@ -125,7 +124,8 @@ final class ContextFile {
             throw invalid(TLS + " is '" + value + "'. Use true or false.");
         }
         if (implied) {
-            throw invalid(TLS + " is false, but " + TLS_CA + " is set. Remove one of them.");
+            throw invalid(TLS + " is false, but " + (values.containsKey(TLS_CA) ? TLS_CA : TLS_CERT)
+                    + " is set. Remove one of them.");
         }
         return false;
     }
