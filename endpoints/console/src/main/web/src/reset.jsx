@@ -123,7 +123,7 @@ export function LastReset({ group, reset, onDone }) {
   const [stream, place] = reset.kafkaProtocol ? ['topic', 'partition'] : ['stream', 'shard'];
   const known = (reset.changes ?? []).filter(({ endOffset }) => endOffset !== undefined);
   const save = () => {
-    const offsets = known.map(({ streamName, number = 0, oldOffset = 'none' }) => ({ [stream]: streamName, [place]: number, oldOffset }));
+    const offsets = known.map(({ streamName, number = 0, oldOffset = 'none', streamId, oldMetadata }) => ({ [stream]: streamName, [place]: number, oldOffset, streamId, oldMetadata }));
     const link = document.createElement('a');
     link.href = URL.createObjectURL(new Blob([JSON.stringify({ name: group.name, offsets }, null, 2)], { type: 'application/json' }));
     link.download = 'reset.json';
@@ -143,7 +143,7 @@ export function LastReset({ group, reset, onDone }) {
         text="The group will continue at the offsets that it had before."
         run={RESET}
         Preview={Preview}
-        request={() => ({ groupName: group.name, offsets: known.map(({ streamName, number = 0, oldOffset }) => ({ streamName, [place]: number, offset: oldOffset })) })}
+        request={() => ({ groupName: group.name, offsets: known.map(({ streamName, number = 0, oldOffset, streamId, oldMetadata }) => ({ streamName, [place]: number, offset: oldOffset, streamId, metadata: oldMetadata })) })}
         command={() => `group reset ${word(group.name)} --to-file reset.json`}
         submit="Undo the reset"
         onDone={onDone}

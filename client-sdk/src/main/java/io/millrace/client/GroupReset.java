@@ -35,6 +35,8 @@ public record GroupReset(
      *     nothing else is known.
      * @param skipped the unread records that the group will not read. In a compacted topic, it is an upper bound.
      * @param repeated the records that the group will read again, counted in the same way
+     * @param streamId tells the stream from others that had or will have its name; empty if the server is too old
+     * @param oldMetadata what a Kafka consumer had stored with the old offset, or empty
      */
     public record Change(
             String stream,
@@ -43,7 +45,32 @@ public record GroupReset(
             OptionalLong newOffset,
             OptionalLong endOffset,
             long skipped,
-            long repeated) {}
+            long repeated,
+            String streamId,
+            String oldMetadata) {
+
+        /**
+         * Creates a change without a stream ID and metadata.
+         *
+         * @param stream the name of the stream
+         * @param number the number of the partition or shard
+         * @param oldOffset the next offset to read before the reset
+         * @param newOffset the same after the reset
+         * @param endOffset the offset of the next record to be written
+         * @param skipped the unread records that the group will not read
+         * @param repeated the records that the group will read again
+         */
+        public Change(
+                String stream,
+                int number,
+                OptionalLong oldOffset,
+                OptionalLong newOffset,
+                OptionalLong endOffset,
+                long skipped,
+                long repeated) {
+            this(stream, number, oldOffset, newOffset, endOffset, skipped, repeated, "", "");
+        }
+    }
 
     /**
      * The next offset that a group reads in one partition or shard.
@@ -52,15 +79,36 @@ public record GroupReset(
      * @param isShard false for a partition of a Kafka group, and true for a shard of another group
      * @param number the number of the partition or shard
      * @param offset the offset. If it is empty, a Kafka group's offset is removed.
+     * @param streamId from {@link Change#streamId}. Unless it is empty, the offset is rejected if the stream has another ID.
+     * @param metadata what a Kafka consumer gets with the offset
      */
-    public record Offset(String stream, boolean isShard, int number, OptionalLong offset) {}
+    public record Offset(
+            String stream, boolean isShard, int number, OptionalLong offset, String streamId, String metadata) {
+
+        /**
+         * Creates an offset without metadata, for whichever stream has the name.
+         *
+         * @param stream the name of the stream
+         * @param isShard false for a partition of a Kafka group, and true for a shard of another group
+         * @param number the number of the partition or shard
+         * @param offset the offset, or empty to remove it
+         */
+        public Offset(String stream, boolean isShard, int number, OptionalLong offset) {
+            this(stream, isShard, number, offset, "", "");
+        }
+    }
 
     /** {@return the offsets with which {@link GroupAdmin#restoreOffsets} undoes this reset} */
     public List<Offset> oldOffsets() {
         return changes.stream()
                 .filter(change -> change.endOffset().isPresent())
-                .map(change ->
-                        new Offset(change.stream(), kafkaProtocol.isEmpty(), change.number(), change.oldOffset()))
+                .map(change -> new Offset(
+                        change.stream(),
+                        kafkaProtocol.isEmpty(),
+                        change.number(),
+                        change.oldOffset(),
+                        change.streamId(),
+                        change.oldMetadata()))
                 .toList();
     }
 }

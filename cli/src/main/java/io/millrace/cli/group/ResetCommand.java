@@ -181,6 +181,14 @@ final class ResetCommand implements Callable<Integer> {
             } catch (MillraceException e) {
                 throw e.code() == ErrorCode.UNSUPPORTED ? tooOld("--to-file", e) : e;
             }
+            boolean isTooOld = reset.changes().stream()
+                    .allMatch(change -> change.streamId().isEmpty());
+            if (isTooOld || chosen.stream().anyMatch(offset -> offset.streamId().isEmpty())) {
+                connection.warn(
+                        isTooOld
+                                ? "The servers are too old to restore metadata, or to notice a stream that was created again."
+                                : "The file has no stream IDs, so a stream that was created again would go unnoticed.");
+            }
             return show(
                     reset,
                     chosen.stream().map(GroupReset.Offset::stream).collect(Collectors.toCollection(TreeSet::new)),

@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.GroupReset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -22,6 +24,8 @@ final class ResetFile {
 
     private static final Pattern HEAD = Pattern.compile("(?i)(TOPIC\\s+PARTITION|STREAM\\s+SHARD)\\s+OLD OFFSET\\s.*");
     private static final Pattern SUMMARY = Pattern.compile("group '(.*)' (?:starts|would start) at .*");
+    private static final Pattern NOTE =
+            Pattern.compile("((?:ID|Old metadata) of \\S+(?: \\d+)?): (.*)", Pattern.DOTALL);
     private static final String TOTAL = "In total, ";
     private static final int COLUMNS = 7;
 
@@ -73,7 +77,9 @@ final class ResetFile {
                     entry.path(isShard ? "stream" : "topic").asText(""),
                     isShard,
                     entry.path(isShard ? "shard" : "partition").asText(""),
-                    entry.path("oldOffset").asText(""));
+                    entry.path("oldOffset").asText(""),
+                    entry.path("streamId").asText(""),
+                    entry.path("oldMetadata").asText(""));
         }
     }
 
@@ -82,6 +88,11 @@ final class ResetFile {
             throw CommandFailure.usage(
                     file + " has several tables. Keep only that of the reset that you want to undo.");
         }
+        Map<String, String> notes = new HashMap<>();
+        lines.stream()
+                .map(NOTE::matcher)
+                .filter(Matcher::matches)
+                .forEach(note -> notes.put(note.group(1), note.group(2)));
         Optional<Boolean> isShard = Optional.empty();
         for (int i = 0; i < lines.size() && !lines.get(i).startsWith(TOTAL); i++) {
             String line = lines.get(i);
@@ -96,8 +107,24 @@ final class ResetFile {
                     throw CommandFailure.usage(file + ", line " + (i + 1) + ": a row has " + COLUMNS
                             + " columns, but this has " + cells.length + ". Copy whole lines of the table.");
                 }
-                add("line " + (i + 1), cells[0], isShard.get(), cells[1], cells[2]);
+                add(
+                        "line " + (i + 1),
+                        cells[0],
+                        isShard.get(),
+                        cells[1],
+                        cells[2],
+                        notes.getOrDefault("ID of " + cells[0], ""),
+                        metadata(notes, "Old metadata of " + cells[0] + " " + cells[1]));
             }
+        }
+    }
+
+    private String metadata(Map<String, String> notes, String label) {
+        try {
+            return notes.containsKey(label) ? new ObjectMapper().readValue(notes.get(label), String.class) : "";
+        } catch (JsonProcessingException e) {
+            throw CommandFailure.usage(
+                    file + ": the line '" + label + "' does not end in one quoted string. Copy it whole.");
         }
     }
 
@@ -108,17 +135,19 @@ final class ResetFile {
         }
     }
 
-    private void add(String place, String stream, boolean isShard, String number, String offset) {
+    private void add(
+            String place, String stream, boolean isShard, String number, String offset, String id, String metadata) {
         String where = file + ", " + place + ": ";
         if (stream.isEmpty() || !number.matches("\\d{1,9}")) {
             throw CommandFailure.usage(
                     where + "it needs a topic and the number of a partition, or a stream and that of a shard.");
         }
         if (offset.equalsIgnoreCase(ResetViews.NONE)) {
-            offsets.add(new GroupReset.Offset(stream, isShard, Integer.parseInt(number), OptionalLong.empty()));
+            offsets.add(new GroupReset.Offset(
+                    stream, isShard, Integer.parseInt(number), OptionalLong.empty(), id, metadata));
         } else if (offset.matches("\\d{1,18}")) {
             offsets.add(new GroupReset.Offset(
-                    stream, isShard, Integer.parseInt(number), OptionalLong.of(Long.parseLong(offset))));
+                    stream, isShard, Integer.parseInt(number), OptionalLong.of(Long.parseLong(offset)), id, metadata));
         } else if (offset.equals(ResetViews.UNKNOWN)) {
             throw CommandFailure.usage(
                     where + "the old offset is unknown. Enter one, or remove the shard from the file.");

@@ -1,5 +1,6 @@
 package io.millrace.cli.group;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
@@ -55,6 +56,15 @@ final class ResetViews {
                                 || change.newOffset().isEmpty())) {
             lines.add("In a partition without a committed offset, all records count as unread.");
         }
+        reset.changes().stream()
+                .filter(change -> !change.streamId().isEmpty())
+                .map(change -> "ID of " + change.stream() + ": " + change.streamId())
+                .distinct()
+                .forEach(lines::add);
+        reset.changes().stream()
+                .filter(change -> !change.oldMetadata().isEmpty())
+                .forEach(change -> lines.add("Old metadata of " + change.stream() + " " + change.number() + ": "
+                        + TextNode.valueOf(change.oldMetadata())));
         return lines;
     }
 
@@ -77,6 +87,12 @@ final class ResetViews {
         String missing = change.endOffset().isPresent() ? NONE : UNKNOWN;
         json.put("oldOffset", value(change.oldOffset(), missing));
         json.put("newOffset", value(change.newOffset(), missing));
+        if (!change.streamId().isEmpty()) {
+            json.put("streamId", change.streamId());
+        }
+        if (!change.oldMetadata().isEmpty()) {
+            json.put("oldMetadata", change.oldMetadata());
+        }
         change.endOffset().ifPresent(end -> {
             json.put("endOffset", end);
             json.put("skipped", change.skipped());

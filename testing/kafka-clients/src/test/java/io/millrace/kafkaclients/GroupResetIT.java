@@ -120,6 +120,45 @@ class GroupResetIT {
     }
 
     @Test
+    void anUndoRestoresMetadataAndRejectsATopicThatWasCreatedAgain() throws Exception {
+        TopicPartition partition = new TopicPartition("reset-again", 0);
+        Runnable create = () -> {
+            cluster.client().topics().create(partition.topic(), 1, Map.of());
+            cluster.client().admin().awaitActive(partition.topic(), Duration.ofMinutes(1));
+            cluster.streams().put(partition.topic(), "key", "value");
+        };
+        create.run();
+        String metadata = " stream time: \"7\"\n";
+        admin.alterConsumerGroupOffsets("again", Map.of(partition, new OffsetAndMetadata(1, metadata)))
+                .all()
+                .get();
+        List<String> files = new ArrayList<>();
+        for (String format : List.of("table", "json")) {
+            reset("again --to earliest -o " + format);
+            files.add(cli.out);
+            undo("again", cli.out);
+            assertThat(admin.listConsumerGroupOffsets("again")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .containsEntry(partition, new OffsetAndMetadata(1, metadata));
+        }
+
+        admin.deleteTopics(List.of(partition.topic())).all().get();
+        Await.until(
+                "the name is free",
+                () -> cluster.client().topics().list().stream()
+                        .noneMatch(it -> it.name().equals(partition.topic())));
+        create.run();
+        commit("again", partition, 0);
+        for (String file : files) {
+            cli.input = file;
+            assertThat(run("again --to-file -")).isNotZero();
+            assertThat(cli.err).contains("another stream named 'reset-again'");
+        }
+        assertThat(committed("again")).isEqualTo(Map.of(0, 0L));
+    }
+
+    @Test
     void previewsAMistypedYearAndUndoesIt() throws Exception {
         commit("typo", orders(0), 4);
         commit("typo", orders(1), 9);

@@ -139,7 +139,10 @@ public final class GrpcGroupAdmin extends ServiceCalls<GroupServiceStub> impleme
         ResetGroupOffsetsRequest.Builder request =
                 ResetGroupOffsetsRequest.newBuilder().setGroupName(group).setDryRun(dryRun);
         for (GroupReset.Offset offset : offsets) {
-            GroupOffset.Builder entry = request.addOffsetsBuilder().setStreamName(offset.stream());
+            GroupOffset.Builder entry = request.addOffsetsBuilder()
+                    .setStreamName(offset.stream())
+                    .setStreamId(offset.streamId())
+                    .setMetadata(offset.metadata());
             offset.offset().ifPresent(entry::setOffset);
             if (offset.isShard()) {
                 entry.setShard(offset.number());
@@ -162,7 +165,9 @@ public final class GrpcGroupAdmin extends ServiceCalls<GroupServiceStub> impleme
                                 change.hasNewOffset() ? OptionalLong.of(change.getNewOffset()) : OptionalLong.empty(),
                                 change.hasEndOffset() ? OptionalLong.of(change.getEndOffset()) : OptionalLong.empty(),
                                 change.getSkippedRecords(),
-                                change.getRepeatedRecords()))
+                                change.getRepeatedRecords(),
+                                change.getStreamId(),
+                                change.getOldMetadata()))
                         .toList(),
                 response.getForgottenLeaseCount(),
                 List.copyOf(response.getWarningsList()));

@@ -220,6 +220,7 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
                     .exception();
         }
         ResetTargets targets = ResetTargets.of(request, kafka.isPresent());
+        targets.checkStreams(backend.image());
         long now = time.wallMillis();
         return kafka.map(group -> resetPartitions(group, targets))
                 .orElseGet(() -> resetShards(request.getGroupName(), targets, now))

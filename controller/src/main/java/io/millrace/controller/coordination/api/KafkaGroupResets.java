@@ -203,11 +203,10 @@ final class KafkaGroupResets {
             OffsetChange.Builder change = chain.change(before.get(i).passed(), after.get(i));
             before.get(i).committed().ifPresent(change::setOldOffset);
             offsets.get(i).ifPresent(change::setNewOffset);
-            plan.addChanges(change);
-            replaced += group.offsets()
-                            .containsKey(new StreamPartition(chain.stream().uid(), chain.number()))
-                    ? 1
-                    : 0;
+            KafkaOffsetState old =
+                    group.offsets().get(new StreamPartition(chain.stream().uid(), chain.number()));
+            plan.addChanges(change.setOldMetadata(old == null ? "" : old.getMetadata()));
+            replaced += old == null ? 0 : 1;
             if (targets.starts().isEmpty() && !named(i).equals(offsets.get(i))) {
                 expired.add(ResetTargets.expired(chain.stream().name()));
             }
@@ -227,6 +226,7 @@ final class KafkaGroupResets {
                     .setPartition(change.getNumber());
             if (change.hasNewOffset() || group.isShare()) {
                 commit.addOffsets(offset.setOffset(change.hasNewOffset() ? change.getNewOffset() : NO_OFFSET)
+                        .setMetadata(targets.metadata(change.getStreamName(), change.getNumber()))
                         .setLeaderEpoch(-1));
             } else if (change.hasOldOffset()) {
                 deletion.addOffsets(offset);

@@ -1,8 +1,12 @@
 package io.millrace.controller.coordination.api;
 
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.QuotedText;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.proto.api.v1.GroupOffset;
 import io.millrace.proto.api.v1.OffsetChange;
 import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
@@ -10,6 +14,7 @@ import io.millrace.proto.storage.v1.GroupStreamStart;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -20,10 +25,12 @@ import java.util.TreeMap;
  *
  * @param starts the starts, by the name of the stream
  * @param offsets the offsets, by the name of the stream and the number of the partition or shard
+ * @param entries the same offsets as they were given, by the same keys
  */
 record ResetTargets(
         SortedMap<String, GroupStreamStart> starts,
         SortedMap<String, SortedMap<Integer, OptionalLong>> offsets,
+        Table<String, Integer, GroupOffset> entries,
         boolean byTimestamp,
         boolean dryRun) {
 
@@ -40,6 +47,7 @@ record ResetTargets(
             throw invalid("A reset has either streams or offsets. Remove one of them.");
         }
         SortedMap<String, SortedMap<Integer, OptionalLong>> offsets = new TreeMap<>();
+        Table<String, Integer, GroupOffset> entries = HashBasedTable.create();
         for (GroupOffset offset : request.getOffsetsList()) {
             if (isKafka ? !offset.hasPartition() : !offset.hasShard() || !offset.hasOffset()) {
                 throw invalid("Group '" + group + "' is "
@@ -49,6 +57,7 @@ record ResetTargets(
                         + " Check that the offsets come from this group.");
             }
             int number = isKafka ? offset.getPartition() : offset.getShard();
+            entries.put(offset.getStreamName(), number, offset);
             OptionalLong value = offset.hasOffset() ? OptionalLong.of(offset.getOffset()) : OptionalLong.empty();
             if (offsets.computeIfAbsent(offset.getStreamName(), name -> new TreeMap<>())
                             .put(number, value)
@@ -57,7 +66,34 @@ record ResetTargets(
                         + "' has two offsets. Remove one of them.");
             }
         }
-        return new ResetTargets(starts, offsets, request.getByTimestamp(), request.getDryRun());
+        return new ResetTargets(starts, offsets, entries, request.getByTimestamp(), request.getDryRun());
+    }
+
+    /** A stream that is created again has other records at the same offsets, and another ID. */
+    static String id(StreamInfo stream) {
+        return Long.toUnsignedString(stream.uid());
+    }
+
+    /** Fails if offsets belong to another stream of the same name. */
+    void checkStreams(MetadataImage image) {
+        for (GroupOffset entry : entries.values()) {
+            Optional<String> present = image.stream(entry.getStreamName()).map(ResetTargets::id);
+            if (!entry.getStreamId().isEmpty()
+                    && present.isPresent()
+                    && !present.get().equals(entry.getStreamId())) {
+                throw invalid("The offsets belong to another stream named '" + entry.getStreamName() + "', with the ID "
+                        + QuotedText.shortened(entry.getStreamId(), 40) + ". The present one has the ID "
+                        + present.get()
+                        + ", because it was created again or is in another cluster. Reset the group to a time instead,"
+                        + " or remove the ID if the stream is a copy with the same offsets.");
+            }
+        }
+    }
+
+    /** Returns the metadata to store with an offset. */
+    String metadata(String stream, int partition) {
+        GroupOffset entry = entries.get(stream, partition);
+        return entry == null ? "" : entry.getMetadata();
     }
 
     /** Returns the names of all streams, in order. */

@@ -90,6 +90,7 @@ record ShardChain(StreamInfo stream, int number, List<PartitionInfo.Link> links,
     OffsetChange.Builder change(long passedBefore, Mark after) {
         return OffsetChange.newBuilder()
                 .setStreamName(stream.name())
+                .setStreamId(ResetTargets.id(stream))
                 .setNumber(number)
                 .setEndOffset(after.end())
                 .setSkippedRecords(Math.max(0, after.passed() - passedBefore))
