@@ -26,11 +26,16 @@ final class JsonReader {
     /** The only value of the text. */
     Object whole() {
         Object value = next();
-        skipSpace();
-        if (at < text.length()) {
+        if (hasNext()) {
             throw expected("the end");
         }
         return value;
+    }
+
+    /** Whether anything but white space is left. */
+    boolean hasNext() {
+        skipSpace();
+        return at < text.length();
     }
 
     /** The next value, whatever follows it. */

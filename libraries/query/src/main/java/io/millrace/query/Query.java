@@ -1,10 +1,12 @@
 package io.millrace.query;
 
 import io.millrace.common.error.QuotedText;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /** A compiled query in the language of jq 1.6. Immutable and thread-safe. */
 public final class Query {
@@ -70,6 +72,36 @@ public final class Query {
     }
 
     /**
+     * Whether the query has a result other than false and null for any of the JSON values that follow each other in a text.
+     *
+     * @throws QueryException if it has none, and some of the text is not JSON, or the query fails or exceeds a limit
+     */
+    public boolean selectsAny(String text, long nowMillis) {
+        Run run = new Run(new Budget(text.length()), nowMillis / 1000.0, legacyNumbers);
+        QueryException first = null;
+        JsonReader reader = guarded(QueryException.Kind.NOT_JSON, () -> new JsonReader(text, run.budget));
+        do {
+            // A list, because the value may be null.
+            List<Object> input = guarded(QueryException.Kind.NOT_JSON, () -> Collections.singletonList(reader.next()));
+            try {
+                if (guarded(QueryException.Kind.ERROR, () -> filter.collect(input.get(0), new Scope(run))).stream()
+                        .anyMatch(result -> result != null && !Boolean.FALSE.equals(result))) {
+                    return true;
+                }
+            } catch (QueryException e) {
+                if (e.kind() != QueryException.Kind.ERROR) {
+                    throw e;
+                }
+                first = first == null ? e : first;
+            }
+        } while (reader.hasNext());
+        if (first != null) {
+            throw first;
+        }
+        return false;
+    }
+
+    /**
      * The strings, numbers and booleans of the one object that the query gives, as texts by their names. Arguments as for {@link #results}.
      *
      * @throws QueryException also if the query gives anything else than one object
@@ -94,11 +126,16 @@ public final class Query {
 
     private <T> T run(String document, long nowMillis, BiFunction<List<Object>, Run, T> finish) {
         Run run = new Run(new Budget(document.length()), nowMillis / 1000.0, legacyNumbers);
-        QueryException.Kind failure = QueryException.Kind.NOT_JSON;
+        List<Object> input = guarded(
+                QueryException.Kind.NOT_JSON,
+                () -> Collections.singletonList(new JsonReader(document, run.budget).next()));
+        return guarded(
+                QueryException.Kind.ERROR, () -> finish.apply(filter.collect(input.get(0), new Scope(run)), run));
+    }
+
+    private static <T> T guarded(QueryException.Kind failure, Supplier<T> step) {
         try {
-            Object input = new JsonReader(document, run.budget).next();
-            failure = QueryException.Kind.ERROR;
-            return finish.apply(filter.collect(input, new Scope(run)), run);
+            return step.get();
         } catch (RaisedException e) {
             throw new QueryException(
                     failure,

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -27,6 +28,7 @@ import java.math.BigInteger;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Base64;
+import java.util.regex.Pattern;
 
 /** The JSON form that all formats share: its text, and how it represents the values that JSON has no type for. */
 public final class PlainJson {
@@ -36,6 +38,7 @@ public final class PlainJson {
 
     static final int MAX_SCALE = 300;
     private static final int MAX_QUOTED_CHARS = 60;
+    private static final Pattern NEGATIVE_ZERO = Pattern.compile("-0(\\.0+)?([eE][-+]?\\d+)?");
 
     private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
@@ -46,7 +49,7 @@ public final class PlainJson {
                     .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
                     .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
                     .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
@@ -54,9 +57,9 @@ public final class PlainJson {
 
     /** Parses one JSON value within the limits of a record. */
     public static JsonNode parse(byte[] json) throws BadRecordException {
-        try {
-            JsonNode value = MAPPER.readTree(json);
-            if (value.isMissingNode()) {
+        try (JsonParser parser = withExactNumbers(MAPPER.createParser(json))) {
+            JsonNode value = MAPPER.readTree(parser);
+            if (value == null) {
                 throw new BadRecordException("it is empty, not a JSON value");
             }
             return value;
@@ -64,6 +67,16 @@ public final class PlainJson {
             throw new BadRecordException("it is not JSON: "
                     + (e instanceof JsonProcessingException parsing ? parsing.getOriginalMessage() : e.getMessage()));
         }
+    }
+
+    /** Makes a tree keep all digits of its numbers, and also the sign of -0.0, which a decimal does not have. */
+    public static JsonParser withExactNumbers(JsonParser parser) {
+        return new JsonParserDelegate(parser) {
+            @Override
+            public NumberTypeFP getNumberTypeFP() throws IOException {
+                return NEGATIVE_ZERO.matcher(getText()).matches() ? NumberTypeFP.DOUBLE64 : NumberTypeFP.BIG_DECIMAL;
+            }
+        };
     }
 
     /** Parses a stored record. Its numbers keep their notation, as those of JSON without a schema do. */
@@ -157,7 +170,7 @@ public final class PlainJson {
         if (!isSpecial && Double.isInfinite(number)) {
             throw misfit(value, "within the range of a double");
         }
-        return number;
+        return number == 0 && value.asText().strip().startsWith("-") ? -0.0 : number;
     }
 
     static float toFloat(JsonNode value) throws BadRecordException {

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A jq expression that selects the records for which it has a result other than false and null. Immutable. */
+/** A jq expression that selects the records in which it has a result other than false and null for any JSON value. Immutable. */
 public final class JsonFilter {
 
     private static final int MAX_LENGTH = 1024;
@@ -59,8 +59,7 @@ public final class JsonFilter {
         try {
             // Windows programs begin UTF-8 with a byte order mark.
             return RecordFilter.Verdict.of(
-                    query.results(document.startsWith("\uFEFF") ? document.substring(1) : document, nowMillis).stream()
-                            .anyMatch(result -> !result.equals("false") && !result.equals("null")));
+                    query.selectsAny(document.startsWith("\uFEFF") ? document.substring(1) : document, nowMillis));
         } catch (QueryException e) {
             return RecordFilter.Verdict.skipped(
                     e.kind() == QueryException.Kind.NOT_JSON
