@@ -163,12 +163,14 @@ public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
             StartPosition start = ReadRequests.read(request.getStreamName(), request.getShardId(), request.getStart());
             ShardInfo shard = context.catalog().shard(request.getStreamName(), request.getShardId());
             StreamInfo stream = context.catalog().stream(request.getStreamName());
-            return positions
-                    .resolve(stream, shard, start, origin)
-                    .thenApply(offset -> GetShardIteratorResponse.newBuilder()
-                            .setShardIterator(context.tokens().issue(stream.uid(), shard.uid(), offset))
-                            .setSequenceNumber(shard.sequenceNumber(offset).toString())
-                            .build());
+            return positions.locate(stream, shard, start, origin).thenApply(position -> {
+                GetShardIteratorResponse.Builder response = GetShardIteratorResponse.newBuilder()
+                        .setShardIterator(context.tokens().issue(stream.uid(), shard.uid(), position.offset()))
+                        .setSequenceNumber(
+                                shard.sequenceNumber(position.offset()).toString());
+                position.end().ifPresent(response::setEnd);
+                return response.build();
+            });
         }));
     }
 

@@ -14,10 +14,13 @@ import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.MoveState;
+import io.millrace.node.shard.OpenTransaction;
+import io.millrace.proto.api.v1.EndOfWrites;
 import io.millrace.proto.api.v1.GetShardIteratorRequest;
 import io.millrace.proto.api.v1.GetShardIteratorResponse;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,6 +33,17 @@ public final class PositionResolver {
     private final ServingContext context;
     private final ClusterView view;
     private final ShardReader reader;
+
+    /**
+     * Where a reader begins.
+     *
+     * @param end known only for LATEST
+     */
+    public record Position(long offset, Optional<EndOfWrites> end) {
+        Position(long offset) {
+            this(offset, Optional.empty());
+        }
+    }
 
     public PositionResolver(ServingContext context, ShardReader reader) {
         this.reader = reader;
@@ -44,10 +58,15 @@ public final class PositionResolver {
      *     is asked for and nobody can tell it
      */
     public CompletableFuture<Long> resolve(StreamInfo stream, ShardInfo shard, StartPosition start, Origin origin) {
+        return locate(stream, shard, start, origin).thenApply(Position::offset);
+    }
+
+    /** As {@link #resolve}, with the end of the shard. */
+    public CompletableFuture<Position> locate(StreamInfo stream, ShardInfo shard, StartPosition start, Origin origin) {
         try {
             start.check(context.env().time().wallMillis());
             return switch (start.type()) {
-                case TRIM_HORIZON -> CompletableFuture.completedFuture(horizon(shard));
+                case TRIM_HORIZON -> CompletableFuture.completedFuture(new Position(horizon(shard)));
                 case LATEST, AT_TIMESTAMP -> atLeader(stream, shard, start, origin);
                 case AT_SEQUENCE_NUMBER, AFTER_SEQUENCE_NUMBER -> bySequence(stream, shard, start, origin);
             };
@@ -61,15 +80,17 @@ public final class PositionResolver {
         return local(shard).map(local -> local.offsets().first()).orElse(0L);
     }
 
-    private CompletableFuture<Long> bySequence(StreamInfo stream, ShardInfo shard, StartPosition start, Origin origin) {
+    private CompletableFuture<Position> bySequence(
+            StreamInfo stream, ShardInfo shard, StartPosition start, Origin origin) {
         long offset = offsetOf(stream, shard, start.sequenceNumber());
         boolean known = local(shard).filter(v -> offset < v.offsets().end()).isPresent();
         return known
-                ? CompletableFuture.completedFuture(afterIfAsked(start, offset))
+                ? CompletableFuture.completedFuture(new Position(afterIfAsked(start, offset)))
                 : atLeader(stream, shard, start, origin);
     }
 
-    private CompletableFuture<Long> atLeader(StreamInfo stream, ShardInfo shard, StartPosition start, Origin origin) {
+    private CompletableFuture<Position> atLeader(
+            StreamInfo stream, ShardInfo shard, StartPosition start, Origin origin) {
         Optional<GroupReplica> leading =
                 view.replica(shard.group()).filter(r -> r.log().leadership().ready());
         return leading.isPresent()
@@ -80,7 +101,7 @@ public final class PositionResolver {
     }
 
     /** Another server may lead by now, and this one not know it: then it does not know the end either. */
-    private CompletableFuture<Long> asLeader(
+    private CompletableFuture<Position> asLeader(
             GroupReplica replica,
             Optional<Tip> known,
             StreamInfo stream,
@@ -105,12 +126,14 @@ public final class PositionResolver {
         }
     }
 
-    private CompletableFuture<Long> elsewhere(StreamInfo stream, ShardInfo shard, StartPosition start, Origin origin) {
+    private CompletableFuture<Position> elsewhere(
+            StreamInfo stream, ShardInfo shard, StartPosition start, Origin origin) {
         MillraceException notLeader = Refusals.notLeader(view, shard.group());
         return origin == Origin.CLIENT && notLeader.leaderEndpoint().isPresent()
                 ? context.peers()
                         .iterator(notLeader.leaderEndpoint().get(), request(stream, shard, start))
-                        .thenApply(this::offset)
+                        .thenApply(answer -> new Position(
+                                offset(answer), answer.hasEnd() ? Optional.of(answer.getEnd()) : Optional.empty()))
                 : CompletableFuture.failedFuture(notLeader);
     }
 
@@ -121,17 +144,29 @@ public final class PositionResolver {
                 : SequenceNumber.parse(answer.getSequenceNumber()).offset();
     }
 
-    private CompletableFuture<Long> tip(GroupReplica replica, StreamInfo stream, ShardInfo shard, StartPosition start) {
+    private CompletableFuture<Position> tip(
+            GroupReplica replica, StreamInfo stream, ShardInfo shard, StartPosition start) {
         ShardView tip = replica.shard(shard.uid())
                 .orElseThrow(
                         () -> Refusals.shardNotFound(stream.name(), shard.id().toString()));
         return switch (start.type()) {
-            case TRIM_HORIZON -> CompletableFuture.completedFuture(tip.offsets().first());
-            case LATEST -> CompletableFuture.completedFuture(tip.offsets().stable());
-            case AT_TIMESTAMP -> reader.seek(replica, shard.uid(), start.timestampMillis());
+            case TRIM_HORIZON ->
+                CompletableFuture.completedFuture(new Position(tip.offsets().first()));
+            case LATEST -> CompletableFuture.completedFuture(latest(replica, shard, tip));
+            case AT_TIMESTAMP ->
+                reader.seek(replica, shard.uid(), start.timestampMillis()).thenApply(Position::new);
             case AT_SEQUENCE_NUMBER, AFTER_SEQUENCE_NUMBER ->
-                CompletableFuture.completedFuture(sequenceAtTip(tip, stream, shard, start));
+                CompletableFuture.completedFuture(new Position(sequenceAtTip(tip, stream, shard, start)));
         };
+    }
+
+    private static Position latest(GroupReplica replica, ShardInfo shard, ShardView tip) {
+        EndOfWrites.Builder end =
+                EndOfWrites.newBuilder().setOffset(tip.offsets().end());
+        replica.transactions().openIn(shard.uid()).stream()
+                .min(Comparator.comparingLong(OpenTransaction::firstOffset))
+                .ifPresent(oldest -> end.setProducerId(oldest.id().producerId()));
+        return new Position(tip.offsets().stable(), Optional.of(end.build()));
     }
 
     private static long sequenceAtTip(ShardView tip, StreamInfo stream, ShardInfo shard, StartPosition start) {
