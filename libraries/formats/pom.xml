@@ -20,6 +20,11 @@
     <!-- Only for reading schemas from a cluster. The controller parses schemas without it. -->
     <dependency>
       <groupId>io.millrace</groupId>
+      <artifactId>millrace-proto</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
       <artifactId>millrace-client-sdk</artifactId>
       <optional>true</optional>
     </dependency>

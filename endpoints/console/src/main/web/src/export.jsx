@@ -15,8 +15,8 @@ function save(parts, name) {
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }
 
-/** Exports all matches of a search, starting where the search did. `request` has those positions. */
-export function Export({ request }) {
+/** Exports all matches of a search, starting where the search did. `request` has those positions, and `held` what the search could not read. */
+export function Export({ request, held }) {
   const [{ isRunning, message, isBad }, setState] = useState({});
   const wish = useRef();
   useEffect(() => () => (wish.current = 'discard'), []);
@@ -37,7 +37,7 @@ export function Export({ request }) {
         scanned += part.lookedAt;
         skipped += part.skipped;
         size += parts.at(-1).size;
-        if (part.end === 'ALL') ending = 'The export is complete.';
+        if (part.end === 'ALL') ending = held ? `The export may be incomplete, because ${held.reason}.` : 'The export is complete.';
         else if (records >= MAX_RECORDS || size >= MAX_BYTES) ending = 'The export stopped at its size limit. Use the command line for more.';
         else if (part.end === 'BUSY') await new Promise((resolve) => setTimeout(resolve, BUSY_MILLIS));
       }

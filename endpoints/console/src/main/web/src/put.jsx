@@ -16,6 +16,7 @@ const PARTITIONERS = [
   ['', 'Like the newest records'],
   ['java', 'java (Kafka’s Java producer)'],
   ['crc32', 'crc32 (librdkafka and kcat)'],
+  ['fnv1a', 'fnv1a (Sarama)'],
   ['md5', 'md5 (Kinesis clients)'],
 ];
 

@@ -22,6 +22,7 @@ const MAX_FOLLOWED = 500;
 /** A search goes on by itself until it has found this many more records. */
 const PAGE_RECORDS = 100;
 const BUSY_MILLIS = 500;
+const WAIT_MILLIS = 1000;
 
 const ENDS = {
   ALL: 'The search is complete.',
@@ -276,6 +277,7 @@ export function Records({ stream, parameters }) {
   const [found, setFound] = useState();
   const [error, setError] = useState();
   const [isBusy, setBusy] = useState(false);
+  const [waiting, setWaiting] = useState();
   const [isLive, setLive] = useState(false);
   const turn = useRef(0);
   const [mayPut, setMayPut] = useState(false);
@@ -285,9 +287,9 @@ export function Records({ stream, parameters }) {
   const set = (name) => (event) => setForm({ ...form, [name]: event.target.value });
   const byPartition = form.start === 'offset' || form.partition !== '' || (isFixed && !form.shard);
 
-  /** Takes steps until a page is full. With what was found before, it goes on from there. */
+  /** Takes steps until a page is full. With what was found before, it goes on from there. It first waits for the `awaited` records. */
   const search = useCallback(
-    async (wanted, before) => {
+    async (wanted, before, awaited) => {
       const mine = ++turn.current;
       setBusy(true);
       // The records of an earlier search would look like the result of this one.
@@ -298,8 +300,13 @@ export function Records({ stream, parameters }) {
       try {
         do {
           if (all?.end === 'BUSY') await new Promise((resolve) => setTimeout(resolve, BUSY_MILLIS));
-          const answer = await post('search', { ...asRequest(stream, wanted), positions: all?.positions });
+          const answer = await post('search', { ...asRequest(stream, wanted), positions: all?.positions, awaited });
           if (mine !== turn.current) return;
+          setWaiting(answer.end === 'WAITING' && answer.held);
+          if (answer.end === 'WAITING') {
+            await new Promise((resolve) => setTimeout(resolve, WAIT_MILLIS));
+            continue;
+          }
           setMayPut(answer.may.put);
           setFixed(answer.fixed);
           if (answer.subjects) setSubjects(answer.subjects);
@@ -311,12 +318,14 @@ export function Records({ stream, parameters }) {
             reachedMillis: answer.reachedMillis || all?.reachedMillis,
             skipped: (all?.skipped ?? 0) + answer.skipped,
             skipReason: all?.skipReason || answer.skipReason,
+            held: all?.held ?? answer.held,
             began: all?.began ?? answer.began,
             turn: all?.turn ?? mine,
             wanted,
           };
           setFound(all);
-        } while (all.end !== 'ALL' && all.records.length < enough);
+        } while (mine === turn.current && (!all || (all.end !== 'ALL' && all.records.length < enough)));
+        if (mine !== turn.current) return;
       } catch (refusal) {
         if (mine !== turn.current) return;
         setError(refusal);
@@ -479,6 +488,7 @@ export function Records({ stream, parameters }) {
       {written && (
         <p class="notice" role="status">
           The record was written to {written.offset ? `partition ${written.partition} at offset ${written.offset}` : `shard ${written.shard}`}.
+          {written.otherPartitions?.length > 0 && ` It was also written to these partitions, to reach the older values of its key: ${written.otherPartitions.join(', ')}.`}
         </p>
       )}
       {found?.skipped > 0 && (
@@ -486,7 +496,13 @@ export function Records({ stream, parameters }) {
           The filter skipped {plural(found.skipped, 'record')}. The first was skipped because {found.skipReason}.
         </p>
       )}
-      {found?.began && !isLive && <Export key={found.turn} request={{ ...asRequest(stream, found.wanted), positions: found.began }} />}
+      {found?.held && !isLive && (
+        <p class="notice warn">
+          The result may be incomplete, because {found.held.reason}.{' '}
+          <button onClick={() => search(found.wanted, undefined, found.held.ends)}>Wait and search again</button>
+        </p>
+      )}
+      {found?.began && !isLive && <Export key={found.turn} held={found.held} request={{ ...asRequest(stream, found.wanted), positions: found.began }} />}
       {found?.records.length > 0 && <Rows stream={stream} records={found.records} withOffsets={isFixed || Boolean(found.wanted?.partition)} />}
       {found && !found.records.length && (
         <Empty>{isLive ? 'Waiting for the next record …' : found.end === 'ALL' ? 'No record matches.' : 'Nothing found so far.'}</Empty>
@@ -498,11 +514,11 @@ export function Records({ stream, parameters }) {
           <>
             {isBusy ? 'Searching: so far' : 'Searched'} {plural(found.lookedAt, 'record')} ({bytes(found.bytes)})
             {found.reachedMillis > 0 && `, up to ${timeOfRecord(found.reachedMillis)}`}.{' '}
-            {!isBusy && (found.end === 'ALL' && found.skipped > 0 ? 'The search has ended, but it skipped records.' : ENDS[found.end])}{' '}
+            {!isBusy && (found.end === 'ALL' && found.skipped > 0 ? 'The search has ended, but it skipped records.' : found.end === 'ALL' && found.held ? 'The search stopped at an open transaction.' : ENDS[found.end])}{' '}
             {!isBusy && found.end !== 'ALL' && <button onClick={() => search(found.wanted, found)}>Continue</button>}
           </>
         )}
-        {isBusy && !found && 'Searching … '}
+        {isBusy && !found && (waiting ? `Waiting, because ${waiting.reason} … ` : 'Searching … ')}
         {isBusy && <button onClick={stop}>Stop</button>}
       </div>
       <p class="same">

@@ -41,13 +41,18 @@ public final class CommandLineHarness implements AutoCloseable {
 
     /** The same, with an action that runs before a command opens a reader. */
     public static CommandLineHarness connectedWithHook(Runnable beforeReader) {
+        return connectedWithHook("reader", beforeReader);
+    }
+
+    /** The same before each call of another method of {@link Cluster}. */
+    public static CommandLineHarness connectedWithHook(String name, Runnable hook) {
         CommandLineHarness harness = new CommandLineHarness();
         harness.connector = options -> {
             Cluster real = SdkCluster.connect(options);
             return (Cluster) Proxy.newProxyInstance(
                     Cluster.class.getClassLoader(), new Class<?>[] {Cluster.class}, (proxy, method, arguments) -> {
-                        if (method.getName().equals("reader")) {
-                            beforeReader.run();
+                        if (method.getName().equals(name)) {
+                            hook.run();
                         }
                         return method.invoke(real, arguments);
                     });

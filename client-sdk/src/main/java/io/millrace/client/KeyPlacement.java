@@ -1,13 +1,17 @@
 package io.millrace.client;
 
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.record.BinaryKeys;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,6 +26,9 @@ import java.util.zip.CRC32;
  * }</pre>
  */
 public final class KeyPlacement {
+
+    /** Kafka's producer learns of new partitions this often by default. */
+    private static final long MAX_AGE_NANOS = Duration.ofMinutes(5).toNanos();
 
     private final List<HashKeyRange> partitions;
 
@@ -61,6 +68,36 @@ public final class KeyPlacement {
         return new KeyPlacement(partitions);
     }
 
+    /**
+     * Follows added partitions, for a writer that runs for long.
+     *
+     * @param first the present placement
+     * @param renewal creates a new placement; it is called when the last attempt is five minutes old
+     * @param time the clock
+     * @param failures gets the failure of a renewal, after which the previous placement stays in use
+     * @return a supplier of the current placement, which is not thread-safe
+     */
+    public static Supplier<KeyPlacement> renewed(
+            KeyPlacement first, Supplier<KeyPlacement> renewal, TimeSource time, Consumer<MillraceException> failures) {
+        return new Supplier<>() {
+            private KeyPlacement current = first;
+            private long renewedNanos = time.monotonicNanos();
+
+            @Override
+            public KeyPlacement get() {
+                if (time.monotonicNanos() - renewedNanos > MAX_AGE_NANOS) {
+                    renewedNanos = time.monotonicNanos();
+                    try {
+                        current = renewal.get();
+                    } catch (MillraceException e) {
+                        failures.accept(e);
+                    }
+                }
+                return current;
+            }
+        };
+    }
+
     /** {@return the number of partitions} */
     public int partitionCount() {
         return partitions.size();
@@ -81,14 +118,29 @@ public final class KeyPlacement {
                 crc.update(key);
                 yield (int) (crc.getValue() % partitions.size());
             }
-            case MD5 -> {
-                HashKey hash = md5(key);
-                yield IntStream.range(0, partitions.size())
-                        .filter(number -> partitions.get(number).contains(hash))
-                        .findFirst()
-                        .orElse(0);
+            case FNV1A -> {
+                int hash = 0x811c9dc5;
+                for (byte next : key) {
+                    hash = (hash ^ Byte.toUnsignedInt(next)) * 0x01000193;
+                }
+                // Sarama takes the remainder of the signed hash, and only then drops the sign.
+                yield Math.abs(hash % partitions.size());
             }
+            case MD5 -> partition(md5(key));
         };
+    }
+
+    /**
+     * Returns the partition that has a hash key.
+     *
+     * @param hash the hash key
+     * @return the number of the partition, from 0
+     */
+    public int partition(HashKey hash) {
+        return IntStream.range(0, partitions.size())
+                .filter(number -> partitions.get(number).contains(hash))
+                .findFirst()
+                .orElse(0);
     }
 
     /**

@@ -7,5 +7,7 @@ public enum Partitioner {
     /** CRC-32, the default of librdkafka, and so of kcat and Confluent's clients for other languages. */
     CRC32,
     /** The MD5 hash of the partition key, which Kinesis clients and {@link Producer#send(NewRecord)} use. */
-    MD5
+    MD5,
+    /** FNV-1a of 32 bits, the default of Sarama, and the hash of kafka-go's {@code Hash} balancer. */
+    FNV1A
 }

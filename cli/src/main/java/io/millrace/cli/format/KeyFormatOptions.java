@@ -1,7 +1,6 @@
 package io.millrace.cli.format;
 
 import io.millrace.cli.terminal.CommandFailure;
-import io.millrace.common.error.QuotedText;
 import io.millrace.formats.key.KeyNotation;
 import io.millrace.formats.key.TopicKeys;
 import io.millrace.formats.record.RecordDecoder;
@@ -36,12 +35,5 @@ public final class KeyFormatOptions {
 
     public TopicKeys keys(String stream, RecordDecoder decoder, Registry registry) {
         return new TopicKeys(decoder, registry, subject.orElse(TopicKeys.subjectOf(stream)));
-    }
-
-    /** Returns a clause that names the option for a stream whose keys are like the example, and not in the chosen notation. */
-    public static String advice(String stream, Optional<KeyNotation> chosen, TopicKeys.Printed example) {
-        return "'" + stream + "' has keys such as " + QuotedText.shortened(example.text(), 100) + ", which are not "
-                + chosen.orElse(KeyNotation.TEXT).label() + "; use --key-format "
-                + example.notation().label() + (chosen.isEmpty() ? ", or --key-format text if you mean text" : "");
     }
 }

@@ -4,17 +4,15 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.client.DeadLetter;
 import io.millrace.client.ReadRecord;
 import io.millrace.common.error.MillraceException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
  * A dead letter of the Millrace SDK, shown as the record that it holds. Pure.
  *
  * @param record the original's key, value and headers, at the position of the letter
+ * @param stored the letter
  */
-record DeadLetterView(ReadRecord record, DeadLetter letter) {
-
-    private static final String START = "{\"version\":1,\"application\":";
+record DeadLetterView(ReadRecord record, ReadRecord stored) {
 
     /** Returns empty if the record is not a dead letter. */
     static Optional<DeadLetterView> of(ReadRecord stored) {
@@ -30,20 +28,23 @@ record DeadLetterView(ReadRecord record, DeadLetter letter) {
                             original.data(),
                             stored.arrivalMillis(),
                             original.details()),
-                    DeadLetter.parse(stored.data())));
+                    stored));
         } catch (IllegalArgumentException | MillraceException other) {
             return Optional.empty();
         }
     }
 
-    /** Returns whether data is the envelope of a dead letter. Other data is rejected by its first bytes. */
-    static boolean isEnvelope(byte[] data) {
-        String start = new String(data, 0, Math.min(data.length, START.length()), StandardCharsets.UTF_8);
+    /** Only output in JSON shows the letter, so it is parsed on demand. */
+    Optional<DeadLetter> letter() {
+        return parse(stored.data());
+    }
+
+    /** Returns empty if data is not the envelope of a dead letter. */
+    static Optional<DeadLetter> parse(byte[] data) {
         try {
-            return start.equals(START)
-                    && !DeadLetter.parse(data).sequenceNumber().isEmpty();
+            return Optional.of(DeadLetter.parse(data));
         } catch (IllegalArgumentException other) {
-            return false;
+            return Optional.empty();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.cli.record;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.input.Start;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
@@ -13,12 +14,14 @@ import io.millrace.client.ReadRecord;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StartPosition;
 import io.millrace.client.StreamReader;
+import io.millrace.formats.search.HeldBack;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -94,6 +97,21 @@ public final class GetCommand implements Callable<Integer> {
             description = "Stop after N records have been printed.")
     private long limit = Long.MAX_VALUE;
 
+    @Option(
+            names = "--wait",
+            description =
+                    "First wait for the open transactions that hold back records. Without this option, the command "
+                            + "stops at them, and warns.")
+    private boolean wait;
+
+    @Option(
+            names = "--wait-timeout",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            defaultValue = "15m",
+            description = "Maximum time for --wait (default: ${DEFAULT-VALUE}).")
+    private Duration waitTimeout = Duration.ZERO;
+
     @Mixin
     private final ShowOptions show = new ShowOptions();
 
@@ -116,7 +134,29 @@ public final class GetCommand implements Callable<Integer> {
                 Instant.ofEpochMilli(connection.context().environment().time().wallMillis());
         StartPosition position = start == null ? StartPosition.trimHorizon() : start.from(now);
         long untilMillis = untilMillis(position, now);
-        return connection.runOn(stream, cluster -> read(cluster, readers(cluster, position), untilMillis));
+        return connection.runOn(stream, cluster -> {
+            OpenTransactions transactions = new OpenTransactions(connection, cluster, stream);
+            Predicate<String> isRead = shards(cluster, position);
+            if (wait) {
+                transactions.await(isRead, waitTimeout);
+            }
+            HeldBack held = wait ? HeldBack.NONE : transactions.find(isRead);
+            held = read(cluster, readers(cluster, position, offset), untilMillis, held);
+            if (!held.isEmpty()) {
+                connection.warn("The result may be incomplete, because " + transactions.describe(held)
+                        + ". Add --wait to wait for them.");
+            }
+            return ExitCode.OK;
+        });
+    }
+
+    private Predicate<String> shards(Cluster cluster, StartPosition position) {
+        return isReadBy(readers(cluster, readsPartition() ? StartPosition.trimHorizon() : position, null));
+    }
+
+    private static Predicate<String> isReadBy(List<ReaderOptions> readers) {
+        return id ->
+                readers.stream().anyMatch(reader -> reader.shardId().orElse(id).equals(id));
     }
 
     private long untilMillis(StartPosition from, Instant now) {
@@ -134,11 +174,12 @@ public final class GetCommand implements Callable<Integer> {
         return end.timestampMillis();
     }
 
-    private int read(Cluster cluster, List<ReaderOptions> readers, long untilMillis) throws IOException {
+    /** Returns the held records that would have been read too. */
+    private HeldBack read(Cluster cluster, List<ReaderOptions> readers, long untilMillis, HeldBack held)
+            throws IOException {
         KafkaPositions positions = new KafkaPositions(cluster, stream);
         ShowOptions.View view = show.open(connection, cluster, stream, positions, readsPartition());
-        Set<Integer> partitions = positions.partitions(id ->
-                readers.stream().anyMatch(reader -> reader.shardId().orElse(id).equals(id)));
+        Set<Integer> partitions = positions.partitions(isReadBy(readers));
         ReadEnds ends = new ReadEnds(cluster, stream, positions, partitions, untilMillis);
         long printed = 0;
         long trimmed = 0;
@@ -167,15 +208,18 @@ public final class GetCommand implements Callable<Integer> {
         if (trimmed > 0) {
             connection.remark(Human.count(trimmed, "record") + " had expired before they were read.");
         }
-        return ExitCode.OK;
+        return printed == limit || !view.printer().isRead()
+                ? HeldBack.NONE
+                : new HeldBack(held.shards().stream()
+                        .filter(range -> !ends.hasReachedTime(range.shardId()))
+                        .toList());
     }
 
     private boolean readsPartition() {
         return partition != null || offset != null;
     }
 
-    private List<ReaderOptions> readers(Cluster cluster, StartPosition position) {
-        Long at = offset;
+    private List<ReaderOptions> readers(Cluster cluster, StartPosition position, @Nullable Long at) {
         if (at != null) {
             return new PartitionChoice(cluster, stream, partition).fromOffset(at, connection::remark);
         }
@@ -193,9 +237,7 @@ public final class GetCommand implements Callable<Integer> {
                     reader.skipRest(record.shardId());
                     break;
                 }
-                if (printed < wanted && view.matches(record)) {
-                    progress.clear();
-                    view.print(record);
+                if (printed < wanted && view.printIfMatching(record, progress::clear)) {
                     printed++;
                 }
             }

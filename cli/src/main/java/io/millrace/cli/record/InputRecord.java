@@ -1,6 +1,7 @@
 package io.millrace.cli.record;
 
 import io.millrace.client.Header;
+import io.millrace.common.hash.HashKey;
 import io.millrace.formats.key.KeyNotation;
 import java.util.List;
 import java.util.Optional;
@@ -12,10 +13,19 @@ import org.jspecify.annotations.Nullable;
  * A record as the input of {@code put} gives it.
  *
  * @param value null for a null value
- * @param sourcePartition the partition from which it was read, or -1
  */
 @SuppressWarnings("ArrayRecordComponent") // Records are never compared.
-record InputRecord(Key key, byte @Nullable [] value, Encoding encoding, List<Header> headers, int sourcePartition) {
+record InputRecord(Key key, byte @Nullable [] value, Encoding encoding, List<Header> headers, Origin origin) {
+
+    /**
+     * Where the record was read.
+     *
+     * @param partition -1 if it is unknown
+     * @param hashKey the explicit one
+     */
+    record Origin(int partition, Optional<HashKey> hashKey) {
+        static final Origin NONE = new Origin(-1, Optional.empty());
+    }
 
     InputRecord plus(List<Header> more) {
         return more.isEmpty()
@@ -25,7 +35,18 @@ record InputRecord(Key key, byte @Nullable [] value, Encoding encoding, List<Hea
                         value,
                         encoding,
                         Stream.concat(headers.stream(), more.stream()).toList(),
-                        sourcePartition);
+                        origin);
+    }
+
+    InputRecord without(List<String> headerPrefixes) {
+        return new InputRecord(
+                key,
+                value,
+                encoding,
+                headers.stream()
+                        .filter(header -> headerPrefixes.stream().noneMatch(header.name()::startsWith))
+                        .toList(),
+                origin);
     }
 
     /** What --schema does with a value. */

@@ -1,6 +1,7 @@
 package io.millrace.cli.record;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -11,8 +12,10 @@ import io.millrace.cli.input.BadRecordException;
 import io.millrace.cli.record.InputRecord.Encoding;
 import io.millrace.client.Header;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.hash.HashKey;
 import io.millrace.common.record.Utf8;
 import io.millrace.formats.key.KeyNotation;
+import io.millrace.formats.record.PlainJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,10 +34,11 @@ final class JsonRecords {
     static final String DATA_FORMAT = "dataFormat";
     static final String DECODED = "schema";
     static final String KEY_FORMAT = "keyFormat";
+    static final String HASH_KEY = "explicitHashKey";
     static final String KEY_SCHEMA_ID = "keySchemaId";
 
     private static final List<String> CONTENTS =
-            List.of("key", "keyBase64", "partitionKey", KEY_FORMAT, "data", "dataBase64", "headers");
+            List.of("key", "keyBase64", "partitionKey", KEY_FORMAT, "data", "dataBase64", "headers", HASH_KEY);
     private static final String DEAD_LETTER_HEADERS = "__dlq.errors.";
     /** A record of the largest size may have six characters for each byte. */
     private static final int MAX_STRING_LENGTH = 64 << 20;
@@ -44,7 +48,7 @@ final class JsonRecords {
                             .maxStringLength(MAX_STRING_LENGTH)
                             .build())
                     .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
@@ -84,11 +88,20 @@ final class JsonRecords {
                     "has no key and no data, like a dead letter without a copy of its record",
                     "read the record at the offset that the letter's headers name");
         }
-        int partition = json.path("partition").asInt(-1);
+        InputRecord.Origin origin =
+                new InputRecord.Origin(json.path("partition").asInt(-1), hashKey(json));
         if (value != null && json.path("decompressed").asBoolean()) {
-            return new InputRecord(key, gzip(value), Encoding.NONE, headers, partition);
+            return new InputRecord(key, gzip(value), Encoding.NONE, headers, origin);
         }
-        return new InputRecord(key, value, encoding(json, value), headers, partition);
+        return new InputRecord(key, value, encoding(json, value), headers, origin);
+    }
+
+    private static Optional<HashKey> hashKey(JsonNode json) {
+        try {
+            return json.hasNonNull(HASH_KEY) ? Optional.of(HashKey.parse(text(json.path(HASH_KEY)))) : Optional.empty();
+        } catch (MillraceException | IllegalArgumentException e) {
+            throw new BadRecordException("has a wrong " + HASH_KEY + ": " + e.getMessage());
+        }
     }
 
     private static void checkSpelling(String member) {
@@ -100,9 +113,9 @@ final class JsonRecords {
     }
 
     private static JsonNode object(byte[] line) {
-        try {
-            JsonNode json = JSON.readTree(line);
-            if (!json.isObject()) {
+        try (JsonParser parser = PlainJson.withExactNumbers(JSON.createParser(line))) {
+            JsonNode json = JSON.readTree(parser);
+            if (json == null || !json.isObject()) {
                 throw new BadRecordException("is not a JSON object");
             }
             return json;

@@ -39,12 +39,6 @@ final class PartitionChoice {
         partition = partitions.get(wanted);
     }
 
-    PartitionChoice(Cluster cluster, String stream, TopicDescription.Partition partition) {
-        this.cluster = cluster;
-        this.stream = stream;
-        this.partition = partition;
-    }
-
     List<ReaderOptions> from(StartPosition start) {
         if (start.sequenceNumber() != null) {
             throw CommandFailure.usage("A sequence number belongs to one shard. Use --shard in place of --partition.");
@@ -70,7 +64,7 @@ final class PartitionChoice {
         return between(Math.max(range.first(), offset < 0 ? range.end() + offset : offset), range.end());
     }
 
-    List<ReaderOptions> between(long from, long partitionEnd) {
+    private List<ReaderOptions> between(long from, long partitionEnd) {
         List<ReaderOptions> readers = new ArrayList<>();
         List<TopicDescription.Shard> shards = partition.shards();
         for (int i = 0; i < shards.size(); i++) {

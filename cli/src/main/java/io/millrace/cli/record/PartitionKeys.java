@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes the partition key from a line. */
 @FunctionalInterface
-interface PartitionKeys {
+public interface PartitionKeys {
 
     /** What tables have between their fields where it is not commas. */
     List<String> OTHER_SEPARATORS = List.of(";", "\t", "|");

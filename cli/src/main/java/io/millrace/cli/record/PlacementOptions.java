@@ -16,7 +16,13 @@ final class PlacementOptions {
     @Option(
             names = "--partitioner",
             paramLabel = "NAME",
-            description = "How keys choose their partition: java (Kafka's Java producer), crc32 (librdkafka and kcat) "
-                    + "or md5 (Kinesis clients). The default is the one that explains the topic's newest records.")
+            description =
+                    "How keys choose their partition: java (Kafka's Java producer), crc32 (librdkafka and kcat), "
+                            + "fnv1a (Sarama) or md5 (Kinesis clients). The default is the one that explains the topic's newest records.")
     @Nullable Partitioner partitioner;
+
+    @Option(
+            names = "--keep-partitions",
+            description = "With --input json, write each record to the partition that its line names.")
+    boolean keepsPartitions;
 }

@@ -53,7 +53,8 @@ import picocli.CommandLine.Parameters;
             "",
             "In a Kafka topic, a key goes to the partition that the topic's producers would choose. To overwrite or "
                     + "delete a key, give it as get prints it, with the same --key-format. Replayed records get new "
-                    + "timestamps, and their keys choose their partitions again.",
+                    + "timestamps, and their keys choose their partitions again, unless you add --keep-partitions. A tombstone goes to "
+                    + "every partition in which its key has a value, so the topic is read first.",
             "",
             "Examples:",
             "  millrace put orders '{\"id\":7}' --key customer-7",
@@ -73,6 +74,8 @@ public final class PutCommand implements Callable<Integer> {
     private static final long BUFFER_BYTES = 2L * 1024 * 1024;
 
     private static final Duration DELIVERY = Duration.ofMinutes(2);
+
+    private static final String SPRING_ATTEMPTS = "retry_topic-attempts";
 
     private enum Input {
         TEXT,
@@ -145,6 +148,13 @@ public final class PutCommand implements Callable<Integer> {
     @Mixin
     private final HeaderOptions headers = new HeaderOptions();
 
+    @Option(
+            names = "--drop-header",
+            paramLabel = "PREFIX",
+            split = ",",
+            description = "With --input json, leave out the headers whose names begin like this. Can be repeated.")
+    private List<String> droppedHeaders = List.of();
+
     @Mixin
     private final WriteOptions schema = new WriteOptions();
 
@@ -153,6 +163,7 @@ public final class PutCommand implements Callable<Integer> {
     private List<Header> addedHeaders = List.of();
     private @Nullable TextRecords textRecords;
     private boolean hasWarnedOfEnvelopes;
+    private boolean hasWarnedOfAttempts;
 
     PutCommand(CommandContext context) {
         connection = new ConnectionOptions(context);
@@ -189,6 +200,9 @@ public final class PutCommand implements Callable<Integer> {
                 throw CommandFailure.usage("With --input json, each line has its own key and data. Omit the options"
                         + " --key, --key-field, --key-regex, --delimiter and --null.");
             }
+        } else if (!droppedHeaders.isEmpty() || (placement != null && placement.keepsPartitions)) {
+            throw CommandFailure.usage(
+                    "--drop-header and --keep-partitions belong to --input json; add that option too.");
         } else if (key == null && keyFormat.notation().isPresent()) {
             throw CommandFailure.usage("--key-format needs a key; add --key, --key-field or --key-regex.");
         } else if (keyVersion != null && !hasSchemaKeys()) {
@@ -235,12 +249,20 @@ public final class PutCommand implements Callable<Integer> {
             throw new BadRecordException(wrongFormat.get());
         }
         try {
-            InputRecord record = JsonRecords.parse(line);
+            InputRecord record = JsonRecords.parse(line).without(droppedHeaders);
             byte[] value = record.value();
-            if (!hasWarnedOfEnvelopes && value != null && DeadLetterView.isEnvelope(value)) {
+            if (!hasWarnedOfEnvelopes
+                    && value != null
+                    && DeadLetterView.parse(value).isPresent()) {
                 hasWarnedOfEnvelopes = true;
                 connection.remark("Warning: " + name + " is a dead letter, and is written with its envelope. To replay "
                         + "the original records, read them with `millrace get --unwrap`.");
+            }
+            if (!hasWarnedOfAttempts
+                    && record.headers().stream().anyMatch(it -> it.name().equals(SPRING_ATTEMPTS))) {
+                hasWarnedOfAttempts = true;
+                connection.warn(name + " has the header " + SPRING_ATTEMPTS + ", so Spring Kafka will not retry it. To"
+                        + " give records new attempts, add --drop-header retry_topic-.");
             }
             upload.send(name, record.plus(addedHeaders));
         } catch (BadRecordException e) {

@@ -4,6 +4,7 @@ import io.millrace.cli.connection.Cluster;
 import io.millrace.client.PartitionOffsets;
 import io.millrace.client.ReadRecord;
 import io.millrace.common.error.MillraceException;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,7 @@ final class ReadEnds {
 
     private final Optional<Map<Integer, PartitionOffsets>> ends;
     private final long untilMillis;
+    private final Set<String> reachedTime = new HashSet<>();
 
     /**
      * Asks for the present ends.
@@ -49,6 +51,7 @@ final class ReadEnds {
     /** Returns whether a record, and so every later one of its shard, is left out. */
     boolean isPast(ReadRecord record) {
         if (record.arrivalMillis() >= untilMillis) {
+            reachedTime.add(record.shardId());
             return true;
         }
         KafkaPositions.Position position = ends.isEmpty() || !knownShards.contains(record.shardId())
@@ -59,5 +62,10 @@ final class ReadEnds {
         }
         PartitionOffsets range = ends.orElseThrow().get(position.partition());
         return range != null && position.offset() >= range.end();
+    }
+
+    /** Returns whether a shard was read up to the time. */
+    boolean hasReachedTime(String shardId) {
+        return reachedTime.contains(shardId);
     }
 }

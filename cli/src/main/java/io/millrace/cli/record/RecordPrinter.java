@@ -54,12 +54,12 @@ final class RecordPrinter {
     }
 
     /** Writes one record, which may have been taken out of a dead letter. */
-    void print(ReadRecord record, Optional<DeadLetter> letter) {
+    void print(ReadRecord record, Optional<DeadLetterView> unwrapped) {
         switch (format) {
             case TABLE -> row(record);
             case JSON -> {
                 Map<String, Object> json = json(record);
-                letter.ifPresent(origin -> json.put("deadLetter", json(origin)));
+                unwrapped.flatMap(DeadLetterView::letter).ifPresent(origin -> json.put("deadLetter", json(origin)));
                 out.println(Json.line(json));
             }
             case RAW -> {
@@ -131,6 +131,8 @@ final class RecordPrinter {
             json.put("offset", position.offset());
         });
         json.put("partitionKey", record.partitionKey());
+        Optional.ofNullable(record.explicitHashKey())
+                .ifPresent(hash -> json.put(JsonRecords.HASH_KEY, hash.toString()));
         json.put("arrival", Instant.ofEpochMilli(record.arrivalMillis()).toString());
         Optional<byte[]> decoded = contents.decodedValue(record);
         put(json, "data", decoded.orElse(record.value()));

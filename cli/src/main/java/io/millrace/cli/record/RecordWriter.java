@@ -1,6 +1,5 @@
 package io.millrace.cli.record;
 
-import io.millrace.cli.format.KeyFormatOptions;
 import io.millrace.cli.input.BadRecordException;
 import io.millrace.cli.record.InputRecord.Encoding;
 import io.millrace.client.Header;
@@ -12,7 +11,6 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.TextFile;
 import io.millrace.common.hash.HashKey;
 import io.millrace.formats.key.KeyNotation;
-import io.millrace.formats.key.KeySample;
 import io.millrace.formats.key.TopicKeys;
 import io.millrace.formats.record.RecordDecoder;
 import io.millrace.formats.record.RecordEncoder;
@@ -28,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class RecordWriter {
 
     private static final int MAX_PARTITION_KEY_LENGTH = 256;
-    private static final KeySample NO_SAMPLE = new KeySample(List.of());
 
     /**
      * How typed keys become bytes.
@@ -75,23 +72,41 @@ final class RecordWriter {
         boolean isRandom = record.key() instanceof InputRecord.Random;
         if (key == null || key.length == 0) {
             if (placer.isTopic()) {
-                return withoutKey(key, value, headers, record.sourcePartition());
+                return withoutKey(key, value, headers, record);
             }
             placer.remarkOnce("Records without a key get a random one, because '" + stream + "' is not a Kafka topic.");
             key = PartitionKeys.randomKey(random).getBytes(StandardCharsets.UTF_8);
             isRandom = true;
         }
-        Optional<HashKey> partition = placer.place(key, value == null, isRandom);
         int bytes = key.length + (value == null ? 0 : value.length);
-        if (partition.isPresent()) {
-            return new Sent(bytes, producer.sendTo(partition.get(), key, value, headers));
-        }
         String text = new String(key, StandardCharsets.UTF_8);
-        // Such a record needs no feature level.
-        if (value != null && headers.isEmpty() && TextFile.isUtf8(key) && text.length() <= MAX_PARTITION_KEY_LENGTH) {
-            return new Sent(bytes, producer.send(text, value));
+        // Such a record needs no feature level, and only such a record can have an explicit hash key.
+        boolean isPlain =
+                value != null && headers.isEmpty() && TextFile.isUtf8(key) && text.length() <= MAX_PARTITION_KEY_LENGTH;
+        Optional<HashKey> explicit = placer.explicitHashKey(record);
+        if (explicit.isPresent() && isPlain && value != null) {
+            return new Sent(bytes, producer.send(text, explicit.get(), value));
         }
-        return new Sent(bytes, producer.send(newRecord(key, value, headers)));
+        if (explicit.isPresent() && !placer.isTopic()) {
+            throw new BadRecordException(
+                    "has an explicit hash key, which a record with headers, a binary key or a null value cannot have",
+                    "add --partitioner md5 to place it by its key");
+        }
+        Optional<HashKey> given = explicit.or(() -> placer.chosenPartition(record));
+        List<HashKey> partitions =
+                given.isPresent() ? List.of(given.get()) : placer.place(key, value == null, isRandom);
+        if (partitions.isEmpty()) {
+            return new Sent(
+                    bytes,
+                    isPlain && value != null
+                            ? producer.send(text, value)
+                            : producer.send(newRecord(key, value, headers)));
+        }
+        CompletableFuture<PutResult> result = producer.sendTo(partitions.get(0), key, value, headers);
+        for (HashKey other : partitions.subList(1, partitions.size())) {
+            result = result.thenCombine(producer.sendTo(other, key, value, headers), (first, second) -> first);
+        }
+        return new Sent(bytes, result);
     }
 
     @SuppressWarnings("NullAway") // Java 17 does not let NullAway see that the array of another module may be null.
@@ -100,13 +115,19 @@ final class RecordWriter {
     }
 
     /** Records from one partition stay together, and so in order. */
-    private Sent withoutKey(byte @Nullable [] key, byte @Nullable [] value, List<Header> headers, int sourcePartition) {
+    private Sent withoutKey(byte @Nullable [] key, byte @Nullable [] value, List<Header> headers, InputRecord record) {
         if (key == null && placer.isCompacted()) {
             throw new BadRecordException("has no key, which the compacted topic '" + stream + "' requires");
         }
+        int sourcePartition = record.origin().partition();
         long number = key != null ? 0 : sourcePartition >= 0 ? sourcePartition : random.nextLong();
         return new Sent(
-                value == null ? 0 : value.length, producer.sendTo(placer.placeWithoutKey(number), key, value, headers));
+                value == null ? 0 : value.length,
+                producer.sendTo(
+                        placer.chosenPartition(record).orElseGet(() -> placer.placeWithoutKey(number)),
+                        key,
+                        value,
+                        headers));
     }
 
     private byte @Nullable [] value(InputRecord record, List<Header> headers) {
@@ -145,10 +166,7 @@ final class RecordWriter {
             }
             headers.removeIf(header -> header.name().equals(RecordDecoder.KEY_HEADER));
             return settings.keys()
-                    .encode(
-                            typed.text(),
-                            new TopicKeys.Version(settings.version(), typed.schemaId()),
-                            placer.sample().orElse(NO_SAMPLE));
+                    .encode(typed.text(), new TopicKeys.Version(settings.version(), typed.schemaId()), placer.sample());
         } catch (MillraceException e) {
             throw new BadRecordException(
                     "cannot be written",
@@ -157,16 +175,11 @@ final class RecordWriter {
     }
 
     private void checkNotation(String key, Optional<KeyNotation> notation, boolean isTombstone) {
-        if (!TopicKeys.mayBeMistaken(notation)) {
-            return;
-        }
-        Optional<String> advice = placer.sample()
-                .flatMap(sample -> settings.keys().doubt(key, notation, sample))
-                .map(example -> KeyFormatOptions.advice(stream, notation, example))
-                .or(() -> placer.sample()
-                        .filter(sample -> notation.isEmpty() && TopicKeys.looksBinary(key, sample))
-                        .map(sample -> "a key with 0x is taken for text; use --key-format hex, or --key-format text if"
-                                + " you mean text"));
+        Optional<String> advice = settings.keys()
+                .doubt(key, notation, placer::sample)
+                .map(doubt -> doubt.reason() + "; use --key-format "
+                        + doubt.notation().label()
+                        + (notation.isEmpty() ? ", or --key-format text if you mean text" : ""));
         if (advice.isPresent() && isTombstone) {
             throw new BadRecordException("is a tombstone that would delete nothing, because " + advice.get());
         }

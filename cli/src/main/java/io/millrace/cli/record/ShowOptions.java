@@ -28,8 +28,23 @@ final class ShowOptions {
         }
 
         void print(ReadRecord stored) {
+            print(stored, unwrapper.apply(stored));
+        }
+
+        /** Does both, and unwraps the record only once. */
+        boolean printIfMatching(ReadRecord stored, Runnable beforePrinting) {
             Optional<DeadLetterView> unwrapped = unwrapper.apply(stored);
-            printer.print(unwrapped.map(DeadLetterView::record).orElse(stored), unwrapped.map(DeadLetterView::letter));
+            boolean matches =
+                    search.matches(unwrapped.map(DeadLetterView::record).orElse(stored));
+            if (matches) {
+                beforePrinting.run();
+                print(stored, unwrapped);
+            }
+            return matches;
+        }
+
+        private void print(ReadRecord stored, Optional<DeadLetterView> unwrapped) {
+            printer.print(unwrapped.map(DeadLetterView::record).orElse(stored), unwrapped);
         }
     }
 

@@ -10,9 +10,11 @@ import io.millrace.cli.terminal.Human;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StartPosition;
 import io.millrace.client.StreamReader;
+import io.millrace.formats.search.HeldBack;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -89,6 +91,10 @@ public final class TailCommand implements Callable<Integer> {
             Search search = view.search();
             Instant now = Instant.ofEpochMilli(
                     connection.context().environment().time().wallMillis());
+            OpenTransactions transactions = new OpenTransactions(connection, cluster, stream);
+            Optional<String> only = ReaderChoice.of(cluster, stream, shard, StartPosition.latest())
+                    .shardId();
+            HeldBack held = transactions.find(id -> only.orElse(id).equals(id));
             LastRecords last = LastRecords.find(lines, since, now, view::matches, start -> {
                 search.restart();
                 return cluster.reader(stream, options(cluster, start).untilTip());
@@ -98,6 +104,10 @@ public final class TailCommand implements Callable<Integer> {
             if (last.records().isEmpty() && lines > 0 && !follow) {
                 connection.remark("No " + (search.isFiltered() ? "matching " : "") + "records arrived in the last "
                         + Human.duration(since) + ". To see older ones, raise --since.");
+            }
+            if (!held.isEmpty()) {
+                connection.warn("The newest records may be missing, because " + transactions.describe(held) + "."
+                        + (follow ? "" : " Add --follow to wait for them."));
             }
             if (follow) {
                 try (StreamReader reader = cluster.reader(stream, options(cluster, last.start()))) {
@@ -113,8 +123,7 @@ public final class TailCommand implements Callable<Integer> {
         while (!reader.isFinished() && view.printer().isRead()) {
             reader.poll(POLL).stream()
                     .filter(last::isFollowedBy)
-                    .filter(view::matches)
-                    .forEach(view::print);
+                    .forEach(record -> view.printIfMatching(record, () -> {}));
             if (!hasReported && view.search().hasSkipped()) {
                 hasReported = true;
                 view.search().reportSkipped(text -> connection.remark(text + " Later ones are not reported."));

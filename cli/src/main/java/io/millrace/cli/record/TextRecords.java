@@ -35,6 +35,6 @@ record TextRecords(PartitionKeys keys, boolean hasRandomKeys, Optional<byte[]> n
                 isNull ? null : text,
                 InputRecord.Encoding.OPTIONAL,
                 List.of(),
-                -1));
+                InputRecord.Origin.NONE));
     }
 }

@@ -7,21 +7,23 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
 import io.millrace.client.KeyPlacement;
 import io.millrace.client.Partitioner;
+import io.millrace.client.ShardDescription;
 import io.millrace.client.TopicDescription;
-import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
+import io.millrace.common.id.ShardId;
 import io.millrace.formats.key.KeySample;
-import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,15 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopicPlacer {
 
-    /** Kafka's producer learns of new partitions this often by default. */
-    private static final long MAX_AGE_NANOS = Duration.ofMinutes(5).toNanos();
-
-    private static final String OPTIONS = "--partitioner java, crc32 or md5, or --partition";
+    private static final String OPTIONS = "--partitioner java, crc32, fnv1a or md5, or --partition";
 
     private final Cluster cluster;
     private final String stream;
     private final PlacementOptions options;
-    private final TimeSource time;
     private final ConnectionOptions connection;
     private final Set<String> remarked = new HashSet<>();
     private final Optional<TopicDescription> topic;
@@ -46,26 +44,34 @@ final class TopicPlacer {
     /** Why the topic could not be described or sampled. */
     private @Nullable MillraceException failure;
 
-    private @Nullable KeyPlacement placement;
-    private @Nullable List<Partitioner> candidates;
-    private Partitioner likeliest = Partitioner.MD5;
-    private long listedNanos;
+    private final Optional<Supplier<KeyPlacement>> placement;
+    private @Nullable KeyLocations locations;
+    /** Why the topic could not be searched for the keys of tombstones. */
+    private @Nullable RuntimeException searchFailure;
+
+    private boolean hasPlacedValues;
 
     TopicPlacer(Cluster cluster, String stream, PlacementOptions options, ConnectionOptions connection) {
         this.cluster = cluster;
         this.stream = stream;
         this.options = options;
         this.connection = connection;
-        time = connection.context().environment().time();
         Integer partition = options.partition;
-        boolean needsTopic =
-                partition != null || (options.partitioner != null && options.partitioner != Partitioner.MD5);
+        boolean needsTopic = partition != null
+                || options.keepsPartitions
+                || (options.partitioner != null && options.partitioner != Partitioner.MD5);
         topic = describe(needsTopic).filter(it -> it.partitioning() == TopicDescription.Partitioning.FIXED);
         if (needsTopic && topic.isEmpty()) {
             throw CommandFailure.refused("Stream '" + stream + "' places keys by MD5, because its shards can split and"
                     + " merge. To choose partitions, run `millrace stream topic " + stream + " --fixed`.");
         }
-        topic.ifPresent(this::list);
+        placement = topic.map(it -> KeyPlacement.renewed(
+                KeyPlacement.of(it, cluster.admin().listShards(stream)),
+                () -> KeyPlacement.of(
+                        cluster.topics().describe(stream), cluster.admin().listShards(stream)),
+                connection.context().environment().time(),
+                e -> connection.remark(
+                        "Topic '" + stream + "' could not be checked for new partitions: " + e.getMessage())));
         int count = topic.map(it -> it.partitions().size()).orElse(0);
         if (partition != null && (partition < 0 || partition >= count)) {
             throw CommandFailure.refused("Topic '" + stream + "' has " + Human.count(count, "partition")
@@ -89,11 +95,6 @@ final class TopicPlacer {
         }
     }
 
-    private void list(TopicDescription description) {
-        listedNanos = time.monotonicNanos();
-        placement = KeyPlacement.of(description, cluster.admin().listShards(stream));
-    }
-
     /** Returns whether records may have no key, or an empty one. */
     boolean isTopic() {
         return topic.isPresent();
@@ -104,110 +105,160 @@ final class TopicPlacer {
                 .isPresent();
     }
 
-    /** Returns empty if the stream is not a topic, or cannot be read. */
-    Optional<KeySample> sample() {
+    /** The sample is empty if the stream is not a topic, or cannot be read. */
+    KeySample sample() {
         if (sample == null && failure == null && topic.isPresent()) {
             try {
-                sample = KeySamples.read(cluster, topic.get());
+                sample = KeySample.read(
+                        OpenTransactions.calls(cluster, stream),
+                        topic.get().partitions().stream()
+                                .map(it -> it.shards().stream()
+                                        .map(TopicDescription.Shard::shardId)
+                                        .toList())
+                                .toList(),
+                        cluster.admin().listShards(stream).stream()
+                                .collect(Collectors.toMap(ShardDescription::shardId, ShardDescription::range)));
             } catch (MillraceException e) {
                 failure = e;
             }
         }
-        return Optional.ofNullable(sample);
+        return sample == null ? KeySample.empty() : sample;
+    }
+
+    /** Returns the partition that an option chooses for a record, whatever its key is. */
+    Optional<HashKey> chosenPartition(InputRecord record) {
+        if (!options.keepsPartitions) {
+            return Optional.ofNullable(options.partition)
+                    .map(number -> current().hashKey(number));
+        }
+        int number = record.origin().partition();
+        if (number < 0) {
+            throw new BadRecordException("has no member \"partition\"", "add it, or omit --keep-partitions");
+        }
+        if (number >= current().partitionCount()) {
+            throw new BadRecordException(
+                    "is from partition " + number + ", which '" + stream + "' does not have",
+                    "add partitions, or omit --keep-partitions");
+        }
+        return Optional.of(current().hashKey(number));
+    }
+
+    /** Returns a record's explicit hash key, unless an option sends the record elsewhere. */
+    Optional<HashKey> explicitHashKey(InputRecord record) {
+        Optional<HashKey> chosen = chosenPartition(record);
+        return record.origin()
+                .hashKey()
+                .filter(hash -> options.partitioner == null
+                        && chosen.stream()
+                                .allMatch(start ->
+                                        start.equals(current().hashKey(current().partition(hash)))));
     }
 
     /** Returns the partition for a record of a topic that has no key. Records with the same number share one. */
     HashKey placeWithoutKey(long number) {
-        KeyPlacement current = Objects.requireNonNull(current());
-        Integer chosen = options.partition;
-        return current.hashKey(chosen != null ? chosen : Math.floorMod(number, current.partitionCount()));
+        return current().hashKey(Math.floorMod(number, current().partitionCount()));
     }
 
     /**
-     * Returns the partition of a key, or empty for MD5.
+     * Returns the partitions of a key, or none for MD5. Only a tombstone may have several, because it goes wherever its key has values.
      *
      * @param isRandom whether the key was made up, so that nobody cares where it goes
      * @throws BadRecordException for a tombstone that might miss its key's records
      */
-    Optional<HashKey> place(byte[] key, boolean isTombstone, boolean isRandom) {
-        KeyPlacement current = current();
-        if (current == null) {
+    List<HashKey> place(byte[] key, boolean isTombstone, boolean isRandom) {
+        if (placement.isEmpty()) {
             if (failure != null && options.partitioner == null && !isRandom) {
-                warnOfFailure(failure, isTombstone);
+                if (isTombstone) {
+                    throw mightMiss(failure);
+                }
+                warnOfFailure(failure);
             }
-            return Optional.empty();
+            return List.of();
         }
-        if (options.partition != null) {
-            return Optional.of(current.hashKey(options.partition));
+        KeyPlacement current = current();
+        if (current.partitionCount() == 1) {
+            return List.of();
         }
-        Partitioner partitioner = options.partitioner;
-        if (partitioner == null) {
-            partitioner = current.partitionCount() == 1 ? Partitioner.MD5 : detect(current, key, isTombstone, isRandom);
+        Partitioner named = options.partitioner;
+        KeySample.Choice choice =
+                named != null ? new KeySample.Choice(named, Optional.empty()) : sample().choose(current, key);
+        int chosen = current.partition(choice.partitioner(), key);
+        Optional<KeyLocations> known =
+                isTombstone && !isRandom && (named == null || hasGrown()) ? locations() : Optional.empty();
+        SortedSet<Integer> partitions =
+                new TreeSet<>(known.map(it -> it.of(key)).orElse(List.of()));
+        // The search does not see the values that are written meanwhile, by this command or by producers.
+        if (partitions.isEmpty() || hasPlacedValues || (choice.doubt().isEmpty() && failure == null)) {
+            partitions.add(chosen);
         }
-        return partitioner == Partitioner.MD5
-                ? Optional.empty()
-                : Optional.of(current.hashKey(current.partition(partitioner, key)));
+        hasPlacedValues |= !isTombstone;
+        if (partitions.size() > 1) {
+            remarkOnce("Some tombstones go to several partitions, so that they reach the older values of their keys.");
+        }
+        if (named == null && !isRandom && known.isEmpty()) {
+            explain(choice);
+        }
+        return choice.partitioner() == Partitioner.MD5 && partitions.equals(Set.of(chosen))
+                ? List.of()
+                : partitions.stream().map(current::hashKey).toList();
     }
 
-    private Partitioner detect(KeyPlacement current, byte[] key, boolean isTombstone, boolean isRandom) {
-        Consumer<String> say = isRandom ? text -> {} : this::remarkOnce;
-        KeySample keys = sample().orElse(null);
-        if (keys == null) {
-            if (!isRandom) {
-                warnOfFailure(Objects.requireNonNull(failure), isTombstone);
+    /** Adding partitions replaces shards, so that their numbers differ from those of their partitions. */
+    private boolean hasGrown() {
+        return topic.orElseThrow().partitions().stream()
+                .anyMatch(it -> it.shards().stream()
+                        .anyMatch(shard -> ShardId.parse(shard.shardId()).number() != it.number()));
+    }
+
+    /** A caller that may not read keeps the placement that it always had, and so does one that has named the partitioner. */
+    private Optional<KeyLocations> locations() {
+        if (locations == null && searchFailure == null) {
+            try {
+                locations = new KeyLocations(connection, cluster, stream);
+            } catch (MillraceException | CommandFailure e) {
+                searchFailure = e;
             }
-            return Partitioner.MD5;
         }
-        if (keys.isEmpty()) {
-            say.accept(
+        if (searchFailure != null) {
+            if (options.partitioner == null
+                    && !(searchFailure instanceof MillraceException e && e.code() == ErrorCode.ACCESS_DENIED)) {
+                throw mightMiss(searchFailure);
+            }
+            warnOnce("Tombstones may miss older values of their keys, because the topic could not be searched: "
+                    + searchFailure.getMessage());
+        }
+        return Optional.ofNullable(locations);
+    }
+
+    private static BadRecordException mightMiss(RuntimeException cause) {
+        return new BadRecordException(
+                "is a tombstone that might miss its key's partition, because the topic could not be searched ("
+                        + cause.getMessage() + ")",
+                "try again, or add " + OPTIONS);
+    }
+
+    private void explain(KeySample.Choice choice) {
+        String placed = "Keys are placed with --partitioner "
+                + choice.partitioner().name().toLowerCase(Locale.ROOT);
+        if (failure != null) {
+            warnOfFailure(failure);
+        } else if (sample().isEmpty()) {
+            remarkOnce(
                     "Topic '" + stream + "' has no keys yet, so keys are placed by MD5. If Kafka producers will write"
-                            + " to it too, add --partitioner java, or crc32 for librdkafka.");
-            return Partitioner.MD5;
+                            + " to it too, add --partitioner java, crc32 for librdkafka, or fnv1a for Sarama. A replay can"
+                            + " use --keep-partitions.");
+        } else if (choice.doubt().isPresent()) {
+            warnOnce(placed + ", which may be wrong, because " + choice.doubt().get() + ". To choose, add " + OPTIONS
+                    + ".");
+        } else if (choice.partitioner() != Partitioner.MD5) {
+            remarkOnce(placed + ", like the topic's newest records.");
         }
-        if (candidates == null) {
-            candidates = keys.partitioners(current);
-            likeliest = keys.likeliest(current);
-        }
-        KeySample.Choice choice = KeySample.choose(candidates, current, key);
-        if (choice.isCertain()) {
-            if (choice.partitioner() != Partitioner.MD5) {
-                say.accept("Keys are placed with --partitioner " + label(choice.partitioner())
-                        + ", like the topic's newest records.");
-            }
-            return choice.partitioner();
-        }
-        Partitioner chosen = candidates.isEmpty() ? likeliest : choice.partitioner();
-        String cause = candidates.isEmpty()
-                ? "no partitioner explains all of the topic's newest keys, as with several kinds of producers or after"
-                        + " partitions were added"
-                : "the topic has too few keys to show its partitioner";
-        if (isTombstone) {
-            throw new BadRecordException(
-                    "is a tombstone that might miss its key's partition, because " + cause,
-                    "`millrace get " + stream + " --key KEY` shows that partition, then add " + OPTIONS);
-        }
-        if (!isRandom) {
-            warnOnce("Keys are placed with --partitioner " + label(chosen) + ", which may be wrong, because " + cause
-                    + ". To choose, add " + OPTIONS + ".");
-        }
-        return chosen;
     }
 
-    private static String label(Partitioner partitioner) {
-        return partitioner.name().toLowerCase(Locale.ROOT);
-    }
-
-    /**
-     * A caller that may not read keeps the placement that it always had. So does a Kinesis stream while the controllers are away, but a
-     * topic that cannot be sampled just now would get its keys in other partitions than the previous run chose.
-     */
-    private void warnOfFailure(MillraceException cause, boolean isTombstone) {
-        String problem = "the stream's partitioner is unknown (" + cause.getMessage() + ")";
-        if (cause.code() != ErrorCode.ACCESS_DENIED && (isTombstone || isTopic())) {
-            throw new BadRecordException("cannot be placed, because " + problem, "try again, or add " + OPTIONS);
-        }
-        warnOnce("Keys are placed by MD5, which Kafka's producers do not use, because " + problem + ". To choose, add "
-                + OPTIONS + ".");
+    private void warnOfFailure(MillraceException cause) {
+        warnOnce(
+                "Keys are placed by MD5, which Kafka's producers do not use, because the stream's partitioner is unknown ("
+                        + cause.getMessage() + "). To choose, add " + OPTIONS + ".");
     }
 
     void remarkOnce(String text) {
@@ -222,15 +273,7 @@ final class TopicPlacer {
         }
     }
 
-    private @Nullable KeyPlacement current() {
-        if (placement != null && time.monotonicNanos() - listedNanos > MAX_AGE_NANOS) {
-            try {
-                list(cluster.topics().describe(stream));
-            } catch (MillraceException e) {
-                listedNanos = time.monotonicNanos();
-                connection.remark("Topic '" + stream + "' could not be checked for new partitions: " + e.getMessage());
-            }
-        }
-        return placement;
+    private KeyPlacement current() {
+        return placement.orElseThrow().get();
     }
 }

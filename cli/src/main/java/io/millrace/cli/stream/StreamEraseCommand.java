@@ -1,35 +1,35 @@
 package io.millrace.cli.stream;
 
-import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.format.KeyFormatOptions;
 import io.millrace.cli.format.RegistryOptions;
 import io.millrace.cli.input.Confirmation;
-import io.millrace.cli.input.DocumentFile;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.StreamArgument;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Json;
-import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.client.ErasureClient;
-import io.millrace.common.error.MillraceException;
+import io.millrace.formats.key.KeyCensus;
 import io.millrace.formats.key.KeyNotation;
 import io.millrace.formats.key.TopicKeys;
 import io.millrace.formats.record.RecordDecoder;
 import io.millrace.formats.registry.Registry;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,7 +41,8 @@ import picocli.CommandLine.Option;
                 "Erase all records of some keys from a stream, and wait until their bytes have left every replica's disk.",
         footer = {
             "",
-            "The command reads the whole stream, so give it many keys at once. If it is interrupted, run it again. "
+            "The command reads the whole stream before and after it erases, so give it many keys at once. It fails if a record "
+                    + "of the keys remains, or if the stream has keys that are spelled nearly like them. If it is interrupted, run it again. "
                     + StreamEraseCommand.UNREACHED,
             "",
             "Examples:",
@@ -49,7 +50,8 @@ import picocli.CommandLine.Option;
             "  millrace stream erase orders --key customer-7 --key customer-9",
             "  millrace stream erase orders --key 297 --key-format int",
             "  millrace stream erase orders --key '{\"id\":7}' --key-format schema",
-            "  millrace stream erase orders --keys-file forget.txt --yes"
+            "  millrace stream erase orders --keys-file forget.txt --yes",
+            "  millrace stream erase orders --keys-file forget.csv --skip 1 --key-field 2"
         })
 final class StreamEraseCommand implements Callable<Integer> {
 
@@ -68,15 +70,8 @@ final class StreamEraseCommand implements Callable<Integer> {
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
-    @Option(names = "--key", paramLabel = "KEY", description = "A partition key or Kafka key. Can be repeated.")
-    private List<String> given = new ArrayList<>();
-
-    @Option(
-            names = "--keys-file",
-            paramLabel = "FILE",
-            description =
-                    "A text file with one key on each line, or - for standard input. Spaces around a key and empty lines are ignored.")
-    private @Nullable String file;
+    @Mixin
+    private final KeyList list = new KeyList();
 
     @Option(names = "--hex", description = "The same as --key-format hex.")
     private boolean hex;
@@ -103,54 +98,88 @@ final class StreamEraseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Set<String> keys = keys();
         Optional<KeyNotation> notation = notation();
-        boolean hasSchema = notation.equals(Optional.of(KeyNotation.SCHEMA));
-        List<byte[]> plain = hasSchema ? List.of() : bytes(keys, notation.orElse(KeyNotation.TEXT));
+        List<KeyList.Entry> entries = list.read(connection.terminal().in(), key -> TopicKeys.check(key, notation));
         return connection.runOn(stream.name(), cluster -> {
             Registry registry = registryOptions.open(
                     cluster::registry, connection.terminal().in());
-            RecordDecoder decoder = new RecordDecoder(
-                    registry, connection.context().environment().time());
-            KeysToErase finder = new KeysToErase(
-                    connection, cluster, stream.name(), keyFormat.keys(stream.name(), decoder, registry));
+            TopicKeys keys = keyFormat.keys(
+                    stream.name(),
+                    new RecordDecoder(
+                            registry, connection.context().environment().time()),
+                    registry);
             if (!dryRun) {
                 confirmation.ask(
                         connection.terminal(),
-                        "Permanently erase " + Human.count(keys.size(), "key") + " from stream '" + stream.name()
+                        "Permanently erase " + Human.count(entries.size(), "key") + " from stream '" + stream.name()
                                 + "'?",
                         "nothing was erased");
             }
-            List<byte[]> bytes = hasSchema ? finder.withSchema(keys) : plain;
-            if (bytes.isEmpty()) {
-                throw CommandFailure.refused("No record of '" + stream.name() + "' has such a key, and the keys have no"
-                        + " subject. If an erasure was interrupted, repeat it with --key-schema SUBJECT.");
-            }
-            ErasureClient.Progress result = erase(cluster, bytes, dryRun);
-            boolean hasFound = found(result) > 0;
-            Optional<String> doubt = hasFound ? Optional.empty() : finder.doubt(keys, notation);
-            if (doubt.isEmpty() && notation.isEmpty()) {
-                doubt = finder.missed(keys, hasFound, others -> found(erase(cluster, others, true)));
-            }
-            if (doubt.isPresent()) {
-                throw CommandFailure.refused(
-                        (hasFound ? lines(result).get(0) : "No record has such a key") + ", but " + doubt.get() + ".");
-            }
-            Map<String, Object> json = Json.object();
-            json.put("name", stream.name());
-            json.put("dryRun", dryRun);
-            json.put("erasedRecords", result.erasedRecords());
-            json.put("keptAggregates", result.keptAggregates());
-            output.print(json, () -> lines(result));
-            return dryRun || result.keptAggregates() == 0 ? ExitCode.OK : ExitCode.REFUSED;
+            List<String> typed =
+                    entries.stream().flatMap(entry -> entry.readings().stream()).toList();
+            List<String> columns =
+                    entries.stream().flatMap(entry -> entry.columns().stream()).toList();
+            Supplier<KeyCensus> censuses = () -> new KeyCensus(keys, typed, notation, columns);
+            return erase(
+                    new Erasure(connection, cluster, stream.name()),
+                    new ErasureFindings(censuses.get(), entries, notation),
+                    censuses);
         });
     }
 
-    private static long found(ErasureClient.Progress result) {
-        return result.erasedRecords() + result.keptAggregates();
+    private int erase(Erasure erasure, ErasureFindings before, Supplier<KeyCensus> censuses) {
+        boolean isReadable = erasure.search(before.census());
+        Map<String, Integer> counts = isReadable ? before.counts() : Map.of();
+        Set<ByteBuffer> bytes = bytes(before.census());
+        ErasureClient.Progress result = erasure.erase(bytes, options(dryRun));
+        long remaining = 0;
+        Optional<String> unchecked = before.census().unchecked();
+        if (!dryRun) {
+            KeyCensus after = censuses.get();
+            remaining = isReadable && erasure.search(after)
+                    ? after.matches()
+                    : erasure.erase(bytes, options(true)).erasedRecords();
+            unchecked = unchecked.or(after::unchecked);
+        }
+        Optional<String> failure = unchecked
+                .map(
+                        cause -> "Some keys of the stream could not be decoded, and may be among yours: " + cause
+                                + " Repeat the command when the registry can be read, or add --key-format text if you mean only text.")
+                .or(() -> list.isExact() ? Optional.empty() : before.doubt());
+        if (remaining > 0 && result.keptAggregates() == 0) {
+            failure = Optional.of("A second search still found " + Human.count(remaining, "record")
+                    + " of the keys. Stop the producers that write them, and repeat the command.");
+        }
+        print(result, counts, failure.isEmpty() && (dryRun || result.keptAggregates() == 0));
+        before.similar().forEach(connection::warn);
+        if (!isReadable) {
+            connection.warn("The stream cannot be read, so its records were not counted by key, and other spellings of"
+                    + " the keys were not looked for.");
+        }
+        if (failure.isPresent()) {
+            throw CommandFailure.refused(failure.get());
+        }
+        return dryRun || result.keptAggregates() == 0 ? ExitCode.OK : ExitCode.REFUSED;
     }
 
-    private ErasureClient.Progress erase(Cluster cluster, List<byte[]> keys, boolean onlyCounts) {
+    private Set<ByteBuffer> bytes(KeyCensus census) {
+        Set<ByteBuffer> bytes = new LinkedHashSet<>(census.derivedBytes());
+        Set<ByteBuffer> others = census.otherBytes();
+        bytes.addAll(others);
+        if (bytes.isEmpty()) {
+            connection.warn("No record has such a key, and the keys have no subject, so the disks were not searched. If"
+                    + " an erasure was interrupted, repeat it with --key-schema SUBJECT.");
+        } else if (!others.isEmpty() && !dryRun) {
+            // Once their records are gone, no search finds these bytes again, but the disks may still have them.
+            connection.remark("If this erasure is interrupted, also run it with --key-format hex for these keys: "
+                    + others.stream()
+                            .map(key -> HexFormat.of().formatHex(key.array()))
+                            .collect(Collectors.joining(" ")));
+        }
+        return bytes;
+    }
+
+    private Set<ErasureClient.Option> options(boolean onlyCounts) {
         Set<ErasureClient.Option> options = EnumSet.noneOf(ErasureClient.Option.class);
         if (onlyCounts) {
             options.add(ErasureClient.Option.DRY_RUN);
@@ -158,50 +187,33 @@ final class StreamEraseCommand implements Callable<Integer> {
         if (withAggregates) {
             options.add(ErasureClient.Option.WITH_AGGREGATES);
         }
-        try (ProgressDisplay display = connection
-                .terminal()
-                .progress(
-                        "erasing",
-                        ProgressDisplay.Unit.BYTES,
-                        connection.verbosity(),
-                        connection.context().environment().time())) {
-            return cluster.erasure()
-                    .erase(
-                            stream.name(),
-                            keys,
-                            options,
-                            progress -> display.update(progress.searchedBytes(), 0, progress.activity()));
-        }
+        return options;
     }
 
-    private List<String> lines(ErasureClient.Progress result) {
+    private void print(ErasureClient.Progress result, Map<String, Integer> counts, boolean isComplete) {
+        Map<String, Object> json = Json.object();
+        json.put("name", stream.name());
+        json.put("dryRun", dryRun);
+        json.put("erasedRecords", result.erasedRecords());
+        json.put("keptAggregates", result.keptAggregates());
+        json.put("complete", isComplete);
+        json.put("recordsByKey", counts);
+        output.print(json, () -> lines(result, counts));
+    }
+
+    private List<String> lines(ErasureClient.Progress result, Map<String, Integer> counts) {
         String records = Human.count(result.erasedRecords(), "record") + " from stream '" + stream.name() + "'";
         List<String> lines = new ArrayList<>();
         lines.add(
                 dryRun ? "would erase " + records : "erased " + records + "; the replicas have rewritten their files");
+        counts.forEach((key, count) -> lines.add("  " + ErasureFindings.quoted(key) + ": "
+                + (count == 0 ? "no records" : Human.count(count, "record"))));
         if (result.keptAggregates() > 0) {
             lines.add("The keys remain in " + Human.count(result.keptAggregates(), "KPL aggregate")
                     + " with records of other keys. Add --with-aggregates to erase those records too.");
         }
         lines.add(UNREACHED);
         return lines;
-    }
-
-    private Set<String> keys() throws IOException {
-        Set<String> keys = new LinkedHashSet<>(given);
-        String path = file;
-        if (path != null) {
-            DocumentFile.read(path, connection.terminal().in())
-                    .lines()
-                    .map(String::strip)
-                    .filter(line -> !line.isEmpty())
-                    .forEach(keys::add);
-        }
-        if (keys.isEmpty()) {
-            throw CommandFailure.usage(
-                    path == null ? "Give the keys with --key or --keys-file." : "The file " + path + " has no keys.");
-        }
-        return keys;
     }
 
     private Optional<KeyNotation> notation() {
@@ -211,13 +223,5 @@ final class StreamEraseCommand implements Callable<Integer> {
                     + chosen.orElseThrow().label() + ".");
         }
         return hex ? Optional.of(KeyNotation.HEX) : chosen;
-    }
-
-    private static List<byte[]> bytes(Set<String> keys, KeyNotation notation) {
-        try {
-            return keys.stream().map(key -> TopicKeys.bytes(key, notation)).toList();
-        } catch (MillraceException e) {
-            throw CommandFailure.usage(String.valueOf(e.getMessage()));
-        }
     }
 }

@@ -56,7 +56,8 @@ final class RecordPages {
      * A step of a search.
      *
      * @param request `stream`, `shard` (a number) or `partition`, `offset`, `direction` (`forward`, `backward`), `from` (`oldest`, `end`, or milliseconds since
-     *     the epoch), `sequence`, `key`, `keyFormat`, `text`, `header`, `json`, `follow`; `positions` of the last answer to go on
+     *     the epoch), `sequence`, `key`, `keyFormat`, `text`, `header`, `json`, `follow`; `positions` of the last answer to go on;
+     *     `awaited` as for {@link HeldNotice#of}
      */
     static ObjectNode search(Viewer viewer, Visible visible, TimeSource time, JsonNode request) {
         TopicLayout topic = TopicLayout.of(visible, text(request, "stream"));
@@ -119,6 +120,15 @@ final class RecordPages {
                     "The stream has " + shards.size() + " shards, but Live follows at most " + MAX_FOLLOWED
                             + ". Choose a shard or a key.");
         }
+        // This comes before the first step, because a transaction may end between a step and a later check.
+        Optional<ObjectNode> held = topic.mayHaveTransactions()
+                        && !request.path("positions").isArray()
+                        && !request.path("follow").asBoolean()
+                ? HeldNotice.of(viewer, stream, shards, request.path("awaited"))
+                : Optional.empty();
+        if (held.isPresent() && request.path("awaited").isObject()) {
+            return new Step(List.of(), Json.object().put("end", "WAITING").set("held", held.get()));
+        }
         RecordSearch search = new RecordSearch(new GrpcShardReader(viewer, stream), time, RecordSearch.Budget.DEFAULT);
         Map<Integer, Long> positions = request.path("positions").isArray()
                 ? positions(request.path("positions"), shards, direction)
@@ -126,6 +136,7 @@ final class RecordPages {
         Found found = search.step(shards, direction, positions, filter, limit, wantsMore);
         ObjectNode json = Json.object();
         json.put("end", found.end().name());
+        held.ifPresent(notice -> json.set("held", notice));
         json.put("lookedAt", found.lookedAt());
         json.put("bytes", found.bytes());
         json.put("reachedMillis", found.reachedMillis());

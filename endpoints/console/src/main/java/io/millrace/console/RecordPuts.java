@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.millrace.client.KeyPlacement;
 import io.millrace.client.Partitioner;
-import io.millrace.client.ReadRecord;
 import io.millrace.common.batch.BatchBuilder;
 import io.millrace.common.batch.BatchCompression;
 import io.millrace.common.batch.BatchRecord;
@@ -16,7 +15,6 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
 import io.millrace.common.hash.HashKey;
-import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.record.BatchBlocks;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.console.records.Direction;
@@ -24,6 +22,7 @@ import io.millrace.console.records.Found;
 import io.millrace.console.records.RecordSearch;
 import io.millrace.console.records.SearchStart;
 import io.millrace.console.records.SearchedShard;
+import io.millrace.formats.key.KeyMatcher;
 import io.millrace.formats.key.KeyNotation;
 import io.millrace.formats.key.KeySample;
 import io.millrace.formats.key.TopicKeys;
@@ -33,6 +32,7 @@ import io.millrace.formats.registry.Registry;
 import io.millrace.formats.registry.RegistryUnavailableException;
 import io.millrace.formats.registry.SchemaLoader;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.search.HeldBack;
 import io.millrace.formats.search.RecordFilter;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
 import io.millrace.proto.api.v1.PutRecordRequest;
@@ -42,19 +42,24 @@ import io.millrace.proto.api.v1.ShardBlockResult;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one record as {@code millrace put} would, but asks where that command warns. An instance serves one request. */
 final class RecordPuts {
+
+    private static final int MAX_RECORDS_OF_KEY = 100_000;
 
     private final Viewer viewer;
     private final TimeSource time;
@@ -104,20 +109,24 @@ final class RecordPuts {
                     + " To write without a schema, choose the formats of the key and the data.");
         }
         List<RecordHeader> headers = headers();
-        OptionalInt partition = partition(key);
-        boolean isPlain = headers.isEmpty()
-                && partition.isEmpty()
-                && ByteString.copyFrom(key).isValidUtf8();
-        SequenceNumber stored = value != null && isPlain
-                ? putPlain(key, value)
-                : append(
-                        partition.isPresent() ? shard(topic.newestShard(partition.getAsInt())) : owner(key),
-                        new BatchRecord(
-                                ByteBuffer.wrap(key),
-                                value == null ? null : ByteBuffer.wrap(value),
-                                RecordHeaders.of(headers),
-                                -1));
+        List<Integer> partitions = partitions(key, value == null);
+        BatchRecord record = new BatchRecord(
+                ByteBuffer.wrap(key), value == null ? null : ByteBuffer.wrap(value), RecordHeaders.of(headers), -1);
+        SequenceNumber stored;
+        if (!partitions.isEmpty()) {
+            stored = partitions.stream()
+                    .map(number -> append(shard(topic.newestShard(number)), record))
+                    .toList()
+                    .get(0);
+        } else if (value != null
+                && headers.isEmpty()
+                && ByteString.copyFrom(key).isValidUtf8()) {
+            stored = putPlain(key, value);
+        } else {
+            stored = append(owner(key), record);
+        }
         ObjectNode json = Json.object().put("shard", stored.shardNumber()).put("sequence", stored.toString());
+        partitions.stream().skip(1).forEach(json.putArray("otherPartitions")::add);
         topic.position(stored)
                 .filter(position -> topic.isFixed())
                 .ifPresent(position ->
@@ -176,16 +185,10 @@ final class RecordPuts {
         if (notation.equals(Optional.of(KeyNotation.SCHEMA))) {
             return formats.keys().encode(typed, new TopicKeys.Version(keyVersion(), OptionalInt.empty()), sample());
         }
-        if (TopicKeys.mayBeMistaken(notation)) {
-            formats.keys().doubt(typed, notation, sample()).ifPresent(example -> {
-                throw invalid("The topic has keys such as " + QuotedText.shortened(example.text(), 100)
-                        + ". Choose the key format " + example.notation().label()
-                        + (notation.isEmpty() ? ", or text if you mean text." : "."));
-            });
-        }
-        if (notation.isEmpty() && TopicKeys.looksBinary(typed, sample())) {
-            throw invalid("The key is written like a binary one. Choose the key format hex, or text if you mean text.");
-        }
+        formats.keys().doubt(typed, notation, this::sample).ifPresent(doubt -> {
+            throw invalid("The key may be wrong, because " + doubt.reason() + ". Choose the key format "
+                    + doubt.notation().label() + (notation.isEmpty() ? ", or text if you mean text." : "."));
+        });
         return TopicKeys.bytes(typed, notation.orElse(KeyNotation.TEXT));
     }
 
@@ -213,88 +216,98 @@ final class RecordPuts {
                 .toList();
     }
 
-    /** Returns empty for MD5. */
-    private OptionalInt partition(byte[] key) {
+    /** Returns none for MD5. Only a tombstone may have several, because it goes wherever its key has values. */
+    private List<Integer> partitions(byte[] key, boolean isTombstone) {
         String partition = text("partition").strip();
         String named = text("partitioner");
         if (!topic.isFixed()) {
             if (!partition.isEmpty() || !named.isEmpty()) {
                 throw invalid("Stream " + stream + " places keys by MD5, because its shards can split and merge.");
             }
-            return OptionalInt.empty();
+            return List.of();
         }
         if (!partition.isEmpty()) {
-            return OptionalInt.of(topic.number(partition));
+            return List.of(topic.number(partition));
         }
         KeyPlacement placement = new KeyPlacement(IntStream.range(0, topic.partitionCount())
                 .mapToObj(number ->
                         Shards.searched(shard(topic.newestShard(number))).range())
                 .toList());
-        Partitioner partitioner = named.isEmpty()
-                ? detect(placement, key)
-                : Arrays.stream(Partitioner.values())
-                        .filter(it -> it.name().equalsIgnoreCase(named))
-                        .findFirst()
-                        .orElseThrow(() -> invalid("'" + named + "' is not a partitioner; use java, crc32 or md5."));
-        return partitioner == Partitioner.MD5
-                ? OptionalInt.empty()
-                : OptionalInt.of(placement.partition(partitioner, key));
+        KeySample.Choice choice = choose(named, placement, key);
+        SortedSet<Integer> partitions = new TreeSet<>();
+        if (isTombstone && placement.partitionCount() > 1 && (named.isEmpty() || topic.hasGrown())) {
+            partitions.addAll(partitionsWithValues(key));
+        }
+        if (partitions.isEmpty() && choice.doubt().isPresent()) {
+            throw invalid("The key's partition is unknown, because "
+                    + choice.doubt().get() + ". Choose a partitioner, or search for the key and enter its partition.");
+        }
+        if (partitions.isEmpty() && choice.partitioner() == Partitioner.MD5) {
+            return List.of();
+        }
+        if (choice.doubt().isEmpty()) {
+            partitions.add(placement.partition(choice.partitioner(), key));
+        }
+        return List.copyOf(partitions);
     }
 
-    private Partitioner detect(KeyPlacement placement, byte[] key) {
-        if (placement.partitionCount() == 1) {
-            return Partitioner.MD5;
+    private KeySample.Choice choose(String named, KeyPlacement placement, byte[] key) {
+        if (!named.isEmpty()) {
+            return Arrays.stream(Partitioner.values())
+                    .filter(it -> it.name().equalsIgnoreCase(named))
+                    .findFirst()
+                    .map(it -> new KeySample.Choice(it, Optional.empty()))
+                    .orElseThrow(() -> invalid("'" + named + "' is not a partitioner; use java, crc32, fnv1a or md5."));
         }
-        if (sample().isEmpty()) {
-            return Partitioner.JAVA;
+        if (placement.partitionCount() == 1 || sample().isEmpty()) {
+            return new KeySample.Choice(
+                    placement.partitionCount() == 1 ? Partitioner.MD5 : Partitioner.JAVA, Optional.empty());
         }
-        KeySample.Choice choice = KeySample.choose(sample().partitioners(placement), placement, key);
-        if (!choice.isCertain()) {
-            throw invalid("The topic's newest records do not show how its producers place keys. Choose a partitioner,"
-                    + " or search for the key and enter its partition.");
+        return sample().choose(placement, key);
+    }
+
+    /** Searches the whole topic, within the budget of one step. */
+    private Set<Integer> partitionsWithValues(byte[] key) {
+        HeldBack held = HeldBack.in(
+                viewer.shardCalls(stream),
+                shards.values().stream().map(Shard::getShardId).toList());
+        if (!held.isEmpty()) {
+            throw invalid("The tombstone might miss its key, because " + HeldNotice.describe(viewer, held)
+                    + ". Try again later, or enter a partition.");
         }
-        return choice.partitioner();
+        RecordSearch search = new RecordSearch(new GrpcShardReader(viewer, stream), time, RecordSearch.Budget.DEFAULT);
+        List<SearchedShard> all = shards.values().stream().map(Shards::searched).toList();
+        KeyMatcher matcher =
+                formats.keys().matcher(List.of(HexFormat.of().formatHex(key)), Optional.of(KeyNotation.HEX));
+        Found found = search.step(
+                all,
+                Direction.FORWARD,
+                search.begin(all, SearchStart.OLDEST),
+                new RecordFilter(Optional.of(matcher), "", List.of(), Optional.empty(), formats::value),
+                MAX_RECORDS_OF_KEY);
+        if (found.end() != Found.End.ALL) {
+            throw invalid(
+                    "The topic is too large or too busy to be searched here for the partitions of the key. Use the"
+                            + " command below, or enter a partition.");
+        }
+        return found.records().stream()
+                .filter(record -> record.value() != null)
+                .map(record -> topic.position(record.sequenceNumber())
+                        .orElseThrow(this::resharded)
+                        .partition())
+                .collect(Collectors.toSet());
     }
 
     private KeySample sample() {
         if (sample == null) {
-            sample = new KeySample(topic.isFixed() ? newestRecords() : List.of());
+            sample = KeySample.read(
+                    viewer.shardCalls(stream),
+                    topic.isFixed() ? topic.shardIds() : List.of(),
+                    shards.values().stream()
+                            .collect(Collectors.toMap(
+                                    Shard::getShardId, it -> Shards.searched(it).range())));
         }
         return sample;
-    }
-
-    private List<KeySample.Entry> newestRecords() {
-        RecordSearch search = new RecordSearch(
-                new GrpcShardReader(viewer, stream),
-                time,
-                new RecordSearch.Budget(Duration.ofSeconds(1), KeySample.BYTES_PER_PARTITION));
-        List<KeySample.Entry> entries = new ArrayList<>();
-        int sampled = 0;
-        for (int partition = 0; partition < topic.partitionCount() && sampled < KeySample.MAX_PARTITIONS; partition++) {
-            List<SearchedShard> chain = topic.shards(String.valueOf(partition)).stream()
-                    .filter(shards::containsKey)
-                    .map(number -> Shards.searched(shard(number)))
-                    .toList();
-            Found found = search.step(
-                    chain,
-                    Direction.BACKWARD,
-                    search.begin(chain, SearchStart.END),
-                    RecordFilter.ALL,
-                    KeySample.RECORDS_PER_PARTITION);
-            if (found.end() == Found.End.BUSY && found.records().isEmpty()) {
-                throw new MillraceException(
-                        ErrorCode.THROUGHPUT_EXCEEDED,
-                        "The topic's keys cannot be sampled, because a shard is at its read limit. Try again.");
-            }
-            for (ReadRecord record : found.records()) {
-                HashKeyRange range = Shards.searched(
-                                shard(record.sequenceNumber().shardNumber()))
-                        .range();
-                entries.add(new KeySample.Entry(partition, range, record));
-            }
-            sampled += found.records().isEmpty() ? 0 : 1;
-        }
-        return entries;
     }
 
     private Shard shard(int number) {

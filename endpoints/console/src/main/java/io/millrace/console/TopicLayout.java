@@ -80,6 +80,26 @@ final class TopicLayout {
         return number(shards.get(shards.size() - 1));
     }
 
+    /** Returns the IDs of each partition's shards, oldest first. */
+    List<List<String>> shardIds() {
+        return topic.getPartitionsList().stream()
+                .map(partition -> partition.getShardsList().stream()
+                        .map(PartitionShard::getShardId)
+                        .toList())
+                .toList();
+    }
+
+    /** Adding partitions replaces shards, so that their numbers differ from those of their partitions. */
+    boolean hasGrown() {
+        return shardStarts.entrySet().stream()
+                .anyMatch(shard -> shard.getKey() != shard.getValue().partition());
+    }
+
+    /** Only Kafka clients have transactions, and their first write decides the partitioning. It is unknown without partitions. */
+    boolean mayHaveTransactions() {
+        return mayHaveKafkaRecords() || partitionCount() == 0;
+    }
+
     /** Returns the number of the partition that the user has typed. */
     int number(String partition) {
         return partition(partition).getNumber();

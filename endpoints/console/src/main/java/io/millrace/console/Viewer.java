@@ -10,7 +10,9 @@ import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.formats.search.ShardCalls;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.api.v1.StreamServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -111,5 +113,12 @@ record Viewer(Caller caller, Channel channel, Guard guard) {
             Thread.currentThread().interrupt();
             throw new MillraceException(ErrorCode.UNAVAILABLE, "the server is stopping", e);
         }
+    }
+
+    ShardCalls shardCalls(String stream) {
+        return new ShardCalls(
+                stream,
+                request -> call(StreamServiceGrpc.getGetShardIteratorMethod(), request),
+                request -> call(StreamServiceGrpc.getGetRecordsMethod(), request));
     }
 }

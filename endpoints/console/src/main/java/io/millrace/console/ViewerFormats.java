@@ -7,7 +7,6 @@ import io.millrace.formats.key.KeyNotation;
 import io.millrace.formats.key.TopicKeys;
 import io.millrace.formats.record.RecordDecoder;
 import io.millrace.formats.registry.Registry;
-import io.millrace.formats.registry.RegistryUnavailableException;
 import io.millrace.formats.search.Decoded;
 import java.util.List;
 import java.util.Optional;
@@ -39,15 +38,7 @@ record ViewerFormats(RecordDecoder decoder, TopicKeys keys, Optional<KeyNotation
 
     /** Returns empty if the record has no key. */
     Optional<TopicKeys.Printed> key(ReadRecord record) {
-        byte[] key = record.key();
-        if (key == null) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(keys.print(key, record.headers(), notation.orElse(KeyNotation.SCHEMA)));
-        } catch (RegistryUnavailableException e) {
-            return Optional.of(keys.print(key, record.headers(), KeyNotation.TEXT));
-        }
+        return keys.printAnyway(record, notation.orElse(KeyNotation.SCHEMA));
     }
 
     /** @param key empty for any */

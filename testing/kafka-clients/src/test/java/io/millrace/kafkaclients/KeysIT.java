@@ -9,7 +9,10 @@ import io.millrace.cli.CommandLineHarness;
 import io.millrace.client.KeyPlacement;
 import io.millrace.client.Partitioner;
 import io.millrace.client.ReadRecord;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKeyRange;
+import io.millrace.common.record.UserRecord;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.Tool;
@@ -174,10 +177,17 @@ class KeysIT {
 
     /** Returns the values that compaction keeps, which is the last one of each key in each partition. */
     private static List<String> surviving(String topic) {
+        Map<String, Integer> partitions = new HashMap<>();
+        cluster.client()
+                .topics()
+                .describe(topic)
+                .partitions()
+                .forEach(partition ->
+                        partition.shards().forEach(shard -> partitions.put(shard.shardId(), partition.number())));
         Map<String, Optional<String>> last = new HashMap<>();
         for (ReadRecord record : cluster.streams().read(topic)) {
             last.put(
-                    record.shardId() + HexFormat.of().formatHex(record.key()),
+                    partitions.get(record.shardId()) + " " + HexFormat.of().formatHex(record.key()),
                     Optional.ofNullable(record.value()).map(value -> new String(value, UTF_8)));
         }
         return last.values().stream().flatMap(Optional::stream).toList();
@@ -236,8 +246,8 @@ class KeysIT {
 
         String erased = "--key=" + printed.get(0);
         if (!type.equals("text")) {
-            assertThat(exit("stream", "erase", topic, erased, "--dry-run")).isEqualTo(1);
-            assertThat(command.err).contains("--key-format " + format);
+            assertThat(run("stream", "erase", topic, erased, "--dry-run").get(0))
+                    .contains("would erase 2 records");
             assertThat(exit("put", topic, "-", "--null", "-", erased)).isEqualTo(1);
             assertThat(command.err).contains("--key-format " + format);
         }
@@ -253,7 +263,7 @@ class KeysIT {
     }
 
     @Test
-    void anErasureNoticesOldKeysThatAreNotTextAndMessagesThatArePrintedAlike() throws Exception {
+    void anErasureFindsOldKeysThatAreNotTextAndMessagesThatArePrintedAlike() throws Exception {
         create("rare", 1, Map.of());
         register("rare-key", "key.proto", PROTOBUF.replace("string item", "int64 customer"));
         run("put", "rare", "v", "--key", "0x6dfc", "--key-format", "hex");
@@ -269,11 +279,11 @@ class KeysIT {
         command.input = "text\n".repeat(200);
         run("put", "rare", "--key", "k", "--key-format", "text");
 
-        assertThat(exit("stream", "erase", "rare", "--key", "k", "--key", "0x6dfc", "--dry-run"))
-                .isEqualTo(1);
-        assertThat(command.err).contains("would erase 200 records", "has 1 record", "--key-format hex");
+        assertThat(run("stream", "erase", "rare", "--key", "k", "--key", "0x6dfc", "--dry-run"))
+                .contains("  'k': 200 records", "  '0x6dfc': 1 record");
         assertThat(exit("stream", "erase", "rare", "--key", "7", "--dry-run")).isEqualTo(1);
-        assertThat(command.err).contains("--key-format int or long");
+        assertThat(command.out).contains("would erase 1 record");
+        assertThat(command.err).contains("--key='{\"customer\":7}' --key-format schema");
         run("stream", "erase", "rare", "--key", "8", "--dry-run");
         assertThat(exit("put", "rare", "-", "--null", "-", "--key", "0x6dfc")).isEqualTo(1);
         assertThat(command.err).contains("--key-format hex");
@@ -356,7 +366,7 @@ class KeysIT {
     }
 
     @Test
-    void aTopicThatOnlyPutWritesKeepsItsPlacementAndAMixedOneRejectsTombstones() throws Exception {
+    void aTopicThatOnlyPutWritesKeepsItsPlacementAndATombstoneFindsItsKeyInAMixedOne() throws Exception {
         create("mixed", 6, Map.of());
         List<String> keys = IntStream.range(0, 12).mapToObj(n -> "k" + n).toList();
         for (String key : keys) {
@@ -380,8 +390,11 @@ class KeysIT {
 
         run("put", "mixed", "v", "--key", "k1", "--quiet");
         assertThat(command.err).contains("may be wrong");
-        assertThat(exit("put", "mixed", "-", "--null", "-", "--key", "k1")).isEqualTo(1);
-        assertThat(command.err).contains("might miss", "--partitioner");
+        command.input = keys.stream()
+                .map(key -> "{\"key\":\"" + key + "\",\"data\":null}\n")
+                .collect(Collectors.joining());
+        run("put", "mixed", "--input", "json");
+        assertThat(surviving("mixed")).isEmpty();
         assertThat(console("put", Map.of("stream", "mixed", "key", "k1", "data", "v"))
                         .path("message")
                         .asText())
@@ -389,6 +402,132 @@ class KeysIT {
         run("put", "mixed", "-", "--null", "-", "--key", "k1", "--partition", "5");
         assertThat(run("get", "mixed", "-p", "5", "--offset", "-1").get(1)).contains("k1", "(null)");
         assertThat(exit("put", "mixed", "v", "--partition", "6")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"detected", "named", "console"})
+    void aTombstoneReachesTheValuesFromBeforeAndAfterPartitionsWereAdded(String way) throws Exception {
+        String topic = "tombstones-" + way;
+        List<String> keys = IntStream.range(0, 24).mapToObj(n -> "k" + n).toList();
+        List<byte[]> bytes = keys.stream().map(key -> key.getBytes(UTF_8)).toList();
+        create(topic, 3, Map.of());
+        write("java", topic, bytes);
+        cluster.client().topics().grow(topic, 6);
+        cluster.client().admin().awaitActive(topic, TIMEOUT);
+        write("java", topic, bytes.subList(0, 12));
+        write("java", topic, List.of("kept".getBytes(UTF_8)));
+
+        command.input = keys.stream()
+                .map(key -> "{\"key\":\"" + key + "\",\"data\":null}\n")
+                .collect(Collectors.joining());
+        switch (way) {
+            case "detected" -> run("put", topic, "--input", "json");
+            case "named" -> run("put", topic, "--input", "json", "--partitioner", "java");
+            default -> {
+                for (String key : keys) {
+                    assertThat(console("put", Map.of("stream", topic, "key", key, "dataFormat", "null"))
+                                    .path("message")
+                                    .asText())
+                            .isEmpty();
+                }
+            }
+        }
+
+        assertThat(surviving(topic)).hasSize(1);
+    }
+
+    @Test
+    void aTopicThatCannotBeReadGetsAValueWithAWarningButNoTombstone() {
+        create("unreadable", 3, Map.of());
+        run("put", "unreadable", "first", "--key", "k");
+        try (CommandLineHarness outage = CommandLineHarness.connectedWithHook("client", () -> {
+            throw new MillraceException(ErrorCode.UNAVAILABLE, "the tier is away");
+        })) {
+            assertThat(outage.run("put", "unreadable", "second", "--key", "k", "-q", "--endpoint", cluster.endpoint()))
+                    .isZero();
+            assertThat(outage.err).contains("Warning", "the tier is away");
+            assertThat(outage.run(
+                            "put", "unreadable", "-", "--null", "-", "--key", "k", "--endpoint", cluster.endpoint()))
+                    .isEqualTo(1);
+            assertThat(outage.err).contains("might miss", "the tier is away");
+        }
+        assertThat(surviving("unreadable")).containsExactly("second");
+    }
+
+    private List<String> places(String stream) throws IOException {
+        List<String> places = new ArrayList<>();
+        for (String line : run("get", stream, "-o", "json")) {
+            JsonNode record = JSON.readTree(line);
+            places.add(record.path("partitionKey") + " " + record.path("partition") + " "
+                    + record.path("explicitHashKey"));
+        }
+        return places;
+    }
+
+    @Test
+    void aReplayKeepsPartitionsAndHashKeysAndCanDropHeaders() throws Exception {
+        List.of("custom", "custom-copy").forEach(topic -> create(topic, 4, Map.of()));
+        create("custom-small", 2, Map.of());
+        try (KafkaProducer<byte[], byte[]> producer = javaProducer()) {
+            for (int n = 0; n < 20; n++) {
+                await(producer.send(new ProducerRecord<>(
+                        "custom",
+                        n % 4,
+                        n < 4 ? null : ("k" + n).getBytes(UTF_8),
+                        new byte[1],
+                        List.of(
+                                new RecordHeader("retry_topic-attempts", new byte[] {4}),
+                                new RecordHeader("trace", null)))));
+            }
+        }
+        command.input = String.join("\n", run("get", "custom", "-o", "json"));
+        assertThat(exit("put", "custom-small", "--input", "json", "--keep-partitions"))
+                .isEqualTo(1);
+        assertThat(command.err).contains("is from partition 3", "--drop-header retry_topic-");
+        run("put", "custom-copy", "--input", "json", "--keep-partitions", "--drop-header", "kafka_dlt-,retry_topic-");
+        assertThat(command.err).doesNotContain("Spring");
+        assertThat(places("custom-copy")).containsExactlyInAnyOrderElementsOf(places("custom"));
+        assertThat(contents("custom-copy")).allMatch(record -> record.endsWith("[tracenull]"));
+
+        for (String stream : List.of("hashed", "hashed-copy", "hashed-export")) {
+            run("stream", "create", stream, "--shards", "4");
+        }
+        cluster.client()
+                .putRecords(
+                        "hashed",
+                        HashKeyRange.even(4).stream()
+                                .map(range -> new UserRecord("k", range.start(), new byte[1]))
+                                .toList());
+        command.input = String.join("\n", run("get", "hashed", "-o", "json"));
+        run("put", "hashed-copy", "--input", "json");
+        command.input = console("export", Map.of("stream", "hashed", "format", "jsonl"))
+                .path("text")
+                .asText();
+        run("put", "hashed-export", "--input", "json");
+        assertThat(places("hashed"))
+                .hasSize(4)
+                .doesNotHaveDuplicates()
+                .containsExactlyInAnyOrderElementsOf(places("hashed-copy"))
+                .containsExactlyInAnyOrderElementsOf(places("hashed-export"));
+    }
+
+    @Test
+    void aFilterSeesEveryJsonLineAndAZeroKeepsItsSign() throws Exception {
+        create("lines", 1, Map.of());
+        run("put", "lines", "{\"n\":1}\n7\n{\"n\":2}\n", "{\"n\":3}\nbroken");
+        assertThat(run("get", "lines", "--where", ".n == 2", "-o", "json")).hasSize(1);
+        assertThat(command.err).contains("could not check 1 record", "not JSON");
+
+        register("zero-avro", "zero.avsc", AVRO.replace("long", "double"));
+        register("zero-proto", "zero.proto", "syntax = \"proto3\"; message Zero { float customer = 1; }");
+        for (String subject : List.of("zero-avro", "zero-proto")) {
+            create(subject, 1, Map.of());
+            run("put", subject, "{\"customer\":-0.0}", "--schema", subject);
+            command.input = "{\"data\":{\"customer\":-0.0}}";
+            run("put", subject, "--input", "json", "--schema", subject);
+            assertThat(run("get", subject, "--decode", "-o", "raw"))
+                    .containsExactly("{\"customer\":-0.0}", "{\"customer\":-0.0}");
+        }
     }
 
     private static List<String> contents(String topic) {

@@ -9,7 +9,8 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.UserRecord;
 import io.millrace.flink.MillraceOptions;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.flink.configuration.ReadableConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,57 +19,46 @@ import org.slf4j.LoggerFactory;
 /** Sends each key of a topic to the partition that Kafka's Java producer would choose. Confined to one thread. */
 final class SinkPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(SinkPlacement.class);
-    /** Kafka's producer learns of new partitions this often by default. */
-    private static final long MAX_AGE_NANOS = Duration.ofMinutes(5).toNanos();
 
-    private final MillraceClient client;
-    private final String stream;
-    /** Null for MD5. */
+    /** Empty for MD5. A stream that was not a topic at the start keeps its placement, and so its key order. */
+    private final Optional<Supplier<KeyPlacement>> renewed;
+
     private @Nullable KeyPlacement partitions;
 
-    private long listedNanos;
-
     SinkPlacement(MillraceClient client, ReadableConfig options) {
-        this.client = client;
-        stream = options.get(MillraceOptions.STREAM);
-        if (options.get(MillraceOptions.PARTITIONER) == MillraceOptions.Partitioner.AUTO) {
-            list();
-        }
+        String stream = options.get(MillraceOptions.STREAM);
+        renewed = options.get(MillraceOptions.PARTITIONER) != MillraceOptions.Partitioner.AUTO
+                ? Optional.empty()
+                : topic(client, stream)
+                        .map(topic -> KeyPlacement.renewed(
+                                KeyPlacement.of(topic, client.admin().listShards(stream)),
+                                () -> KeyPlacement.of(
+                                        client.topics().describe(stream),
+                                        client.admin().listShards(stream)),
+                                client.environment().time(),
+                                e -> LOG.warn(
+                                        "Cannot check whether topic {} has new partitions: {}",
+                                        stream,
+                                        e.getMessage())));
+        refresh();
     }
 
-    private long now() {
-        return client.environment().time().monotonicNanos();
-    }
-
-    private void list() {
-        listedNanos = now();
-        TopicDescription topic;
+    private static Optional<TopicDescription> topic(MillraceClient client, String stream) {
         try {
-            topic = client.topics().describe(stream);
+            return Optional.of(client.topics().describe(stream))
+                    .filter(topic -> topic.partitioning() == TopicDescription.Partitioning.FIXED
+                            && !topic.partitions().isEmpty());
         } catch (MillraceException e) {
             if (e.code() == ErrorCode.UNSUPPORTED) {
-                return; // The cluster has no topics yet.
+                return Optional.empty(); // The cluster has no topics yet.
             }
             throw e;
         }
-        if (topic.partitioning() != TopicDescription.Partitioning.FIXED) {
-            partitions = null;
-            return;
-        }
-        partitions = topic.partitions().isEmpty()
-                ? null
-                : KeyPlacement.of(topic, client.admin().listShards(stream));
     }
 
-    /** Learns of new partitions. A stream that was not a topic at the start keeps its placement, and so its key order. */
+    /** Learns of new partitions. */
     void refresh() {
-        if (partitions != null && now() - listedNanos > MAX_AGE_NANOS) {
-            try {
-                list();
-            } catch (MillraceException e) {
-                LOG.warn("Cannot check whether topic {} has new partitions: {}", stream, e.getMessage());
-            }
-        }
+        partitions = renewed.map(Supplier::get).orElse(null);
     }
 
     UserRecord record(String key, byte[] data) {

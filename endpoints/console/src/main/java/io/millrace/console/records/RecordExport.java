@@ -99,6 +99,7 @@ public final class RecordExport {
                 .put("sequenceNumber", record.sequenceNumber().toString())
                 .put("subSequenceNumber", record.subSequenceNumber());
         put(json, "key", record.key());
+        Optional.ofNullable(record.explicitHashKey()).ifPresent(hash -> json.put("explicitHashKey", hash.toString()));
         ArrayNode headers = json.putArray("headers");
         record.headers()
                 .forEach(header -> put(headers.addObject().put("name", header.name()), "value", header.value()));

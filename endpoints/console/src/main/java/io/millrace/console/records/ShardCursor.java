@@ -27,7 +27,7 @@ final class ShardCursor {
         this.shard = shard;
         this.direction = direction;
         this.position = position;
-        this.size = size;
+        this.size = Math.min(MAX_RECORDS, size);
         atEnd = direction == Direction.BACKWARD && position == 0;
     }
 

@@ -1,6 +1,10 @@
 package io.millrace.formats.key;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import io.millrace.client.KeyPlacement;
 import io.millrace.client.ReadRecord;
 import io.millrace.common.hash.HashKeyRange;
@@ -8,90 +12,107 @@ import io.millrace.formats.key.KeySubject.Encoding;
 import io.millrace.formats.record.RecordDecoder;
 import io.millrace.formats.registry.RegistryUnavailableException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the records of some keys. Keys with a schema are compared by their values. Not thread-safe. */
+/** Finds the records of some keys, for searches and erasures alike. Keys with a schema are compared by their values. Not thread-safe. */
 public final class KeyMatcher {
 
-    private final Set<String> partitionKeys;
-    private final Set<ByteBuffer> plain;
-    private final List<JsonNode> typedValues;
-    private final Set<JsonNode> exactValues;
-    private final RecordDecoder decoder;
+    private final boolean isGuess;
     private final KeySubject subject;
-    /** The keys as each version of the subject has them. Most searches meet no key with a schema, and never need these. */
-    private @Nullable Set<JsonNode> versionValues;
+    private final RecordDecoder decoder;
+    /** The typed keys by their bytes, and those that can be JSON by their values. */
+    private final SetMultimap<ByteBuffer, String> plain = LinkedHashMultimap.create();
+
+    private final Map<String, JsonNode> values = new LinkedHashMap<>();
+    private final SetMultimap<JsonNode, String> byValue = LinkedHashMultimap.create();
+    /** Most searches meet no key with a schema, and never need these. */
+    private @Nullable Map<String, List<Encoding>> encodings;
 
     private @Nullable RegistryUnavailableException failure;
 
-    KeyMatcher(
-            Set<String> partitionKeys,
-            List<byte[]> plain,
-            List<JsonNode> values,
-            KeySubject subject,
-            RecordDecoder decoder) {
-        this.partitionKeys = partitionKeys;
-        this.plain = plain.stream().map(ByteBuffer::wrap).collect(Collectors.toSet());
-        this.typedValues = values;
-        this.exactValues = values.stream().map(KeySubject::comparable).collect(Collectors.toSet());
+    /** @param notation empty to accept a key in any notation in which a tool may have printed it */
+    KeyMatcher(Collection<String> typed, Optional<KeyNotation> notation, KeySubject subject, RecordDecoder decoder) {
         this.subject = subject;
         this.decoder = decoder;
+        isGuess = notation.isEmpty();
+        for (String key : typed) {
+            if (notation.isEmpty()) {
+                KeyNotation.meanings(key).forEach(bytes -> plain.put(ByteBuffer.wrap(bytes), key));
+                TopicKeys.lenientJson(key).ifPresent(value -> values.put(key, value));
+            } else if (notation.get() == KeyNotation.SCHEMA) {
+                values.put(key, TopicKeys.json(key));
+            } else {
+                plain.put(ByteBuffer.wrap(TopicKeys.bytes(key, notation.get())), key);
+            }
+        }
+        values.forEach((key, value) -> byValue.put(KeySubject.comparable(value), key));
     }
 
     /** @throws RegistryUnavailableException if the answer depends on a schema that cannot be fetched */
     public boolean matches(ReadRecord record) {
+        return !keysOf(record).isEmpty();
+    }
+
+    /** Returns the typed keys that select a record. As in the servers' erasures, bytes select it by its key or its partition key. */
+    Set<String> keysOf(ReadRecord record) {
         byte[] key = record.key();
         if (key == null) {
-            return false;
+            return Set.of();
         }
-        if (plain.contains(ByteBuffer.wrap(key)) || partitionKeys.contains(record.partitionKey())) {
-            return true;
+        Set<String> found = Sets.union(
+                plain.get(ByteBuffer.wrap(key)), plain.get(StandardCharsets.UTF_8.encode(record.partitionKey())));
+        if (!found.isEmpty() || values.isEmpty()) {
+            return found;
         }
-        return !typedValues.isEmpty()
-                && (isGuess() ? subject.guess(key, record.headers()) : decoder.key(key, record.headers()))
-                        .map(KeySubject::comparable)
-                        .filter(value ->
-                                exactValues.contains(value) || versionValues().contains(value))
-                        .isPresent();
+        return (isGuess ? subject.guess(key, record.headers()) : decoder.key(key, record.headers()))
+                .map(KeySubject::comparable)
+                .map(value -> {
+                    if (!byValue.containsKey(value)) {
+                        var unused = encodings();
+                    }
+                    return byValue.get(value);
+                })
+                .orElse(Set.of());
     }
 
-    /** Only keys without a notation are also compared as partition keys. */
-    private boolean isGuess() {
-        return !partitionKeys.isEmpty();
+    Set<ByteBuffer> plainBytes() {
+        return plain.keySet();
     }
 
-    private Set<JsonNode> versionValues() {
+    /** Returns the keys in all versions of the subject, including soft-deleted ones. From then on, those values select records too. */
+    Map<String, List<Encoding>> encodings() {
         if (failure != null) {
             throw failure;
         }
-        if (versionValues == null) {
+        if (encodings == null) {
             try {
-                versionValues = typedValues.stream()
-                        .flatMap(value -> subject.encodings(value).stream())
-                        .map(Encoding::value)
-                        .collect(Collectors.toSet());
+                encodings = Map.copyOf(Maps.transformValues(values, subject::encodings));
             } catch (RegistryUnavailableException e) {
                 failure = e;
                 throw e;
             }
+            encodings.forEach((key, all) -> all.forEach(encoding -> byValue.put(encoding.value(), key)));
         }
-        return versionValues;
+        return encodings;
     }
 
     /** Returns whether a shard can have the keys if records are placed by MD5. Those with an explicit hash key may be elsewhere. */
     public boolean mayBeIn(HashKeyRange shard) {
-        return mayHaveSchema() || plain.stream().anyMatch(key -> shard.contains(KeyPlacement.md5(key.array())));
+        return mayHaveSchema() || plainBytes().stream().anyMatch(key -> shard.contains(KeyPlacement.md5(key.array())));
     }
 
     private boolean mayHaveSchema() {
         try {
-            return !typedValues.isEmpty()
-                    && (plain.isEmpty()
-                            || typedValues.stream().anyMatch(JsonNode::isContainerNode)
-                            || !versionValues().isEmpty());
+            return (!isGuess && !values.isEmpty())
+                    || values.values().stream().anyMatch(JsonNode::isContainerNode)
+                    || !encodings().values().stream().allMatch(List::isEmpty);
         } catch (RegistryUnavailableException e) {
             // Without the registry, no key can be decoded either.
             return false;

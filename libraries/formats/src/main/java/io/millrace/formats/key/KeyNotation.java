@@ -7,9 +7,11 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
 import io.millrace.common.record.Utf8;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -79,6 +81,23 @@ public enum KeyNotation {
             case BASE64 -> Optional.of(Base64.getEncoder().encodeToString(key));
             case SCHEMA -> Optional.empty();
         };
+    }
+
+    /** Returns the keys that a tool may have printed like this, without those that have a schema. */
+    static List<byte[]> meanings(String typed) {
+        List<byte[]> all = new ArrayList<>();
+        TEXT.parse(typed).ifPresent(all::add);
+        for (KeyNotation number : List.of(INT, LONG)) {
+            number.parse(typed)
+                    .filter(key -> number.print(key).equals(Optional.of(typed.strip())))
+                    .ifPresent(all::add);
+        }
+        // Base64 is printed only for keys that are not text, and many words are valid in it.
+        (hasHexPrefix(typed)
+                        ? HEX.parse(typed)
+                        : BASE64.parse(typed).filter(key -> TEXT.print(key).isEmpty()))
+                .ifPresent(all::add);
+        return all;
     }
 
     static boolean hasHexPrefix(String text) {

@@ -1,15 +1,20 @@
 package io.millrace.formats.key;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import io.millrace.client.KeyPlacement;
 import io.millrace.client.Partitioner;
 import io.millrace.client.ReadRecord;
 import io.millrace.common.hash.HashKeyRange;
+import io.millrace.formats.search.ShardCalls;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,37 +27,39 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeySample {
 
-    /** A reader samples this many partitions that have records. */
-    public static final int MAX_PARTITIONS = 8;
+    /** Partitions without records do not count. */
+    private static final int MAX_PARTITIONS = 8;
 
-    public static final int RECORDS_PER_PARTITION = 100;
-    public static final int BYTES_PER_PARTITION = 1 << 20;
+    private static final int RECORDS_PER_PARTITION = 100;
+    private static final int BYTES_PER_PARTITION = 1 << 20;
 
     /**
      * A sampled record.
      *
      * @param shard the hash keys of the record's shard, which differ from those of its partition after partitions were added
      */
-    public record Entry(int partition, HashKeyRange shard, ReadRecord record) {}
+    record Entry(int partition, HashKeyRange shard, ReadRecord record) {}
 
     /**
      * The likeliest partitioner for a key.
      *
-     * @param isCertain whether the sample leaves only one partition for the key
+     * @param doubt why the sample leaves several partitions for the key; empty if it does not
      */
-    public record Choice(Partitioner partitioner, boolean isCertain) {}
+    public record Choice(Partitioner partitioner, Optional<String> doubt) {}
 
     /** A few records that were put into a chosen partition must not change the placement of all others. */
     private static final int MAJORITY_PERCENT = 90;
 
     /** MD5 comes first, because scripts of earlier releases rely on it. */
-    private static final List<Partitioner> PREFERENCE = List.of(Partitioner.MD5, Partitioner.JAVA, Partitioner.CRC32);
+    private static final List<Partitioner> PREFERENCE =
+            List.of(Partitioner.MD5, Partitioner.JAVA, Partitioner.CRC32, Partitioner.FNV1A);
 
     private final List<Entry> entries;
     private @Nullable Map<KeyNotation, TopicKeys.Printed> examples;
     private @Nullable Boolean isReproduced;
+    private final Map<Partitioner, Long> explained = new EnumMap<>(Partitioner.class);
 
-    public KeySample(List<Entry> records) {
+    KeySample(List<Entry> records) {
         List<Entry> keyed = records.stream()
                 .filter(entry -> !entry.record().partitionKey().isEmpty())
                 .toList();
@@ -61,28 +68,67 @@ public final class KeySample {
         entries = withValues.isEmpty() ? keyed : withValues;
     }
 
+    /**
+     * Reads the sample of a topic.
+     *
+     * @param partitions the IDs of each partition's shards, oldest first
+     * @param ranges the hash keys of the shards that have not expired
+     */
+    public static KeySample read(ShardCalls calls, List<List<String>> partitions, Map<String, HashKeyRange> ranges) {
+        List<Entry> entries = new ArrayList<>();
+        for (int partition = 0, sampled = 0; partition < partitions.size() && sampled < MAX_PARTITIONS; partition++) {
+            int before = entries.size();
+            for (String shard : Lists.reverse(partitions.get(partition))) {
+                int wanted = RECORDS_PER_PARTITION - (entries.size() - before);
+                HashKeyRange range = ranges.get(shard);
+                if (wanted > 0 && range != null) {
+                    for (ReadRecord record : calls.newest(shard, wanted, BYTES_PER_PARTITION)) {
+                        entries.add(new Entry(partition, range, record));
+                    }
+                }
+            }
+            sampled += entries.size() > before ? 1 : 0;
+        }
+        return new KeySample(entries);
+    }
+
+    public static KeySample empty() {
+        return new KeySample(List.of());
+    }
+
     public boolean isEmpty() {
         return entries.isEmpty();
     }
 
-    /** Returns the partitioners that explain every sampled key, in the order of preference. */
-    public List<Partitioner> partitioners(KeyPlacement placement) {
-        return PREFERENCE.stream()
-                .filter(partitioner -> entries.stream().allMatch(entry -> explains(partitioner, entry, placement)))
-                .toList();
+    /**
+     * Chooses the first partitioner that explains every sampled key. If there is none, it is one that explains nearly all, or else MD5.
+     *
+     * @param placement the sample is judged by the first one that is given
+     */
+    public Choice choose(KeyPlacement placement, byte[] key) {
+        List<Partitioner> candidates = explaining(100, placement);
+        if (candidates.isEmpty()) {
+            return new Choice(
+                    explaining(MAJORITY_PERCENT, placement).stream().findFirst().orElse(Partitioner.MD5),
+                    Optional.of("no partitioner explains all of the topic's newest keys, as with several kinds of"
+                            + " producers or after partitions were added"));
+        }
+        int first = placement.partition(candidates.get(0), key);
+        return new Choice(
+                candidates.get(0),
+                candidates.stream().allMatch(other -> placement.partition(other, key) == first)
+                        ? Optional.empty()
+                        : Optional.of("the topic has too few keys to show its partitioner"));
     }
 
-    /** Returns the partitioner for a topic that none explains entirely: one that explains nearly all keys, or else MD5. */
-    public Partitioner likeliest(KeyPlacement placement) {
-        for (Partitioner partitioner : PREFERENCE) {
-            long explained = entries.stream()
-                    .filter(entry -> explains(partitioner, entry, placement))
-                    .count();
-            if (100 * explained >= (long) MAJORITY_PERCENT * entries.size()) {
-                return partitioner;
-            }
-        }
-        return Partitioner.MD5;
+    private List<Partitioner> explaining(int percent, KeyPlacement placement) {
+        Function<Partitioner, Long> count = partitioner -> entries.stream()
+                .filter(entry -> explains(partitioner, entry, placement))
+                .count();
+        return PREFERENCE.stream()
+                .filter(partitioner ->
+                        100 * explained.computeIfAbsent(partitioner, count) >= (long) percent * entries.size())
+                .toList();
     }
 
     private static boolean explains(Partitioner partitioner, Entry entry, KeyPlacement placement) {
@@ -94,21 +140,6 @@ public final class KeySample {
         // The servers accept such a record only in the shard of its MD5 hash.
         boolean isOfKinesis = record.details() == null && record.explicitHashKey() == null;
         return !isOfKinesis && placement.partition(partitioner, key) == entry.partition();
-    }
-
-    /**
-     * Chooses the partitioner for a key.
-     *
-     * @param candidates from {@link #partitioners}
-     */
-    public static Choice choose(List<Partitioner> candidates, KeyPlacement placement, byte[] key) {
-        List<Partitioner> possible = candidates.isEmpty() ? PREFERENCE : candidates;
-        long partitions = possible.stream()
-                .map(partitioner -> placement.partition(partitioner, key))
-                .distinct()
-                .count();
-        return new Choice(
-                possible.get(0), partitions == 1 && (!candidates.isEmpty() || placement.partitionCount() == 1));
     }
 
     Stream<byte[]> keys() {

@@ -17,10 +17,8 @@ import io.millrace.formats.registry.Registry;
 import io.millrace.formats.registry.RegistryUnavailableException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +26,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,6 +41,7 @@ public final class TopicKeys {
     private static final int MAX_JSON_CHARACTERS = 8192;
 
     private static final int MAX_QUOTED_CHARACTERS = 100;
+    private static final Set<KeyNotation> NUMBERS = Set.of(KeyNotation.INT, KeyNotation.LONG);
     private static final int SCHEMA_ID_END = 1 + Integer.BYTES;
 
     /**
@@ -54,6 +53,9 @@ public final class TopicKeys {
 
     /** The version of a subject in which a key is to be written; by its number, or else by its schema's ID. */
     public record Version(OptionalInt number, OptionalInt schemaId) {}
+
+    /** The notation in which a key is probably meant, and a clause that says why. */
+    public record Doubt(KeyNotation notation, String reason) {}
 
     private final RecordDecoder decoder;
     private final KeySubject subject;
@@ -96,89 +98,66 @@ public final class TopicKeys {
                 : OptionalInt.of(ByteBuffer.wrap(key).getInt(1));
     }
 
+    /** As {@link #print}, but a key whose schema cannot be fetched is printed without it. Returns empty if there is no key. */
+    public Optional<Printed> printAnyway(ReadRecord record, KeyNotation wanted) {
+        try {
+            return Optional.ofNullable(record.key()).map(key -> print(key, record.headers(), wanted));
+        } catch (RegistryUnavailableException e) {
+            return printAnyway(record, KeyNotation.TEXT);
+        }
+    }
+
     /** Prints a record's key in the notation that its bytes suggest. */
     public Optional<Printed> guess(ReadRecord record) {
         byte[] key = record.key();
-        if (key == null || key.length == 0) {
-            return Optional.empty();
-        }
-        Printed printed;
-        try {
-            printed = print(key, record.headers(), KeyNotation.SCHEMA);
-        } catch (RegistryUnavailableException e) {
-            printed = print(key, record.headers(), KeyNotation.TEXT);
-        }
-        return Optional.of(
-                printed.notation() == KeyNotation.HEX
-                        ? print(key, List.of(), key.length == Integer.BYTES ? KeyNotation.INT : KeyNotation.LONG)
-                        : printed);
-    }
-
-    /** Returns whether {@link #doubt} can have a result for a notation. */
-    public static boolean mayBeMistaken(Optional<KeyNotation> chosen) {
-        return chosen.isEmpty() || chosen.get() == KeyNotation.INT || chosen.get() == KeyNotation.LONG;
+        return key == null || key.length == 0
+                ? Optional.empty()
+                : printAnyway(record, KeyNotation.SCHEMA)
+                        .map(printed -> printed.notation() == KeyNotation.HEX
+                                ? print(
+                                        key,
+                                        List.of(),
+                                        key.length == Integer.BYTES ? KeyNotation.INT : KeyNotation.LONG)
+                                : printed);
     }
 
     /**
-     * Returns an example from the sample if a key is probably meant in another notation. A key without a notation is taken for text, which
-     * is doubtful if no sampled key is text, or if it is written like a sampled one that is not. An integer is doubtful if the sample
-     * has only integers of the other size.
+     * Checks a key that is to be written. One without a notation is taken for text, which is doubtful if no sampled key is text, or if it
+     * is written like a key that is not. An integer is doubtful if the sample has only integers of the other size.
+     *
+     * @param sample is not asked for if the notation leaves no doubt
      */
-    public Optional<Printed> doubt(String typed, Optional<KeyNotation> chosen, KeySample sample) {
-        if (!mayBeMistaken(chosen)) {
+    public Optional<Doubt> doubt(String typed, Optional<KeyNotation> chosen, Supplier<KeySample> sample) {
+        KeyNotation taken = chosen.orElse(KeyNotation.TEXT);
+        boolean isNumber = NUMBERS.contains(taken);
+        if (!isNumber && (chosen.isPresent() || typed.chars().anyMatch(Character::isISOControl))) {
             return Optional.empty();
         }
-        Map<KeyNotation, Printed> examples = sample.examples(this);
-        if (chosen.isPresent()) {
-            return Optional.ofNullable(
-                            examples.get(chosen.get() == KeyNotation.INT ? KeyNotation.LONG : KeyNotation.INT))
-                    .filter(other -> !examples.containsKey(chosen.get()));
-        }
-        if (KeyNotation.TEXT.print(typed.getBytes(StandardCharsets.UTF_8)).isEmpty()) {
-            return Optional.empty();
-        }
-        List<Printed> binary = examples.values().stream()
-                .filter(example -> example.notation() != KeyNotation.TEXT)
+        Map<KeyNotation, Printed> examples = sample.get().examples(this);
+        List<Printed> others = examples.values().stream()
+                .filter(example -> example.notation() != taken)
                 .toList();
-        if (!binary.isEmpty()
-                && KeyNotation.hasHexPrefix(typed)
-                && KeyNotation.HEX.parse(typed).isPresent()) {
-            return sample.keys()
-                    .map(key -> print(key, List.of(), KeyNotation.TEXT))
-                    .filter(example -> example.notation() == KeyNotation.HEX)
-                    .findFirst();
+        Optional<byte[]> hex = KeyNotation.HEX.parse(typed).filter(key -> !isNumber && KeyNotation.hasHexPrefix(typed));
+        if (hex.isPresent()
+                && (!others.isEmpty()
+                        || (!examples.isEmpty()
+                                && KeyNotation.TEXT.print(hex.get()).isEmpty()
+                                && sample.get()
+                                        .keys()
+                                        .flatMap(key -> KeyNotation.TEXT.print(key).stream())
+                                        .noneMatch(KeyNotation::hasHexPrefix)))) {
+            return Optional.of(new Doubt(KeyNotation.HEX, "a key with 0x is taken for text"));
         }
-        return binary.stream()
-                .filter(example -> isWrittenLike(typed, example))
+        return Stream.concat(
+                        others.stream().filter(example -> !isNumber && isWrittenLike(typed, example)),
+                        others.stream()
+                                .filter(example -> !examples.containsKey(taken)
+                                        && (!isNumber || NUMBERS.contains(example.notation()))))
                 .findFirst()
-                .or(() -> binary.stream()
-                        .filter(example -> !examples.containsKey(KeyNotation.TEXT))
-                        .findFirst());
-    }
-
-    /** Returns whether a key without a notation is written as binary keys are printed, and unlike the sampled keys that are text. */
-    public static boolean looksBinary(String typed, KeySample sample) {
-        return otherBytes(typed).containsKey(KeyNotation.HEX)
-                && !sample.isEmpty()
-                && sample.keys()
-                        .flatMap(key -> KeyNotation.TEXT.print(key).stream())
-                        .noneMatch(KeyNotation::hasHexPrefix);
-    }
-
-    /** Returns the keys other than text that a tool may have printed like this. */
-    public static Map<KeyNotation, byte[]> otherBytes(String typed) {
-        Map<KeyNotation, byte[]> others = new EnumMap<>(KeyNotation.class);
-        for (KeyNotation number : List.of(KeyNotation.INT, KeyNotation.LONG)) {
-            number.parse(typed)
-                    .filter(key -> number.print(key).equals(Optional.of(typed.strip())))
-                    .ifPresent(key -> others.put(number, key));
-        }
-        // These are printed only for keys that are not text, and many words are valid in both.
-        KeyNotation binary = KeyNotation.hasHexPrefix(typed) ? KeyNotation.HEX : KeyNotation.BASE64;
-        binary.parse(typed)
-                .filter(key -> KeyNotation.TEXT.print(key).isEmpty())
-                .ifPresent(key -> others.put(binary, key));
-        return others;
+                .map(example -> new Doubt(
+                        example.notation(),
+                        "the topic has keys such as " + QuotedText.shortened(example.text(), MAX_QUOTED_CHARACTERS)
+                                + ", which are not " + taken.label()));
     }
 
     private static boolean isWrittenLike(String typed, Printed example) {
@@ -196,40 +175,23 @@ public final class TopicKeys {
      * @param notation empty to accept a key in any notation in which a tool may have printed it
      */
     public KeyMatcher matcher(Collection<String> typed, Optional<KeyNotation> notation) {
-        List<byte[]> plain = new ArrayList<>();
-        List<JsonNode> values = new ArrayList<>();
-        for (String key : typed) {
-            if (notation.isEmpty()) {
-                plain.addAll(anyBytes(key));
-                lenientJson(key).ifPresent(values::add);
-            } else if (notation.get() == KeyNotation.SCHEMA) {
-                values.add(json(key));
-            } else {
-                plain.add(bytes(key, notation.get()));
-            }
-        }
-        return new KeyMatcher(notation.isEmpty() ? Set.copyOf(typed) : Set.of(), plain, values, subject, decoder);
+        return new KeyMatcher(typed, notation, subject, decoder);
     }
 
-    private static List<byte[]> anyBytes(String typed) {
-        List<byte[]> all = new ArrayList<>(otherBytes(typed).values());
-        KeyNotation.TEXT.parse(typed).ifPresent(all::add);
-        if (KeyNotation.hasHexPrefix(typed)) {
-            KeyNotation.HEX.parse(typed).ifPresent(all::add);
-        }
-        return all;
+    KeySubject subject() {
+        return subject;
+    }
+
+    /** Fails if text cannot be a key in a notation. */
+    public static void check(String typed, Optional<KeyNotation> notation) {
+        var unused = notation.equals(Optional.of(KeyNotation.SCHEMA))
+                ? json(typed)
+                : bytes(typed, notation.orElse(KeyNotation.TEXT));
     }
 
     /** Returns the bytes of a key in a notation other than {@link KeyNotation#SCHEMA}. */
     public static byte[] bytes(String typed, KeyNotation notation) {
         return notation.parse(typed).orElseThrow(() -> invalid(typed, "is not " + notation.expectation()));
-    }
-
-    /** Returns the bytes of a key in all versions of the subject, including soft-deleted ones; none if there is no subject. */
-    public List<byte[]> allEncodings(String typed) {
-        return subject.writers().isEmpty()
-                ? List.of()
-                : encodings(typed).stream().map(Encoding::bytes).toList();
     }
 
     /**
@@ -240,7 +202,7 @@ public final class TopicKeys {
         if (subject.writers().isEmpty()) {
             throw invalid(typed, "cannot be encoded, because there is no subject " + subject.name());
         }
-        List<Encoding> all = encodings(typed);
+        List<Encoding> all = require(typed, subject.encodings(json(typed)));
         List<Encoding> named = all.stream()
                 .filter(encoding -> version.number().isPresent()
                         ? version.number().getAsInt() == encoding.writer().version()
@@ -280,7 +242,7 @@ public final class TopicKeys {
      *
      * @param keys that occur in the topic
      */
-    public void requireOneMessage(String printed, Collection<byte[]> keys) {
+    void requireOneMessage(String printed, Collection<byte[]> keys) {
         Map<String, String> examples = new TreeMap<>();
         for (KeySubject.Writer writer : subject.writers()) {
             keys.stream()
@@ -296,15 +258,6 @@ public final class TopicKeys {
         }
     }
 
-    /** Returns the versions of the subject that have no bytes for a key, in ascending order. */
-    public List<Integer> versionsWithout(String typed) {
-        Set<Integer> versions = new TreeSet<>();
-        subject.writers().forEach(writer -> versions.add(writer.version()));
-        subject.encodings(json(typed))
-                .forEach(encoding -> versions.remove(encoding.writer().version()));
-        return List.copyOf(versions);
-    }
-
     /** Returns whether encoding a record's key as it is printed gives the same bytes, or empty if it has no schema. */
     Optional<Boolean> reproduces(ReadRecord record) {
         byte[] key = Objects.requireNonNull(record.key());
@@ -313,22 +266,21 @@ public final class TopicKeys {
                         subject.encodings(value).stream().anyMatch(encoding -> Arrays.equals(encoding.bytes(), key)));
     }
 
-    private List<Encoding> encodings(String typed) {
-        JsonNode value = json(typed);
-        List<Encoding> encodings = subject.encodings(value);
+    /** Returns a key's encodings, and fails if it has none. */
+    List<Encoding> require(String typed, List<Encoding> encodings) {
         if (encodings.isEmpty()) {
-            throw invalid(typed, "does not match the subject " + subject.name() + ": " + subject.problem(value));
+            throw invalid(typed, "does not match the subject " + subject.name() + ": " + subject.problem(json(typed)));
         }
         return encodings;
     }
 
-    private static JsonNode json(String typed) {
+    static JsonNode json(String typed) {
         return lenientJson(typed)
                 .orElseThrow(() -> invalid(typed, "is not JSON of at most " + MAX_JSON_CHARACTERS + " characters"));
     }
 
     /** A shell removes the quotes of a string, so text that does not begin like JSON is taken for one. */
-    private static Optional<JsonNode> lenientJson(String typed) {
+    static Optional<JsonNode> lenientJson(String typed) {
         if (typed.length() > MAX_JSON_CHARACTERS) {
             return Optional.empty();
         }

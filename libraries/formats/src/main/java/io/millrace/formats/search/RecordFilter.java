@@ -6,24 +6,11 @@ import io.millrace.formats.key.KeyMatcher;
 import io.millrace.formats.registry.RegistryUnavailableException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * The conditions of a search, all of which a record must meet. An empty one matches every record.
- *
- * @param keys one of which the record has
- * @param text what the decompressed data contains, in any letter case
- * @param headers each the name of a header, or NAME=VALUE
- * @param decoder gives the JSON that is searched in place of data with a schema
- */
-public record RecordFilter(
-        Optional<KeyMatcher> keys,
-        String text,
-        List<String> headers,
-        Optional<JsonFilter> json,
-        Function<ReadRecord, Decoded> decoder) {
+/** The conditions of a search, all of which a record must meet. An empty one matches every record. */
+public final class RecordFilter {
 
     public static final RecordFilter ALL =
             new RecordFilter(Optional.empty(), "", List.of(), Optional.empty(), record -> Decoded.NONE);
@@ -43,8 +30,29 @@ public record RecordFilter(
         }
     }
 
-    public RecordFilter {
-        text = text.toLowerCase(Locale.ROOT);
+    private final Optional<KeyMatcher> keys;
+    private final Optional<TextSearch> text;
+    private final List<String> headers;
+    private final Optional<JsonFilter> json;
+    private final Function<ReadRecord, Decoded> decoder;
+
+    /**
+     * @param keys one of which the record has
+     * @param text what the decompressed data contains, in any letter case
+     * @param headers each the name of a header, or NAME=VALUE
+     * @param decoder gives the JSON that is searched in place of data with a schema
+     */
+    public RecordFilter(
+            Optional<KeyMatcher> keys,
+            String text,
+            List<String> headers,
+            Optional<JsonFilter> json,
+            Function<ReadRecord, Decoded> decoder) {
+        this.keys = keys;
+        this.text = text.isEmpty() ? Optional.empty() : Optional.of(new TextSearch(text));
+        this.headers = headers;
+        this.json = json;
+        this.decoder = decoder;
     }
 
     public boolean isEmpty() {
@@ -67,7 +75,7 @@ public record RecordFilter(
             return Verdict.skipped(decoded.problem());
         }
         Payload payload = Payload.of(decoded.json().orElse(record.data()), Payload.MAX_BYTES);
-        boolean hasText = text.isEmpty() || TextSearch.contains(payload.bytes(), text);
+        boolean hasText = text.isEmpty() || text.get().isIn(payload.bytes());
         if (!hasText && !decoded.problem().isEmpty()) {
             return Verdict.skipped(decoded.problem());
         }

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
 
-/** Finds text in UTF-8 data, in any letter case, and also where JSON has escaped it. */
+/** Finds text in UTF-8 data, in any letter case, and also where JSON has escaped it. Immutable. */
 final class TextSearch {
 
     private static final String ESCAPES = "\"\\/bfnrt";
@@ -18,15 +18,26 @@ final class TextSearch {
             .or(CharMatcher.anyOf("0123456789 _-.,:@"))
             .precomputed();
 
-    private TextSearch() {}
+    private final String text;
+    private final boolean isAscii;
+    private final boolean mayBeEscaped;
+    private final byte[] wanted;
+    private final long letters;
 
-    /** @param text in lower case */
-    static boolean contains(byte[] data, String text) {
-        if (ASCII.matchesAllOf(text)) {
-            if (containsAscii(data, text)) {
+    TextSearch(String typed) {
+        text = typed.toLowerCase(Locale.ROOT);
+        isAscii = ASCII.matchesAllOf(text);
+        mayBeEscaped = !NEVER_ESCAPED.matchesAllOf(text);
+        wanted = text.getBytes(StandardCharsets.US_ASCII);
+        letters = text.chars().mapToLong(letter -> bit((byte) letter)).reduce(0, (some, more) -> some | more);
+    }
+
+    boolean isIn(byte[] data) {
+        if (isAscii) {
+            if (containsAscii(data)) {
                 return true;
             }
-            if (NEVER_ESCAPED.matchesAllOf(text) || !Bytes.contains(data, (byte) '\\')) {
+            if (!mayBeEscaped || !Bytes.contains(data, (byte) '\\')) {
                 return false;
             }
         }
@@ -40,12 +51,7 @@ final class TextSearch {
      * Decoding the data would take most of a search's time. This is Sunday's algorithm with one bit for each letter: if the byte behind
      * a position is not in the text, no match can cover it.
      */
-    private static boolean containsAscii(byte[] data, String text) {
-        byte[] wanted = text.getBytes(StandardCharsets.US_ASCII);
-        long letters = 0;
-        for (byte letter : wanted) {
-            letters |= bit(letter);
-        }
+    private boolean containsAscii(byte[] data) {
         for (int at = 0; at + wanted.length <= data.length; at++) {
             int matched = 0;
             while (matched < wanted.length && lowerCase(data[at + matched]) == wanted[matched]) {

@@ -9,6 +9,7 @@ import io.millrace.client.ReadRecord;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.record.SequenceNumber;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,16 @@ class KeySampleTest {
         });
     }
 
-    private static List<Partitioner> partitioners(Stream<KeySample.Entry> some, Stream<KeySample.Entry> others) {
-        return new KeySample(Stream.concat(some, others).toList()).partitioners(PLACEMENT);
+    private static List<KeySample.Choice> choices(Stream<KeySample.Entry> some, Stream<KeySample.Entry> others) {
+        KeySample sample = new KeySample(Stream.concat(some, others).toList());
+        return IntStream.range(0, 200)
+                .mapToObj(n -> sample.choose(PLACEMENT, key(n)))
+                .distinct()
+                .toList();
+    }
+
+    private static KeySample.Choice certain(Partitioner partitioner) {
+        return new KeySample.Choice(partitioner, Optional.empty());
     }
 
     @ParameterizedTest
@@ -43,40 +52,46 @@ class KeySampleTest {
         Stream<KeySample.Entry> empty = IntStream.range(0, 6)
                 .mapToObj(n -> new KeySample.Entry(n, RANGES.get(n), TopicKeysTest.record(new byte[0], VALUE)));
 
-        assertThat(partitioners(written(used, 20, VALUE), Stream.concat(empty, written(Partitioner.MD5, 20, null))))
-                .containsExactly(used);
-        assertThat(partitioners(written(used, 20, null), Stream.empty())).containsExactly(used);
+        assertThat(choices(written(used, 20, VALUE), Stream.concat(empty, written(Partitioner.MD5, 20, null))))
+                .containsExactly(certain(used));
+        assertThat(choices(written(used, 20, null), Stream.empty())).containsExactly(certain(used));
     }
 
     @Test
-    void aMixedTopicHasNoCertainPartition() {
-        List<Partitioner> none =
-                partitioners(written(Partitioner.JAVA, 20, VALUE), written(Partitioner.CRC32, 20, VALUE));
-
-        assertThat(none).isEmpty();
-        assertThat(IntStream.range(0, 200).mapToObj(n -> KeySample.choose(none, PLACEMENT, key(n))))
-                .containsOnly(new KeySample.Choice(Partitioner.MD5, false));
-    }
-
-    @Test
-    void aFewStrayRecordsDoNotChangeTheLikeliestPartitioner() {
+    void aMixedTopicHasNoCertainPartitionButAFewStrayRecordsDoNotChangeTheLikeliest() {
         for (int strays : List.of(5, 100)) {
-            KeySample sample = new KeySample(
-                    Stream.concat(written(Partitioner.JAVA, 100, VALUE), written(Partitioner.CRC32, strays, VALUE))
-                            .toList());
-
-            assertThat(sample.partitioners(PLACEMENT)).isEmpty();
-            assertThat(sample.likeliest(PLACEMENT)).isEqualTo(strays == 5 ? Partitioner.JAVA : Partitioner.MD5);
+            assertThat(choices(written(Partitioner.JAVA, 100, VALUE), written(Partitioner.CRC32, strays, VALUE)))
+                    .singleElement()
+                    .satisfies(choice -> {
+                        assertThat(choice.partitioner()).isEqualTo(strays == 5 ? Partitioner.JAVA : Partitioner.MD5);
+                        assertThat(choice.doubt()).isPresent();
+                    });
         }
     }
 
     @Test
     void severalPartitionersAreCertainOnlyWhereTheyAgree() {
-        List<Partitioner> two = List.of(Partitioner.JAVA, Partitioner.CRC32);
+        KeyPlacement two = new KeyPlacement(HashKeyRange.even(2));
         for (int n = 0; n < 50; n++) {
-            boolean agree = PLACEMENT.partition(two.get(0), key(n)) == PLACEMENT.partition(two.get(1), key(n));
-            assertThat(KeySample.choose(two, PLACEMENT, key(n)))
-                    .isEqualTo(new KeySample.Choice(Partitioner.JAVA, agree));
+            byte[] key = key(n);
+            boolean agree = Stream.of(Partitioner.values())
+                            .map(it -> two.partition(it, key))
+                            .distinct()
+                            .count()
+                    == 1;
+            assertThat(KeySample.empty().choose(two, key).doubt().isEmpty()).isEqualTo(agree);
+        }
+    }
+
+    /** The hashes are the test vectors of FNV-1a. Both are negative as signed integers, and Sarama negates the remainder. */
+    @Test
+    void fnv1aPlacesKeysAsSaramaDoes() {
+        for (int count = 1; count < 40; count++) {
+            KeyPlacement placement = new KeyPlacement(HashKeyRange.even(count));
+            assertThat(placement.partition(Partitioner.FNV1A, "a".getBytes(UTF_8)))
+                    .isEqualTo(-(0xe40c292c % count));
+            assertThat(placement.partition(Partitioner.FNV1A, "foobar".getBytes(UTF_8)))
+                    .isEqualTo(-(0xbf9cf968 % count));
         }
     }
 
@@ -88,7 +103,7 @@ class KeySampleTest {
                     new ReadRecord("shardId-000000000000", new SequenceNumber(1, 0, 0), "key-" + n, VALUE, 1);
             KeySample beforeGrowth = new KeySample(List.of(new KeySample.Entry(0, HashKeyRange.ALL, plain)));
 
-            assertThat(beforeGrowth.partitioners(PLACEMENT)).containsExactly(Partitioner.MD5);
+            assertThat(beforeGrowth.choose(PLACEMENT, key(n + 1))).isEqualTo(certain(Partitioner.MD5));
         }
     }
 }

@@ -23,10 +23,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TopicKeysTest {
 
@@ -99,6 +102,62 @@ class TopicKeysTest {
                 .toList());
     }
 
+    private KeyCensus census(String typed, Optional<KeyNotation> notation, byte[]... stored) {
+        KeyCensus census = new KeyCensus(keys, List.of(typed), notation, List.of());
+        Stream.of(stored).forEach(key -> census.add(record(key, new byte[1])));
+        return census;
+    }
+
+    private List<byte[]> allEncodings(String typed) {
+        return census(typed, SCHEMA).derivedBytes().stream()
+                .map(ByteBuffer::array)
+                .toList();
+    }
+
+    /** The stream has another key in each version. */
+    private Set<Integer> versionsWithout(String typed) {
+        return census(
+                        typed,
+                        SCHEMA,
+                        versions.stream()
+                                .map(entry -> hex("00 0000000" + entry.id()
+                                        + (entry.type() == SchemaType.AVRO ? "02" : "000801")))
+                                .toArray(byte[][]::new))
+                .versionsWithout();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            c7         | `c7        `
+            c7         | `"c7"`
+            `{"id":7}` | `{"id": 7}`
+            `{"id":7}` | `{"schema":{"type":"struct"},"payload":{"id":7}}`
+            `{"a":1,"b":2}` | `{"b":2.0,"a":1}`
+            7          | Struct{id=7}
+            7          | 007
+            1,234      | 1234
+            7.0        | 7
+            é          | é
+            """)
+    void anotherSpellingIsSimilarAndNotSelected(String typed, String stored) {
+        KeyCensus census =
+                census(typed, ANY, stored.getBytes(UTF_8), "c70".getBytes(UTF_8), "{\"id\":8}".getBytes(UTF_8));
+
+        assertThat(census.matches()).isZero();
+        assertThat(census.similar()).singleElement().satisfies(similar -> {
+            assertThat(similar.differsInCase()).isFalse();
+            assertThat(matches(similar.key().text(), Optional.of(similar.key().notation()), stored.getBytes(UTF_8)))
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void textPaddedWithZerosIsSimilarButAnIntegerWithTheCodeOfADigitIsNot() {
+        assertThat(census("7", ANY, hex("00000037"), hex("37 0000")).similar())
+                .extracting(similar -> similar.key().text())
+                .containsExactly("0x370000");
+    }
+
     private boolean matches(String typed, Optional<KeyNotation> notation, byte[] key) {
         return keys.matcher(List.of(typed), notation).matches(record(key, new byte[1]));
     }
@@ -148,11 +207,11 @@ class TopicKeysTest {
         byte[] other = hex("00 00000002 0e 04 7573");
 
         for (String typed : List.of("{\"id\":7}", " { \"region\": \"eu\", \"id\": 7.0 }")) {
-            assertThat(keys.allEncodings(typed)).containsExactly(second, first);
+            assertThat(allEncodings(typed)).containsExactly(second, first);
             assertThat(List.of(first, second)).allMatch(key -> matches(typed, ANY, key) && matches(typed, SCHEMA, key));
             assertThat(matches(typed, SCHEMA, other)).isFalse();
         }
-        assertThat(keys.allEncodings("{\"id\":7,\"region\":\"us\"}")).containsExactly(other);
+        assertThat(allEncodings("{\"id\":7,\"region\":\"us\"}")).containsExactly(other);
     }
 
     @Test
@@ -160,7 +219,7 @@ class TopicKeysTest {
         addAvro(ID);
         addAvro("{'name':'id','type':'string'}");
 
-        assertThat(keys.allEncodings("{\"id\":\"007\"}")).containsExactly(hex("00 00000002 06 303037"));
+        assertThat(allEncodings("{\"id\":\"007\"}")).containsExactly(hex("00 00000002 06 303037"));
     }
 
     @Test
@@ -169,11 +228,10 @@ class TopicKeysTest {
         add(SchemaType.PROTOBUF, "syntax = 'proto3'; message Key { int64 customer = 1; int32 shop = 2; }");
 
         for (String typed : List.of("{\"id\":7}", "{\"customer\":7}")) {
-            assertThat(keys.allEncodings(typed))
-                    .containsExactly(hex("00 00000002 00 0807"), hex("00 00000001 00 0807"));
-            assertThat(keys.versionsWithout(typed)).isEmpty();
+            assertThat(allEncodings(typed)).containsExactly(hex("00 00000002 00 0807"), hex("00 00000001 00 0807"));
+            assertThat(versionsWithout(typed)).isEmpty();
         }
-        assertThat(keys.versionsWithout("{\"customer\":7,\"shop\":1}")).containsExactly(1);
+        assertThat(versionsWithout("{\"customer\":7,\"shop\":1}")).containsExactly(1);
     }
 
     @Test
@@ -182,8 +240,8 @@ class TopicKeysTest {
         addAvro("{'name':'customer','type':'long','aliases':['id']}");
         addAvro("{'name':'order','type':'long'}");
 
-        assertThat(keys.allEncodings("{\"customer\":7}")).containsExactly(hex("00 00000002 0e"), hex("00 00000001 0e"));
-        assertThat(keys.versionsWithout("{\"customer\":7}")).containsExactly(3);
+        assertThat(allEncodings("{\"customer\":7}")).containsExactly(hex("00 00000002 0e"), hex("00 00000001 0e"));
+        assertThat(versionsWithout("{\"customer\":7}")).containsExactly(3);
     }
 
     @Test
@@ -205,12 +263,11 @@ class TopicKeysTest {
 
     @Test
     void aKeyLooksBinaryUnlessTheTopicHasSuchText() {
-        KeySample words = sample("ann".getBytes(UTF_8));
+        byte[] word = "ann".getBytes(UTF_8);
 
-        assertThat(TopicKeys.looksBinary("0x626f620d", words)).isTrue();
-        assertThat(TopicKeys.looksBinary("0x626f62", words)).isFalse();
-        assertThat(TopicKeys.looksBinary("0x626f620d", sample("0xffee".getBytes(UTF_8))))
-                .isFalse();
+        assertThat(doubt("0x626f620d", ANY, word)).contains(KeyNotation.HEX);
+        assertThat(doubt("0x626f62", ANY, word)).isEmpty();
+        assertThat(doubt("0x626f620d", ANY, "0xffee".getBytes(UTF_8))).isEmpty();
     }
 
     @Test
@@ -227,7 +284,7 @@ class TopicKeysTest {
                 .isEqualTo(hex("00 00000001 0e"));
         assertThat(keys.encode("{\"id\":7}", new TopicKeys.Version(none, OptionalInt.of(2)), NO_SAMPLE))
                 .isEqualTo(hex("00 00000002 0e 04 6575"));
-        assertThatThrownBy(() -> keys.allEncodings("{\"ID\":7}")).hasMessageContaining("has no field 'ID'");
+        assertThatThrownBy(() -> allEncodings("{\"ID\":7}")).hasMessageContaining("has no field 'ID'");
     }
 
     @Test
@@ -280,6 +337,6 @@ class TopicKeysTest {
     }
 
     private Optional<KeyNotation> doubt(String typed, Optional<KeyNotation> chosen, byte[]... sampled) {
-        return keys.doubt(typed, chosen, sample(sampled)).map(TopicKeys.Printed::notation);
+        return keys.doubt(typed, chosen, () -> sample(sampled)).map(TopicKeys.Doubt::notation);
     }
 }

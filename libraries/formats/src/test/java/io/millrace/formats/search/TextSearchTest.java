@@ -27,7 +27,8 @@ class TextSearchTest {
             a[b                   | a{b       | false
             """)
     void findsTextInAnyCaseAndBehindEscapes(String data, String text, boolean isFound) {
-        assertThat(TextSearch.contains(data.replace('%', '\\').getBytes(UTF_8), text.replace('%', '\\')))
+        assertThat(new TextSearch(text.replace('%', '\\'))
+                        .isIn(data.replace('%', '\\').getBytes(UTF_8)))
                 .isEqualTo(isFound);
     }
 
@@ -37,7 +38,7 @@ class TextSearchTest {
         for (int i = 0; i < 20_000; i++) {
             String data = word(random, random.nextInt(30));
             String text = word(random, 1 + random.nextInt(3)).toLowerCase(Locale.ROOT);
-            assertThat(TextSearch.contains(data.getBytes(UTF_8), text))
+            assertThat(new TextSearch(text).isIn(data.getBytes(UTF_8)))
                     .as("%s in %s", text, data)
                     .isEqualTo(data.toLowerCase(Locale.ROOT).contains(text));
         }

@@ -1,0 +1,92 @@
+package io.millrace.cli.stream;
+
+import com.google.common.base.Joiner;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.formats.key.KeyCensus;
+import io.millrace.formats.key.KeyNotation;
+import io.millrace.formats.key.TopicKeys;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Judges what the search before an erasure has found. Pure.
+ *
+ * @param notation the one that the user has chosen
+ */
+record ErasureFindings(KeyCensus census, List<KeyList.Entry> entries, Optional<KeyNotation> notation) {
+
+    /** Text with control characters is printed in hexadecimal. */
+    private static final Set<KeyNotation> TEXTS = Set.of(KeyNotation.TEXT, KeyNotation.HEX);
+
+    /** Returns the number of records of each key, in the order in which the keys were given. */
+    Map<String, Integer> counts() {
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        entries.stream().map(this::meant).forEach(key -> counts.put(key, census.count(key)));
+        return counts;
+    }
+
+    /** @throws CommandFailure if the stream has different keys for two readings of a line */
+    private String meant(KeyList.Entry entry) {
+        String meant = Collections.max(entry.readings(), Comparator.comparingInt(census::count));
+        for (String other : entry.readings()) {
+            if (!census.found(meant).containsAll(census.found(other))) {
+                throw CommandFailure.refused("A line of the file can mean " + quoted(meant) + " or " + quoted(other)
+                        + ", and the stream has both keys, so nothing was erased. Add --exact to take each line as it"
+                        + " is, or --key-field 1 to remove its quotes and spaces.");
+            }
+        }
+        return meant;
+    }
+
+    /** Returns a sentence for each similar key, with the options that select it. */
+    List<String> similar() {
+        Set<String> readings =
+                entries.stream().flatMap(entry -> entry.readings().stream()).collect(Collectors.toSet());
+        Map<TopicKeys.Printed, String> sentences = new LinkedHashMap<>();
+        census.similar()
+                .forEach(it -> sentences.putIfAbsent(
+                        it.key(),
+                        "The stream has a key like " + quoted(it.like())
+                                + (readings.contains(it.like())
+                                        ? ""
+                                        : ", which is one column of a line. For a table, add --key-field N")
+                                + ". It is not erased; select it with --key="
+                                + quoted(it.key().text()) + " --key-format "
+                                + it.key().notation().label()));
+        return List.copyOf(sentences.values());
+    }
+
+    /**
+     * Returns why the keys may remain in another spelling. This does not depend on the erased records, so that a repeated erasure has the
+     * same outcome. Keys in another letter case are commonly other keys, and so are those that the chosen notation rules out.
+     */
+    Optional<String> doubt() {
+        KeyNotation chosen = notation.orElse(null);
+        if (chosen == KeyNotation.HEX || chosen == KeyNotation.BASE64) {
+            return Optional.empty();
+        }
+        if (census.similar().stream()
+                .anyMatch(it -> !it.differsInCase()
+                        && (chosen != KeyNotation.TEXT
+                                || TEXTS.contains(it.key().notation())))) {
+            return Optional.of("The stream has similar keys, which are listed above. Erase them too, or add --exact if"
+                    + " they are other keys.");
+        }
+        return Optional.of(census.versionsWithout())
+                .filter(versions -> !versions.isEmpty())
+                .map(versions -> "The stream has keys in these versions of their subject, which cannot express a key as"
+                        + " it is written: " + Joiner.on(", ").join(versions) + ". If it has other fields there, erase"
+                        + " it in that form too. Then add --exact.");
+    }
+
+    /** Quotes text for a shell. A line of a file may have characters that a terminal must not get. */
+    static String quoted(String text) {
+        return "'" + text.replace("'", "'\\''").replaceAll("\\p{Cc}", "·") + "'";
+    }
+}

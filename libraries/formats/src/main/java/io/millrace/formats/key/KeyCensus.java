@@ -1,0 +1,179 @@
+package io.millrace.formats.key;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import io.millrace.client.ReadRecord;
+import io.millrace.formats.key.KeySubject.Encoding;
+import io.millrace.formats.registry.RegistryUnavailableException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * What a pass over a stream finds out about some keys: their records, the bytes that stand for them, and other keys that resemble them. Its
+ * memory does not grow with the stream. Not thread-safe.
+ */
+public final class KeyCensus {
+
+    private static final int MAX_SIMILAR = 20;
+
+    /**
+     * A key of the stream that is not selected.
+     *
+     * @param like the text that it resembles
+     * @param differsInCase whether it resembles that text only if letter case is ignored
+     */
+    public record Similar(TopicKeys.Printed key, String like, boolean differsInCase) {}
+
+    private final TopicKeys keys;
+    private final KeyMatcher matcher;
+    private final boolean needsSchema;
+    private final SetMultimap<JsonNode, String> suspects = LinkedHashMultimap.create();
+    private final Multiset<String> counts = HashMultiset.create();
+    private final SetMultimap<String, ByteBuffer> found = LinkedHashMultimap.create();
+    private final Set<Integer> schemaIds = new HashSet<>();
+    private final SetMultimap<List<?>, Similar> similar = LinkedHashMultimap.create();
+    private long matches;
+    private Optional<String> unchecked = Optional.empty();
+
+    /**
+     * @param notation as for {@link TopicKeys#matcher}
+     * @param parts texts that select nothing, but may be what was meant, such as the columns of a line
+     */
+    public KeyCensus(
+            TopicKeys keys, Collection<String> typed, Optional<KeyNotation> notation, Collection<String> parts) {
+        this.keys = keys;
+        matcher = keys.matcher(typed, notation);
+        needsSchema = notation.equals(Optional.of(KeyNotation.SCHEMA));
+        Iterables.concat(typed, parts).forEach(text -> suspects.put(caseless(text), text));
+        if (needsSchema && !keys.subject().writers().isEmpty()) {
+            matcher.encodings().forEach(keys::require);
+        }
+    }
+
+    private static JsonNode caseless(String text) {
+        return KeySpelling.essence(text.toLowerCase(Locale.ROOT));
+    }
+
+    public void add(ReadRecord record) {
+        byte[] key = record.key();
+        if (key == null || key.length == 0) {
+            return;
+        }
+        try {
+            Set<String> selecting = matcher.keysOf(record);
+            selecting.forEach(typed -> found.put(typed, ByteBuffer.wrap(key)));
+            counts.addAll(selecting);
+            if (!selecting.isEmpty()) {
+                matches++;
+                return;
+            }
+        } catch (RegistryUnavailableException e) {
+            unchecked = Optional.ofNullable(e.getMessage());
+        }
+        TopicKeys.Printed printed = keys.guess(record).orElseThrow();
+        printed.schemaId().ifPresent(schemaIds::add);
+        compare(printed.text(), printed);
+        // Text that is padded with zeros or ends in a line break is not printed as text. An integer begins with its
+        // zeros.
+        if (printed.notation() != KeyNotation.TEXT && key[0] != 0 && printed.notation() != KeyNotation.SCHEMA) {
+            compare(new String(key, StandardCharsets.UTF_8), keys.print(key, List.of(), KeyNotation.HEX));
+        }
+    }
+
+    private void compare(String text, TopicKeys.Printed key) {
+        for (String like : suspects.get(caseless(text))) {
+            boolean differsInCase = !KeySpelling.essence(text).equals(KeySpelling.essence(like));
+            // Many keys of one kind must not hide another kind.
+            Set<Similar> kind = similar.get(List.of(key.notation(), differsInCase));
+            if (kind.size() < MAX_SIMILAR) {
+                kind.add(new Similar(key, like, differsInCase));
+            }
+        }
+    }
+
+    /** Returns the number of records that any key selects. */
+    public long matches() {
+        return matches;
+    }
+
+    public int count(String typed) {
+        return counts.count(typed);
+    }
+
+    /** Returns the bytes that a key has in the records. */
+    public Set<ByteBuffer> found(String typed) {
+        return found.get(typed);
+    }
+
+    /** Returns some examples of each kind. */
+    public List<Similar> similar() {
+        return List.copyOf(similar.values());
+    }
+
+    /** Returns why some keys could not be decoded, and so may be among the typed ones. */
+    public Optional<String> unchecked() {
+        return unchecked;
+    }
+
+    /** Returns the bytes that follow from the typed keys alone. They also reach aborted records, which no reader sees. */
+    public Set<ByteBuffer> derivedBytes() {
+        Set<ByteBuffer> all = new LinkedHashSet<>(matcher.plainBytes());
+        encodings().values().forEach(some -> some.forEach(encoding -> all.add(ByteBuffer.wrap(encoding.bytes()))));
+        return all;
+    }
+
+    /** Returns the bytes in the records that do not follow from the typed keys, as with spaces in JSON or a schema ID in a header. */
+    public Set<ByteBuffer> otherBytes() {
+        found.asMap().forEach((typed, bytes) -> {
+            if (!encodings().getOrDefault(typed, List.of()).isEmpty()) {
+                keys.requireOneMessage(
+                        typed, bytes.stream().map(ByteBuffer::array).toList());
+            }
+        });
+        return Sets.difference(new LinkedHashSet<>(found.values()), derivedBytes())
+                .immutableCopy();
+    }
+
+    /** Returns whether only reading can find all records, because the keys may have a schema. */
+    public boolean needsReading() {
+        return needsSchema || !encodings().values().stream().allMatch(List::isEmpty);
+    }
+
+    /** Returns the versions of the subject in which other records are written, and which cannot express a key that another one can. */
+    public SortedSet<Integer> versionsWithout() {
+        SortedSet<Integer> versions = new TreeSet<>();
+        for (List<Encoding> some : encodings().values()) {
+            if (!some.isEmpty()) {
+                keys.subject().writers().stream()
+                        .filter(writer -> schemaIds.contains(writer.schemaId())
+                                && some.stream().noneMatch(it -> it.writer().schemaId() == writer.schemaId()))
+                        .forEach(writer -> versions.add(writer.version()));
+            }
+        }
+        return versions;
+    }
+
+    private Map<String, List<Encoding>> encodings() {
+        try {
+            return matcher.encodings();
+        } catch (RegistryUnavailableException e) {
+            // Most streams have no use for the registry. A record that does need it is reported as unchecked.
+            return Map.of();
+        }
+    }
+}
