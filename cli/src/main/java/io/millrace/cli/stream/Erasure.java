@@ -1,6 +1,5 @@
 package io.millrace.cli.stream;
 
-import com.google.common.collect.Iterables;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.record.StreamScan;
@@ -64,11 +63,13 @@ final class Erasure {
         long bytes = 0;
         for (ByteBuffer key : keys) {
             bytes += key.remaining();
-            if (calls.isEmpty() || bytes > MAX_BYTES || Iterables.getLast(calls).size() == MAX_KEYS) {
+            if (calls.isEmpty()
+                    || bytes > MAX_BYTES
+                    || calls.get(calls.size() - 1).size() == MAX_KEYS) {
                 calls.add(new ArrayList<>());
                 bytes = key.remaining();
             }
-            Iterables.getLast(calls).add(key.array());
+            calls.get(calls.size() - 1).add(key.array());
         }
         long erased = 0;
         long kept = 0;
