@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -76,16 +78,18 @@ final class LastingRun {
         cluster.corrupts(victim);
         cluster.fault(
                 corruption + " in " + kind + " on " + victim.id() + " while " + behind.id() + " is behind", () -> {
+                    AtomicReference<Path> file = new AtomicReference<>();
+                    Runnable corrupt = () -> file.set(apply(corruption, kind.any(victim.dataDir(), random)));
                     cluster.isolated(behind, () -> {
                         fallBehind.run();
                         Await.until(
                                 victim.id() + " has a file of the kind " + kind,
                                 () -> !kind.all(victim.dataDir()).isEmpty());
                         if (kind == FileKind.TABLE || kind == FileKind.PACK) {
-                            victim.frozen(() -> apply(corruption, kind.any(victim.dataDir(), random)));
+                            victim.frozen(corrupt);
                         } else {
                             victim.kill();
-                            apply(corruption, kind.any(victim.dataDir(), random));
+                            corrupt.run();
                             cluster.revive(victim);
                         }
                     });
@@ -95,6 +99,9 @@ final class LastingRun {
                             BETWEEN_VISITS,
                             () -> {
                                 visit(victim);
+                                if (kind == FileKind.METADATA_SNAPSHOT) {
+                                    followAdvice(victim, Objects.requireNonNull(file.get()));
+                                }
                                 excuse(victim);
                                 return isHealthy(List.of(victim));
                             },
@@ -102,9 +109,17 @@ final class LastingRun {
                 });
     }
 
-    private void apply(Corruption corruption, Path file) {
+    /** A controller never gives up its snapshot by itself. It exits, and asks the operator to move the file. */
+    private void followAdvice(ProcessServer server, Path snapshot) {
+        if (!server.isRunning() && server.logLines().anyMatch(line -> line.contains("move that file elsewhere"))) {
+            apply(Corruption.MISSING_FILE, snapshot);
+        }
+    }
+
+    private Path apply(Corruption corruption, Path file) {
         try {
             corruption.apply(file, random);
+            return file;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
