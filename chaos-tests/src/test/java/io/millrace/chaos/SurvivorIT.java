@@ -122,18 +122,23 @@ class SurvivorIT {
 
             // Now the only metadata is from before the reshard, and each group also has an outdated replica.
             LocalCluster.deleteTree(Path.of(survivor, "metadata"));
-            assertThat(millrace(
-                            "cluster",
-                            "backup",
-                            "--config",
-                            config,
-                            "--from-data-dir",
-                            cluster.server(0).dataDir().toString(),
-                            survivor,
-                            "--to",
-                            backup.toString()))
-                    .contains("was reconstructed")
-                    .doesNotContain("may lack its last records");
+            String outdated = cluster.server(0).dataDir().toString();
+            String[] fromBoth = {
+                "cluster",
+                "backup",
+                "--config",
+                config,
+                "--from-data-dir",
+                outdated,
+                survivor,
+                "--to",
+                backup.toString()
+            };
+            Files.createFile(Path.of(survivor, "raft/diverged-1"));
+            assertThat(MillraceProcess.run(fromBoth).output()).contains("have diverged from the others");
+            // Two servers that have both diverged from a third one are on the same side.
+            Files.createFile(Path.of(outdated, "raft/diverged-1"));
+            assertThat(millrace(fromBoth)).contains("was reconstructed").doesNotContain("may lack its last records");
             restoreAndCheck(3, writer);
 
             LocalCluster.deleteTree(cluster.server(1).dataDir().resolve("groups/group-1"));

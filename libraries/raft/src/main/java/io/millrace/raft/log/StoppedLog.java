@@ -5,13 +5,16 @@ import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.ReplicatedStateMachine;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The log of one group on a stopped server, which is read without Ratis and never changed.
@@ -20,13 +23,19 @@ import java.util.function.BiConsumer;
  * knows. All entries are therefore applied, as they would be if this replica became the leader.
  *
  * <p>Other logs of the group can take the state further: those in quarantine, and those of other servers, whose own stores may be
- * corrupt. Of the logs that continue the state, the one with the most recent end is applied, until none has more.
+ * corrupt. Two logs that have the same entry have the same history up to it. Each entry is taken from the log with the most recent
+ * end among those that continue the state, so a later term replaces entries that were never committed.
  */
 public final class StoppedLog {
-    private final Path groupDir;
+    private static final Logger LOG = LoggerFactory.getLogger(StoppedLog.class);
 
+    private final GroupId group;
+    private final Path relativeDir;
+    private final Path groupDir;
     private final boolean forgotten;
-    private final List<Path> spares;
+
+    /** The directories of all stopped hosts, beginning with this log's. */
+    private final List<Path> hosts;
 
     /**
      * The result of a replay.
@@ -36,10 +45,12 @@ public final class StoppedLog {
      */
     public record Replayed(LogPosition position, Optional<String> fault) {}
 
-    private StoppedLog(Path groupDir, boolean forgotten, List<Path> spares) {
-        this.spares = spares;
+    private StoppedLog(GroupId group, Path relativeDir, boolean forgotten, List<Path> hosts) {
+        this.group = group;
+        this.relativeDir = relativeDir;
         this.forgotten = forgotten;
-        this.groupDir = groupDir;
+        this.hosts = hosts;
+        groupDir = hosts.get(0).resolve(relativeDir);
     }
 
     /**
@@ -50,12 +61,8 @@ public final class StoppedLog {
     public static StoppedLog of(Path storageDir, List<Path> others, String clusterName, GroupId group)
             throws IOException {
         Path log = Path.of("log", new GroupUuid(clusterName).of(group).getUuid().toString());
-        List<Path> spares = new ArrayList<>(new Quarantine(storageDir).logs(group));
-        for (Path other : others) {
-            spares.add(other.resolve(log));
-            spares.addAll(new Quarantine(other).logs(group));
-        }
-        return new StoppedLog(storageDir.resolve(log), new ForgottenLogs(storageDir).contains(group), spares);
+        List<Path> hosts = Stream.concat(Stream.of(storageDir), others.stream()).toList();
+        return new StoppedLog(group, log, new ForgottenLogs(storageDir).contains(group), hosts);
     }
 
     public boolean exists() {
@@ -78,99 +85,94 @@ public final class StoppedLog {
      * @param scratch an empty directory on the state's file system
      */
     public Replayed replay(ReplicatedStateMachine<?> state, LogPosition applied, Path scratch) throws IOException {
-        Replayed own = check(applied);
-        boolean isUsable = exists() && !isReplaced(applied);
-        if (isUsable) {
-            giveFiles(LogFiles.listUnpurged(groupDir, applied), state, applied.index(), scratch);
-        }
-        Optional<Path> best = isUsable ? Optional.of(groupDir) : Optional.empty();
-        LogPosition end = own.position();
-        LogPosition at = applied;
-        while (true) {
-            for (Path spare : spares) {
-                LogPosition reach = continues(spare, at, applied) ? walk(spare, at, (position, command) -> {}) : at;
-                if (DoubtfulTail.RECENCY.compare(reach, end) > 0) {
-                    best = Optional.of(spare);
-                    end = reach;
-                }
-            }
-            if (end.equals(at)) {
-                return new Replayed(at, own.fault());
-            }
-            at = walk(best.orElseThrow(), at, (position, command) -> {
-                if (command.hasRemaining()) {
-                    var unused = state.apply(position, command);
-                } else {
-                    state.advance(position);
-                }
-            });
-            end = at;
-        }
-    }
-
-    /** Returns how far the server's own log would take its state. */
-    private Replayed check(LogPosition applied) throws IOException {
+        List<IntactEntries> logs = new ArrayList<>();
+        Optional<String> fault = Optional.empty();
+        LogFiles files = LogFiles.listUnpurged(groupDir, applied);
         if (!exists()) {
-            return new Replayed(applied, Optional.of("its log " + groupDir + " is missing"));
+            fault = Optional.of("its log " + groupDir + " is missing");
+        } else if (!new Installation(groupDir).hasReplaced(files, applied)) {
+            giveFiles(files, state, applied.index(), scratch);
+            logs.add(new IntactEntries(groupDir, applied, true));
+            fault = faultOf(files, logs.get(0).reach());
         }
-        if (isReplaced(applied)) {
-            return new Replayed(applied, Optional.empty());
+        logs.addAll(spares(applied));
+        Replay replay = new Replay(state, applied, logs);
+        for (Optional<IntactEntries> best = replay.best(); best.isPresent(); best = replay.best()) {
+            if (!replay.follow(best.get())) {
+                logs.remove(best.get());
+                fault = Optional.of("the log " + best.get().directory() + " could not be read after index "
+                        + replay.position.index());
+            }
         }
-        LogPosition end = walk(groupDir, applied, (position, command) -> {});
+        return new Replayed(replay.position, fault);
+    }
+
+    private Optional<String> faultOf(LogFiles files, LogPosition reach) throws IOException {
         if (forgotten) {
-            return new Replayed(end, Optional.of("it had lost its log, and had not caught up yet"));
+            return Optional.of("it had lost its log, and had not caught up yet");
         }
-        LogCheck check = LogCheck.of(groupDir, LogFiles.listUnpurged(groupDir, applied));
-        return new Replayed(
-                end,
-                check.lastIndex() > end.index()
-                        ? Optional.of("its log does not continue after index " + end.index())
-                        : check.corruption());
+        LogCheck check = LogCheck.of(groupDir, files);
+        return check.lastIndex() > reach.index()
+                ? Optional.of("its log does not continue after index " + reach.index())
+                : check.corruption();
     }
 
-    private boolean isReplaced(LogPosition applied) throws IOException {
-        return new Installation(groupDir).hasReplaced(LogFiles.listUnpurged(groupDir, applied), applied);
-    }
-
-    /**
-     * Returns whether another log has the same history up to a position. That is so if it has the same entry there. It is also so if
-     * it begins just after a committed position, because only committed entries are purged.
-     */
-    private static boolean continues(Path log, LogPosition position, LogPosition committed) throws IOException {
-        LogFiles files = LogFiles.list(log);
-        for (LogFiles.Segment segment : files.segments()) {
-            if (segment.first() <= position.index() && position.index() <= segment.last()) {
-                SegmentBytes.Entry entry =
-                        SegmentBytes.read(segment.in(log)).search(0, position.index() - 1, position.index());
-                return entry != null && entry.term() == position.term();
+    private List<IntactEntries> spares(LogPosition applied) {
+        List<Path> paths = new ArrayList<>();
+        for (Path host : hosts) {
+            paths.add(host.resolve(relativeDir));
+            try {
+                paths.addAll(new Quarantine(host).logs(group));
+            } catch (IOException | UncheckedIOException e) {
+                LOG.warn("{}: the quarantine of {} cannot be read, and is left out: {}", group, host, e.toString());
             }
         }
-        return position.equals(committed) && files.firstIndex().orElse(-1) == position.index() + 1;
-    }
-
-    /** Visits the intact entries that follow a position without a gap, and returns the position of the last one. */
-    private static LogPosition walk(Path log, LogPosition from, BiConsumer<LogPosition, ByteBuffer> visitor)
-            throws IOException {
-        LogPosition at = from;
-        for (LogFiles.Segment segment : LogFiles.list(log).segments()) {
-            if (segment.last() <= at.index()) {
-                continue;
-            }
-            if (segment.first() > at.index() + 1) {
-                break;
-            }
-            SegmentBytes file = SegmentBytes.read(segment.in(log));
-            for (SegmentBytes.Entry entry = file.search(0, at.index(), at.index() + 1);
-                    entry != null
-                            && entry.index() == at.index() + 1
-                            && entry.index() <= segment.last()
-                            && entry.term() >= at.term();
-                    entry = file.entryAt(entry.end())) {
-                at = new LogPosition(entry.term(), entry.index());
-                visitor.accept(at, entry.command());
+        paths.remove(groupDir);
+        List<IntactEntries> spares = new ArrayList<>();
+        for (Path path : paths) {
+            try {
+                spares.add(new IntactEntries(path, applied, false));
+            } catch (IOException | UncheckedIOException e) {
+                LOG.warn("{}: the log {} cannot be read, and is left out: {}", group, path, e.toString());
             }
         }
-        return at;
+        return spares;
+    }
+
+    /** Applies entries to a state, each from the most recent log that continues it. */
+    private static final class Replay {
+        private final ReplicatedStateMachine<?> state;
+        private final List<IntactEntries> logs;
+        private LogPosition position;
+
+        Replay(ReplicatedStateMachine<?> state, LogPosition position, List<IntactEntries> logs) {
+            this.state = state;
+            this.position = position;
+            this.logs = logs;
+        }
+
+        Optional<IntactEntries> best() {
+            return logs.stream()
+                    .filter(log -> log.after(position).isPresent())
+                    .max(Comparator.comparing(IntactEntries::last, DoubtfulTail.RECENCY));
+        }
+
+        /** Applies a log's entries for as long as it is the best. Returns false if it no longer has an entry that it had. */
+        boolean follow(IntactEntries log) throws IOException {
+            log.visit(position.index() + 1, (next, command) -> {
+                if (!log.after(position).equals(Optional.of(next))) {
+                    return false;
+                }
+                if (command.hasRemaining()) {
+                    var unused = state.apply(next, command);
+                } else {
+                    state.advance(next);
+                }
+                position = next;
+                return best().equals(Optional.of(log));
+            });
+            return !best().equals(Optional.of(log));
+        }
     }
 
     /** The state links the files that it refers to. It gets copies of those that the server would change if it ran again. */

@@ -247,12 +247,16 @@ public final class Salvage implements AutoCloseable {
             throw CommandFailure.refused(
                     "these belong to different clusters: " + clusters + "; name only those of one cluster");
         }
+        List<Path> diverged = new ArrayList<>();
         for (StoppedDirectory server : servers) {
-            if (servers.size() > 1 && hasDiverged(server)) {
-                throw CommandFailure.refused(
-                        server.path()
-                                + " has diverged from the other servers, so each side may have records that the other lacks; back up this directory alone, and the others to another place");
+            if (hasDiverged(server)) {
+                diverged.add(server.path());
             }
+        }
+        if (!diverged.isEmpty() && diverged.size() < servers.size()) {
+            throw CommandFailure.refused(
+                    "these directories have diverged from the others, so each side may have records that the other lacks: "
+                            + diverged + "; back them up without the others, and the others to another place");
         }
         Replicas replicas = new Replicas(scratch.path(), storage, narrator);
         for (StoppedDirectory server : servers) {
