@@ -1,7 +1,6 @@
 package io.millrace.query;
 
 import io.millrace.common.error.QuotedText;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,11 +80,10 @@ public final class Query {
         QueryException first = null;
         JsonReader reader = guarded(QueryException.Kind.NOT_JSON, () -> new JsonReader(text, run.budget));
         do {
-            // A list, because the value may be null.
-            List<Object> input = guarded(QueryException.Kind.NOT_JSON, () -> Collections.singletonList(reader.next()));
+            Object input = guarded(QueryException.Kind.NOT_JSON, reader::next);
             try {
-                if (guarded(QueryException.Kind.ERROR, () -> filter.collect(input.get(0), new Scope(run))).stream()
-                        .anyMatch(result -> result != null && !Boolean.FALSE.equals(result))) {
+                if (guarded(QueryException.Kind.ERROR, () -> filter.collect(input, new Scope(run))).stream()
+                        .anyMatch(Values::isTrue)) {
                     return true;
                 }
             } catch (QueryException e) {
@@ -126,11 +124,8 @@ public final class Query {
 
     private <T> T run(String document, long nowMillis, BiFunction<List<Object>, Run, T> finish) {
         Run run = new Run(new Budget(document.length()), nowMillis / 1000.0, legacyNumbers);
-        List<Object> input = guarded(
-                QueryException.Kind.NOT_JSON,
-                () -> Collections.singletonList(new JsonReader(document, run.budget).next()));
-        return guarded(
-                QueryException.Kind.ERROR, () -> finish.apply(filter.collect(input.get(0), new Scope(run)), run));
+        Object input = guarded(QueryException.Kind.NOT_JSON, () -> new JsonReader(document, run.budget).next());
+        return guarded(QueryException.Kind.ERROR, () -> finish.apply(filter.collect(input, new Scope(run)), run));
     }
 
     private static <T> T guarded(QueryException.Kind failure, Supplier<T> step) {

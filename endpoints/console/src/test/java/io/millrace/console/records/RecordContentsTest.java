@@ -78,6 +78,8 @@ class RecordContentsTest {
             .items[].sku == "b"           # {"items": [{"sku": "a"}, {"sku": "b"}]} # true
             .["a.b"] == "x=y"             # {"a.b": "x=y"}                # true
             .a.b.c                        # {}                            # false
+            .a                            # {"a": null} {"b": 1}          # false
+            .a                            # {"a": null} {"a": 1}          # true
             select(.a != null)            # {"a": false}                  # true
             .a == 1                       # \uFEFF{"a": 1}                # true
             """)
