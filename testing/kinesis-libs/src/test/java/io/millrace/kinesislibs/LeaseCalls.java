@@ -384,7 +384,7 @@ final class LeaseCalls implements AutoCloseable {
                 "get some attributes",
                 () -> sorted(dynamo.getItem(r -> r.tableName(TABLE)
                                 .key(Map.of(KEY, text("shard-2")))
-                                .projectionExpression("#k, leaseOwner, absent, absent2.inner")
+                                .projectionExpression("#k, leaseOwner, absent, absent2.x")
                                 .expressionAttributeNames(Map.of("#k", KEY)))
                         .item()));
         note(
