@@ -149,6 +149,8 @@ public final class Agent implements AutoCloseable {
         Optional<Path> authorities = tls.authorities();
         if (tls.certificate().isPresent() && tls.key().isPresent() && authorities.isPresent()) {
             client.tls(authorities.get(), tls.certificate().get(), tls.key().get());
+        } else if (tls.certificate().isPresent() && tls.key().isPresent()) {
+            client.tls(tls.certificate().get(), tls.key().get());
         } else if (authorities.isPresent()) {
             client.tls(authorities.get());
         } else if (tls.enabled()) {

@@ -241,13 +241,19 @@ public final class AgentConfigReader {
         Optional<Path> authorities = members.text("tls.ca").map(FileNames::path);
         Optional<Path> certificate = members.text("tls.certificate").map(FileNames::path);
         Optional<Path> key = members.text("tls.key").map(FileNames::path);
-        if (certificate.isPresent() != key.isPresent() || (certificate.isPresent() && authorities.isEmpty())) {
-            throw members.wrong("tls.certificate", "needs tls.key and tls.ca, too");
+        if (certificate.isPresent() != key.isPresent()) {
+            throw members.wrong(
+                    key.isPresent() ? "tls.certificate" : "tls.key",
+                    "is missing; a client certificate needs both tls.certificate and tls.key");
         }
         return new Store(
                 endpoint,
                 id.flatMap(name -> secret.map(text -> new AccessKey(name, text))),
                 members.text("tokenFile").map(FileNames::path),
-                new Tls(members.flag("tls", authorities.isPresent()), authorities, certificate, key));
+                new Tls(
+                        members.flag("tls", authorities.isPresent() || certificate.isPresent()),
+                        authorities,
+                        certificate,
+                        key));
     }
 }

@@ -78,6 +78,19 @@ class AgentConfigTest {
     }
 
     @Test
+    void aClientCertificateImpliesTlsAndNeedsNoAuthorities() {
+        String flows = "\"flows\": [{\"filePattern\": \"/a\", \"kinesisStream\": \"b\"}]}";
+
+        assertThat(parse("{\"tls.certificate\": \"/c\", \"tls.key\": \"/k\", " + flows)
+                        .store()
+                        .tls()
+                        .enabled())
+                .isTrue();
+        assertThatThrownBy(() -> parse("{\"tls.certificate\": \"/c\", " + flows))
+                .hasMessageContaining("tls.key is missing");
+    }
+
+    @Test
     void defaults() {
         AgentConfig config = AgentConfigReader.parse(
                 "agent.json", "{\"flows\": [{\"filePattern\": \"/a\", \"kinesisStream\": \"b\"}]}", Map.of());
