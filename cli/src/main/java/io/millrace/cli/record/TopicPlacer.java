@@ -20,8 +20,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -182,25 +180,22 @@ final class TopicPlacer {
         Partitioner named = options.partitioner;
         KeySample.Choice choice =
                 named != null ? new KeySample.Choice(named, Optional.empty()) : sample().choose(current, key);
-        int chosen = current.partition(choice.partitioner(), key);
         Optional<KeyLocations> known =
                 isTombstone && !isRandom && (named == null || hasGrown()) ? locations() : Optional.empty();
-        SortedSet<Integer> partitions =
-                new TreeSet<>(known.map(it -> it.of(key)).orElse(List.of()));
-        // The search does not see the values that are written meanwhile, by this command or by producers.
-        if (partitions.isEmpty() || hasPlacedValues || (choice.doubt().isEmpty() && failure == null)) {
-            partitions.add(chosen);
+        Set<Integer> withValues = new HashSet<>(known.map(it -> it.of(key)).orElse(List.of()));
+        if (hasPlacedValues) {
+            // The search may have come before this command's own values.
+            withValues.add(current.partition(choice.partitioner(), key));
         }
         hasPlacedValues |= !isTombstone;
+        List<Integer> partitions = choice.partitions(current, key, withValues);
         if (partitions.size() > 1) {
             remarkOnce("Some tombstones go to several partitions, so that they reach the older values of their keys.");
         }
-        if (named == null && !isRandom && known.isEmpty()) {
+        if (named == null && !isRandom && (known.isEmpty() || (choice.doubt().isEmpty() && !sample().isEmpty()))) {
             explain(choice);
         }
-        return choice.partitioner() == Partitioner.MD5 && partitions.equals(Set.of(chosen))
-                ? List.of()
-                : partitions.stream().map(current::hashKey).toList();
+        return partitions.stream().map(current::hashKey).toList();
     }
 
     /** Adding partitions replaces shards, so that their numbers differ from those of their partitions. */

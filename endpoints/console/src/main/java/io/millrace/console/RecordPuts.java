@@ -50,8 +50,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -234,21 +232,14 @@ final class RecordPuts {
                         Shards.searched(shard(topic.newestShard(number))).range())
                 .toList());
         KeySample.Choice choice = choose(named, placement, key);
-        SortedSet<Integer> partitions = new TreeSet<>();
-        if (isTombstone && placement.partitionCount() > 1 && (named.isEmpty() || topic.hasGrown())) {
-            partitions.addAll(partitionsWithValues(key));
-        }
-        if (partitions.isEmpty() && choice.doubt().isPresent()) {
+        Set<Integer> withValues = isTombstone && placement.partitionCount() > 1 && (named.isEmpty() || topic.hasGrown())
+                ? partitionsWithValues(key)
+                : Set.of();
+        if (withValues.isEmpty() && choice.doubt().isPresent()) {
             throw invalid("The key's partition is unknown, because "
                     + choice.doubt().get() + ". Choose a partitioner, or search for the key and enter its partition.");
         }
-        if (partitions.isEmpty() && choice.partitioner() == Partitioner.MD5) {
-            return List.of();
-        }
-        if (choice.doubt().isEmpty()) {
-            partitions.add(placement.partition(choice.partitioner(), key));
-        }
-        return List.copyOf(partitions);
+        return choice.partitions(placement, key, withValues);
     }
 
     private KeySample.Choice choose(String named, KeyPlacement placement, byte[] key) {

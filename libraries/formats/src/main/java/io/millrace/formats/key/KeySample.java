@@ -8,12 +8,15 @@ import io.millrace.client.ReadRecord;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.formats.search.ShardCalls;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +48,23 @@ public final class KeySample {
      *
      * @param doubt why the sample leaves several partitions for the key; empty if it does not
      */
-    public record Choice(Partitioner partitioner, Optional<String> doubt) {}
+    public record Choice(Partitioner partitioner, Optional<String> doubt) {
+
+        /**
+         * Returns the partitions for a record, or none for MD5. Unless the partitioner is a guess, its partition is among them, because
+         * a search does not see the values that are written meanwhile.
+         *
+         * @param withValues for a tombstone, the partitions in which a search has found its key; otherwise none
+         */
+        public List<Integer> partitions(KeyPlacement placement, byte[] key, Collection<Integer> withValues) {
+            int chosen = placement.partition(partitioner, key);
+            Set<Integer> all = new TreeSet<>(withValues);
+            if (all.isEmpty() || doubt.isEmpty()) {
+                all.add(chosen);
+            }
+            return partitioner == Partitioner.MD5 && all.equals(Set.of(chosen)) ? List.of() : List.copyOf(all);
+        }
+    }
 
     /** A few records that were put into a chosen partition must not change the placement of all others. */
     private static final int MAJORITY_PERCENT = 90;
