@@ -57,6 +57,12 @@ final class Erasure {
         }
     }
 
+    /** Asks the servers whether the stream has records of some keys. */
+    boolean finds(Collection<ByteBuffer> keys) {
+        ErasureClient.Progress count = erase(keys, Set.of(ErasureClient.Option.DRY_RUN));
+        return count.erasedRecords() + count.keptAggregates() > 0;
+    }
+
     /** One key may have several forms, so this may take several calls. */
     ErasureClient.Progress erase(Collection<ByteBuffer> keys, Set<ErasureClient.Option> options) {
         List<List<byte[]>> calls = new ArrayList<>();

@@ -5,14 +5,17 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.formats.key.KeyCensus;
 import io.millrace.formats.key.KeyNotation;
 import io.millrace.formats.key.TopicKeys;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Judges what the search before an erasure has found. Pure.
@@ -24,8 +27,18 @@ record ErasureFindings(KeyCensus census, List<KeyList.Entry> entries, Optional<K
     /** Text with control characters is printed in hexadecimal. */
     private static final Set<KeyNotation> TEXTS = Set.of(KeyNotation.TEXT, KeyNotation.HEX);
 
-    /** Returns the number of records of each key, in the order in which the keys were given. */
+    /**
+     * Returns the number of records of each key, in the order in which the keys were given.
+     *
+     * @throws CommandFailure if some of the records may belong to another key
+     */
     Map<String, Integer> counts() {
+        census.ambiguous().ifPresent(it -> {
+            throw CommandFailure.refused("The key " + quoted(it.like()) + " selects the same bytes as "
+                    + quoted(it.key().text()) + " in the format "
+                    + it.key().notation().label()
+                    + ", so nothing was erased. Add --key-format to say which format your keys have.");
+        });
         Map<String, Integer> counts = new LinkedHashMap<>();
         entries.stream().map(this::meant).forEach(key -> counts.put(key, census.count(key)));
         return counts;
@@ -44,8 +57,33 @@ record ErasureFindings(KeyCensus census, List<KeyList.Entry> entries, Optional<K
         return meant;
     }
 
-    /** Returns a sentence for each similar key, with the options that select it. */
-    List<String> similar() {
+    /** Returns the bytes that only a search could tell from those of other keys. */
+    Set<ByteBuffer> uncertainBytes() {
+        List<String> written =
+                entries.stream().map(entry -> entry.readings().get(0)).toList();
+        Set<ByteBuffer> uncertain = bytes(
+                entries.stream().flatMap(entry -> Stream.concat(entry.readings().stream(), entry.columns().stream())));
+        uncertain.removeAll(bytes(written.stream()));
+        if (notation.isEmpty()) {
+            written.stream().flatMap(KeyNotation::textsOf).map(ByteBuffer::wrap).forEach(uncertain::add);
+        }
+        return uncertain;
+    }
+
+    private Set<ByteBuffer> bytes(Stream<String> keys) {
+        return keys.flatMap(key -> KeyNotation.meanings(key, notation).stream())
+                .map(ByteBuffer::wrap)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** Returns a sentence for each similar key, with the options that select it. If nothing was found, it shows how keys look. */
+    List<String> warnings() {
+        if (census.similar().isEmpty()) {
+            return census.example().filter(key -> census.matches() == 0).stream()
+                    .map(key -> "No record has such a key. The stream has keys such as " + quoted(key.text())
+                            + ", in the format " + key.notation().label() + ".")
+                    .toList();
+        }
         Set<String> readings =
                 entries.stream().flatMap(entry -> entry.readings().stream()).collect(Collectors.toSet());
         Map<TopicKeys.Printed, String> sentences = new LinkedHashMap<>();

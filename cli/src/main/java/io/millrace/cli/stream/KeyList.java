@@ -25,7 +25,8 @@ final class KeyList {
     private static final List<String> SEPARATORS = List.of(",", ";", "\t", "|");
     private static final Pattern EMPTY_ROW = Pattern.compile("[\\s\\h,;|\"]*");
     private static final Pattern SEPARATOR_LINE = Pattern.compile("\"?sep=(.)\"?");
-    private static final Pattern ROUNDED = Pattern.compile("-?\\d([.,]\\d+)?E\\+\\d\\d");
+    private static final Pattern JSON = Pattern.compile("\\{[^\\t]*}|\\[[^\\t]*]");
+    private static final Pattern ROUNDED = Pattern.compile("-?\\d([.,]\\d+)?[Ee]\\+\\d{2,3}");
 
     /**
      * One key.
@@ -92,9 +93,11 @@ final class KeyList {
                 path == null ? List.of() : DocumentFile.read(path, in).lines().toList();
         Matcher named = SEPARATOR_LINE.matcher(lines.isEmpty() ? "" : lines.get(0));
         String separator = delimiter != null ? delimiter.replace("\\t", "\t") : named.matches() ? named.group(1) : null;
+        List<String> rows = new ArrayList<>();
         for (int i = Math.max(skip, named.matches() ? 1 : 0); i < lines.size(); i++) {
             String place = path + ", line " + (i + 1);
             if (!EMPTY_ROW.matcher(lines.get(i)).matches()) {
+                rows.add(lines.get(i));
                 entries.add(valid(
                         entry(lines.get(i), separator, place),
                         check,
@@ -106,7 +109,21 @@ final class KeyList {
             throw CommandFailure.usage(
                     path == null ? "Give the keys with --key or --keys-file." : "The file " + path + " has no keys.");
         }
+        if (field != null && separator == null && !rows.isEmpty()) {
+            requireCommas(rows);
+        }
         return List.copyOf(entries);
+    }
+
+    /** The commas of a table with another separator are those of names and decimal numbers. */
+    private void requireCommas(List<String> rows) {
+        for (String other : PartitionKeys.OTHER_SEPARATORS) {
+            if (rows.stream().allMatch(row -> row.contains(other))) {
+                String typed = "'" + other.replace("\t", "\\t") + "'";
+                throw CommandFailure.usage("Each line of " + file + " has both ',' and " + typed + ". Add --delimiter "
+                        + typed + " or --delimiter , to say which separates the columns.");
+            }
+        }
     }
 
     private Entry entry(String line, @Nullable String separator, String place) {
@@ -125,7 +142,7 @@ final class KeyList {
         if (exact) {
             return new Entry(line);
         }
-        if (text.startsWith("{") || text.startsWith("[")) {
+        if (JSON.matcher(text).matches()) {
             return new Entry(Stream.of(text, line).distinct().toList(), List.of());
         }
         Set<String> readings = new LinkedHashSet<>(List.of(text, line));

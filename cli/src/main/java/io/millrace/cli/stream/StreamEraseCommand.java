@@ -130,6 +130,12 @@ final class StreamEraseCommand implements Callable<Integer> {
     private int erase(Erasure erasure, ErasureFindings before, Supplier<KeyCensus> censuses) {
         boolean isReadable = erasure.search(before.census());
         Map<String, Integer> counts = isReadable ? before.counts() : Map.of();
+        if (!isReadable && erasure.finds(before.uncertainBytes())) {
+            throw CommandFailure.refused(
+                    "The stream cannot be read, and has records that your keys may or may not mean,"
+                            + " so nothing was erased. For a file with quotes, spaces or columns, add --key-field N or --exact."
+                            + " For numbers, add --key-format.");
+        }
         Set<ByteBuffer> bytes = bytes(before.census());
         ErasureClient.Progress result = erasure.erase(bytes, options(dryRun));
         long remaining = 0;
@@ -150,11 +156,11 @@ final class StreamEraseCommand implements Callable<Integer> {
             failure = Optional.of("A second search still found " + Human.count(remaining, "record")
                     + " of the keys. Stop the producers that write them, and repeat the command.");
         }
-        print(result, counts, failure.isEmpty() && (dryRun || result.keptAggregates() == 0));
-        before.similar().forEach(connection::warn);
+        print(result, counts, isReadable && failure.isEmpty() && (dryRun || result.keptAggregates() == 0));
+        before.warnings().forEach(connection::warn);
         if (!isReadable) {
-            connection.warn("The stream cannot be read, so its records were not counted by key, and other spellings of"
-                    + " the keys were not looked for.");
+            connection.warn("The stream cannot be read, so its records were not counted by key. The keys may remain in"
+                    + " other spellings, or with a schema.");
         }
         if (failure.isPresent()) {
             throw CommandFailure.refused(failure.get());
@@ -163,9 +169,10 @@ final class StreamEraseCommand implements Callable<Integer> {
     }
 
     private Set<ByteBuffer> bytes(KeyCensus census) {
-        Set<ByteBuffer> bytes = new LinkedHashSet<>(census.derivedBytes());
+        // The keys that occur come first, because an aggregate is kept unless one call has all of its keys.
+        Set<ByteBuffer> bytes = new LinkedHashSet<>(census.foundBytes());
+        bytes.addAll(census.derivedBytes());
         Set<ByteBuffer> others = census.otherBytes();
-        bytes.addAll(others);
         if (bytes.isEmpty()) {
             connection.warn("No record has such a key, and the keys have no subject, so the disks were not searched. If"
                     + " an erasure was interrupted, repeat it with --key-schema SUBJECT.");

@@ -16,6 +16,7 @@ import io.millrace.formats.search.HeldBack;
 import io.millrace.formats.search.ShardCalls;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
+import io.millrace.testkit.Seeds;
 import io.millrace.testkit.cluster.SharedCluster;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -49,7 +50,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** An erasure or a search is complete, or says that it is not. */
 class CompleteErasuresIT {
@@ -143,9 +144,13 @@ class CompleteErasuresIT {
                 .toList();
     }
 
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, Seeds.count("erasure.seeds", 4, 4)).map(Seeds::shifted);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
-    void anErasureRemovesWhatGetFindsAndNothingElse(long seed) throws IOException {
+    @MethodSource("seeds")
+    void anErasureRemovesWhatGetFindsAndNothingElse(int seed) throws IOException {
         Random random = new Random(seed * 0x9e3779b97f4a7c15L);
         String topic = "property-" + seed;
         int partitions = 1 + random.nextInt(4);
@@ -178,12 +183,21 @@ class CompleteErasuresIT {
             cluster.client().topics().grow(topic, partitions);
             cluster.client().admin().awaitActive(topic, TIMEOUT);
         }
+        // These resemble the key, and differ from it.
+        List<byte[]> similar = Stream.of("0" + erased, erased + " ", "{\"id\":" + erased + "}")
+                .filter(key -> random.nextInt(3) == 0)
+                .map(key -> key.getBytes(UTF_8))
+                .toList();
+        kept.addAll(similar);
         byte[] uncommitted = formats.get(random.nextInt(formats.size())).apply(erased);
         try (KafkaProducer<byte[], byte[]> open = begin(topic, topic, 1 + random.nextInt(partitions), uncommitted)) {
             write(topic, someKeys.get());
+            write(topic, similar);
             whenHeldBack.set(seed % 2 == 0 ? open::commitTransaction : open::abortTransaction);
 
-            run("stream", "erase", topic, "--key", "" + erased, "--key", "absent");
+            assertThat(exit("stream", "erase", topic, "--key", "" + erased, "--key", "absent"))
+                    .as(() -> command.err)
+                    .isEqualTo(similar.isEmpty() ? 0 : 1);
         }
 
         assertThat(command.err).contains("Waiting, because");
@@ -191,7 +205,24 @@ class CompleteErasuresIT {
         assertThat(run("get", topic, "--key", "" + erased)).isEmpty();
         assertThat(hex(cluster.streams().read(topic).stream().map(ReadRecord::key)))
                 .containsExactlyInAnyOrderElementsOf(hex(kept.stream()));
-        assertThat(run("stream", "erase", topic, "--key", "" + erased).get(0)).contains("erased 0 records");
+        assertThat(run("stream", "erase", topic, "--key", "" + erased, "--exact")
+                        .get(0))
+                .contains("erased 0 records");
+    }
+
+    @Test
+    void aTopicThatGrowsDuringATransactionIsSearchedCompletely() {
+        create("growing", 2);
+        try (KafkaProducer<byte[], byte[]> open = begin("growing", "growing", 2, "ann".getBytes(UTF_8))) {
+            cluster.client().topics().grow("growing", 3);
+            write("growing", "ann", "bea", "cy");
+            run("get", "growing");
+            assertThat(command.err).contains("the open transaction 'growing'");
+
+            whenHeldBack.set(open::commitTransaction);
+            assertThat(run("stream", "erase", "growing", "--key", "ann")).contains("  'ann': 3 records");
+        }
+        assertThat(keys("growing")).containsExactlyInAnyOrder("bea", "cy");
     }
 
     @Test
@@ -234,8 +265,11 @@ class CompleteErasuresIT {
         try (CommandLineHarness blind = CommandLineHarness.connectedWithHook(() -> {
             throw new MillraceException(ErrorCode.ACCESS_DENIED, "Reading is denied.");
         })) {
-            assertThat(blind.run("stream", "erase", "blind", "--key", "ann", "--endpoint", cluster.endpoint()))
+            assertThat(blind.run(
+                            "stream", "erase", "blind", "--key", "ann", "-o", "json", "--endpoint", cluster.endpoint()))
                     .isZero();
+            assertThat(JSON.readTree(blind.out).path("complete").asBoolean(true))
+                    .isFalse();
             assertThat(blind.err).contains("other spellings");
             register("blind-key", "key.avsc", "\"string\"");
             assertThat(blind.run("stream", "erase", "blind", "--key", "bea", "--endpoint", cluster.endpoint()))
@@ -243,6 +277,44 @@ class CompleteErasuresIT {
             assertThat(blind.err).contains("Reading is denied", "--key-format");
         }
         assertThat(keys("blind")).containsExactly("bea");
+    }
+
+    @Test
+    void aCallerThatMayNotReadErasesNothingThatMayBeAnotherKey() {
+        create("guessed", 1);
+        write("guessed", "ann", "\"ann\"", "bea", "1111");
+        try (CommandLineHarness blind = CommandLineHarness.connectedWithHook(() -> {
+            throw new MillraceException(ErrorCode.ACCESS_DENIED, "Reading is denied.");
+        })) {
+            for (String list : List.of("\"ann\"", "bea,Bea Example", "825307441")) {
+                blind.input = list;
+                assertThat(blind.run(
+                                "stream", "erase", "guessed", "--keys-file", "-", "--endpoint", cluster.endpoint()))
+                        .as(list)
+                        .isEqualTo(1);
+                assertThat(blind.err).contains("nothing was erased");
+            }
+        }
+        assertThat(keys("guessed")).hasSize(4);
+    }
+
+    @Test
+    void aNumberDoesNotEraseOtherKeysThatHaveItsBytes() throws IOException {
+        create("numbers", 1);
+        byte[] foreign = Bytes.concat(register("numbers-foreign", "key.avsc", "\"string\""), "\4c7".getBytes(UTF_8));
+        write("numbers", List.of(foreign, Ints.toByteArray(0xd76df8e7)));
+        write("numbers", "825307441", "1111", "123456");
+
+        assertThat(exit("stream", "erase", "numbers", "--key", "825307441")).isEqualTo(1);
+        assertThat(command.err).contains("the same bytes as '1111'", "--key-format");
+        assertThat(exit("stream", "erase", "numbers", "--key", "c7")).isEqualTo(1);
+        assertThat(command.err).contains("the same bytes as '" + Longs.fromByteArray(foreign) + "'");
+        run("stream", "erase", "numbers", "--key", "123456");
+        run("stream", "erase", "numbers", "--key", "825307441", "--key-format", "text");
+        assertThat(keys("numbers")).hasSize(3).contains("1111");
+
+        run("stream", "erase", "numbers", "--key", "absent", "--dry-run");
+        assertThat(command.err).contains("No record has such a key", "in the format schema");
     }
 
     private int dryRun(String list, String... options) throws IOException {
@@ -256,7 +328,7 @@ class CompleteErasuresIT {
     @Test
     void aListOfKeysGivesTheRightResultOrNamesTheCause() throws IOException {
         create("lists", 2);
-        write("lists", "ann", "Doe, Bea", "c7        ", "007", "both", "both ");
+        write("lists", "ann", "Doe, Bea", "c7        ", "007", "both", "both ", "{\"n\":1}");
         for (String list : List.of(
                 "ann\nDoe, Bea\nc7        \n",
                 "\uFEFFsep=;\r\n\"ann\";;\r\n;;\r\n\"Doe, Bea\"\r\n\"c7        \"",
@@ -275,6 +347,10 @@ class CompleteErasuresIT {
                         "--key='c7        '",
                         "7",
                         "--key='007'",
+                        "{\"n\":1}\tAnn",
+                        "add --key-field",
+                        "1e+05",
+                        "rounded",
                         "both ",
                         "the stream has both keys",
                         "ann\n1.23457E+11",
@@ -285,6 +361,8 @@ class CompleteErasuresIT {
                 }));
         assertThat(dryRun(table, "--key-field", "2")).isNotZero();
         assertThat(command.err).contains("line 1", "--delimiter ';'");
+        assertThat(dryRun("ann;12,50\n007;3,10\n", "--key-field", "1")).isNotZero();
+        assertThat(command.err).contains("both ',' and ';'");
         assertThat(dryRun("id\n7", "--key-format", "int")).isNotZero();
         assertThat(command.err).contains("line 1", "--skip");
         assertThat(dryRun("both ", "--exact")).isZero();

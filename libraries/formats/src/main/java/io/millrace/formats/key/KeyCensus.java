@@ -41,6 +41,7 @@ public final class KeyCensus {
 
     private final TopicKeys keys;
     private final KeyMatcher matcher;
+    private final boolean isGuess;
     private final boolean needsSchema;
     private final SetMultimap<JsonNode, String> suspects = LinkedHashMultimap.create();
     private final Multiset<String> counts = HashMultiset.create();
@@ -48,6 +49,8 @@ public final class KeyCensus {
     private final Set<Integer> schemaIds = new HashSet<>();
     private final SetMultimap<List<?>, Similar> similar = LinkedHashMultimap.create();
     private long matches;
+    private Optional<Similar> ambiguous = Optional.empty();
+    private Optional<TopicKeys.Printed> example = Optional.empty();
     private Optional<String> unchecked = Optional.empty();
 
     /**
@@ -58,6 +61,7 @@ public final class KeyCensus {
             TopicKeys keys, Collection<String> typed, Optional<KeyNotation> notation, Collection<String> parts) {
         this.keys = keys;
         matcher = keys.matcher(typed, notation);
+        isGuess = notation.isEmpty();
         needsSchema = notation.equals(Optional.of(KeyNotation.SCHEMA));
         Iterables.concat(typed, parts).forEach(text -> suspects.put(caseless(text), text));
         if (needsSchema && !keys.subject().writers().isEmpty()) {
@@ -80,6 +84,8 @@ public final class KeyCensus {
             counts.addAll(selecting);
             if (!selecting.isEmpty()) {
                 matches++;
+                ambiguous = ambiguous.or(
+                        () -> otherKey(record, key, selecting.iterator().next()));
                 return;
             }
         } catch (RegistryUnavailableException e) {
@@ -87,6 +93,7 @@ public final class KeyCensus {
         }
         TopicKeys.Printed printed = keys.guess(record).orElseThrow();
         printed.schemaId().ifPresent(schemaIds::add);
+        example = example.or(() -> Optional.of(printed).filter(it -> it.notation() != KeyNotation.TEXT));
         compare(printed.text(), printed);
         // Text that is padded with zeros or ends in a line break is not printed as text. An integer begins with its
         // zeros.
@@ -95,14 +102,41 @@ public final class KeyCensus {
         }
     }
 
+    /** The bytes of an integer can also be text, or a value of any schema in the registry. */
+    private Optional<Similar> otherKey(ReadRecord record, byte[] key, String typed) {
+        TopicKeys.Printed number = keys.print(key, List.of(), KeyNotation.numberOf(key));
+        if (!isGuess || number.notation() != KeyNotation.numberOf(key)) {
+            return Optional.empty();
+        }
+        TopicKeys.Printed printed = keys.guess(record).orElseThrow();
+        if (number.text().equals(typed.strip())) {
+            return Optional.of(new Similar(printed, typed, false)).filter(it -> !printed.equals(number));
+        }
+        boolean hasForeignSchema = !matcher.plainBytes().contains(ByteBuffer.wrap(key))
+                && printed.schemaId().stream()
+                        .anyMatch(id -> !keys.subject().ids().contains(id));
+        return Optional.of(new Similar(number, typed, false)).filter(it -> hasForeignSchema);
+    }
+
     private void compare(String text, TopicKeys.Printed key) {
-        for (String like : suspects.get(caseless(text))) {
-            boolean differsInCase = !KeySpelling.essence(text).equals(KeySpelling.essence(like));
-            // Many keys of one kind must not hide another kind.
-            Set<Similar> kind = similar.get(List.of(key.notation(), differsInCase));
-            if (kind.size() < MAX_SIMILAR) {
-                kind.add(new Similar(key, like, differsInCase));
-            }
+        JsonNode essence = caseless(text);
+        for (String like : suspects.get(essence)) {
+            note(new Similar(key, like, !KeySpelling.essence(text).equals(KeySpelling.essence(like))));
+        }
+        for (JsonNode part : KeySpelling.parts(essence)) {
+            // What the subject accepts as a whole key is not meant as a field of another.
+            suspects.get(part).stream()
+                    .filter(like -> essence.isValueNode()
+                            || encodings().getOrDefault(like, List.of()).isEmpty())
+                    .forEach(like -> note(new Similar(key, like, false)));
+        }
+    }
+
+    /** Many keys of one kind must not hide another kind. */
+    private void note(Similar one) {
+        Set<Similar> kind = similar.get(List.of(one.key().notation(), one.differsInCase()));
+        if (kind.size() < MAX_SIMILAR) {
+            kind.add(one);
         }
     }
 
@@ -120,9 +154,23 @@ public final class KeyCensus {
         return found.get(typed);
     }
 
+    public Set<ByteBuffer> foundBytes() {
+        return new LinkedHashSet<>(found.values());
+    }
+
     /** Returns some examples of each kind. */
     public List<Similar> similar() {
         return List.copyOf(similar.values());
+    }
+
+    /** Returns another key whose bytes a typed key selects, because no notation was chosen. */
+    public Optional<Similar> ambiguous() {
+        return ambiguous;
+    }
+
+    /** Returns a key that is neither selected nor text. */
+    public Optional<TopicKeys.Printed> example() {
+        return example;
     }
 
     /** Returns why some keys could not be decoded, and so may be among the typed ones. */
@@ -145,8 +193,7 @@ public final class KeyCensus {
                         typed, bytes.stream().map(ByteBuffer::array).toList());
             }
         });
-        return Sets.difference(new LinkedHashSet<>(found.values()), derivedBytes())
-                .immutableCopy();
+        return Sets.difference(foundBytes(), derivedBytes()).immutableCopy();
     }
 
     /** Returns whether only reading can find all records, because the keys may have a schema. */

@@ -44,7 +44,7 @@ public final class KeyMatcher {
         isGuess = notation.isEmpty();
         for (String key : typed) {
             if (notation.isEmpty()) {
-                KeyNotation.meanings(key).forEach(bytes -> plain.put(ByteBuffer.wrap(bytes), key));
+                KeyNotation.meanings(key, notation).forEach(bytes -> plain.put(ByteBuffer.wrap(bytes), key));
                 TopicKeys.lenientJson(key).ifPresent(value -> values.put(key, value));
             } else if (notation.get() == KeyNotation.SCHEMA) {
                 values.put(key, TopicKeys.json(key));

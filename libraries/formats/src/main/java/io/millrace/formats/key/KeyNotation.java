@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** How a person writes the bytes of a key. */
 public enum KeyNotation {
@@ -83,8 +84,15 @@ public enum KeyNotation {
         };
     }
 
-    /** Returns the keys that a tool may have printed like this, without those that have a schema. */
-    static List<byte[]> meanings(String typed) {
+    /**
+     * Returns the keys that a tool may have printed like this, without those that have a schema.
+     *
+     * @param chosen empty for any notation
+     */
+    public static List<byte[]> meanings(String typed, Optional<KeyNotation> chosen) {
+        if (chosen.isPresent()) {
+            return chosen.get().parse(typed).stream().toList();
+        }
         List<byte[]> all = new ArrayList<>();
         TEXT.parse(typed).ifPresent(all::add);
         for (KeyNotation number : List.of(INT, LONG)) {
@@ -92,12 +100,26 @@ public enum KeyNotation {
                     .filter(key -> number.print(key).equals(Optional.of(typed.strip())))
                     .ifPresent(all::add);
         }
-        // Base64 is printed only for keys that are not text, and many words are valid in it.
+        // Base64 is printed with padding, and only for keys that are not text. Many words decode to unrelated integers.
         (hasHexPrefix(typed)
                         ? HEX.parse(typed)
-                        : BASE64.parse(typed).filter(key -> TEXT.print(key).isEmpty()))
+                        : BASE64.parse(typed)
+                                .filter(key -> TEXT.print(key).isEmpty()
+                                        && BASE64.print(key).equals(Optional.of(typed))))
                 .ifPresent(all::add);
         return all;
+    }
+
+    /** Returns the notation of integers that a key of this size may have. */
+    static KeyNotation numberOf(byte[] key) {
+        return key.length == Integer.BYTES ? INT : LONG;
+    }
+
+    /** Returns the bytes of a typed integer that are also those of a text key. */
+    public static Stream<byte[]> textsOf(String number) {
+        return Stream.of(INT, LONG)
+                .flatMap(notation -> notation.parse(number).stream())
+                .filter(key -> TEXT.print(key).isPresent());
     }
 
     static boolean hasHexPrefix(String text) {

@@ -193,7 +193,8 @@ final class KeySubject {
         return value;
     }
 
-    private Set<Integer> ids() {
+    /** Returns the IDs of the versions, or none if they cannot be read. */
+    Set<Integer> ids() {
         if (ids == null) {
             try {
                 ids = writers().stream().map(Writer::schemaId).collect(Collectors.toSet());

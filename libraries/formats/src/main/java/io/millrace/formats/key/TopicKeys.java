@@ -114,10 +114,7 @@ public final class TopicKeys {
                 ? Optional.empty()
                 : printAnyway(record, KeyNotation.SCHEMA)
                         .map(printed -> printed.notation() == KeyNotation.HEX
-                                ? print(
-                                        key,
-                                        List.of(),
-                                        key.length == Integer.BYTES ? KeyNotation.INT : KeyNotation.LONG)
+                                ? print(key, List.of(), KeyNotation.numberOf(key))
                                 : printed);
     }
 

@@ -137,6 +137,11 @@ class TopicKeysTest {
             7          | 007
             1,234      | 1234
             7.0        | 7
+            7          | `{"id":7,"region":"eu"}`
+            `{"id":7}` | `{"id":7,"region":"eu"}`
+            Ann@Example.com | ann@example.com
+            {6F9619FF-8B86-D011-B42D-00C04FC964FF} | 6f9619ff-8b86-d011-b42d-00c04fc964ff
+            1234567890123450000 | 1234567890123456789
             é          | é
             """)
     void anotherSpellingIsSimilarAndNotSelected(String typed, String stored) {
@@ -156,6 +161,40 @@ class TopicKeysTest {
         assertThat(census("7", ANY, hex("00000037"), hex("37 0000")).similar())
                 .extracting(similar -> similar.key().text())
                 .containsExactly("0x370000");
+    }
+
+    @Test
+    void aBinaryUuidIsSimilarToItsText() {
+        assertThat(census("6f9619ff-8b86-d011-b42d-00c04fc964ff", ANY, hex("6f9619ff8b86d011b42d00c04fc964ff"))
+                        .similar())
+                .hasSize(1);
+    }
+
+    @Test
+    void aFieldIsSimilarToItsKeyUnlessItIsAWholeKeyOfTheSubject() {
+        addAvro(ID, "{'name':'region','type':'string','default':'eu'}");
+        byte[] key = hex("00 00000001 0e 04 7573");
+
+        assertThat(census("7", ANY, key).similar()).hasSize(1);
+        assertThat(census("{\"id\":7}", ANY, key).similar()).isEmpty();
+    }
+
+    @Test
+    void anIntegerIsAmbiguousIfItsBytesAreAlsoAnotherKey() {
+        add(SchemaType.AVRO, "'string'");
+        byte[] text = "1111".getBytes(UTF_8);
+        byte[] avro = hex("00 00000001 04 6337");
+
+        assertThat(census("825307441", ANY, text).ambiguous().map(it -> it.key().text()))
+                .contains("1111");
+        assertThat(census("17064759", ANY, avro).ambiguous().map(it -> it.key().text()))
+                .contains("\"c7\"");
+        assertThat(List.of(
+                        census("825307441", Optional.of(KeyNotation.INT), text),
+                        census("1111", ANY, text),
+                        census("c7", ANY, avro),
+                        census("7", ANY, hex("00000007"), Longs.toByteArray(7))))
+                .allMatch(census -> census.matches() > 0 && census.ambiguous().isEmpty());
     }
 
     private boolean matches(String typed, Optional<KeyNotation> notation, byte[] key) {
@@ -194,6 +233,7 @@ class TopicKeysTest {
     void aKeyWithoutANotationDoesNotFindOthersThatMerelyLookAlike() {
         assertThat(matches("007", ANY, hex("00000007"))).isFalse();
         assertThat(matches("YWJj", ANY, "abc".getBytes(UTF_8))).isFalse();
+        assertThat(matches("123456", ANY, hex("d76df8e7"))).isFalse();
         assertThat(matches("AAAABw==", ANY, hex("00000007"))).isTrue();
         assertThat(matches("7", Optional.of(KeyNotation.TEXT), hex("00000007"))).isFalse();
     }
