@@ -33,7 +33,8 @@ export async function resetsAKafkaGroup(page) {
     const download = page.waitForEvent('download');
     await button(page, 'Save the old offsets').click();
     const saved = JSON.stringify(JSON.parse(readFileSync(await (await download).path(), 'utf8')));
-    require(saved === '{"name":"rewound","offsets":[{"topic":"many","partition":0,"oldOffset":"100"}]}', `the file has ${saved}`);
+    const expected = '{"name":"rewound","offsets":[{"topic":"many","partition":0,"oldOffset":"100","streamId":"ID"}]}';
+    require(saved.replace(/"streamId":"\d+"/, '"streamId":"ID"') === expected, `the file has ${saved}`);
     await act(page, button(page, 'Undo'), {}, 'Undo the reset');
     await committed(100);
   });
