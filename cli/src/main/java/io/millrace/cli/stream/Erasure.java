@@ -66,16 +66,16 @@ final class Erasure {
     /** One key may have several forms, so this may take several calls. */
     ErasureClient.Progress erase(Collection<ByteBuffer> keys, Set<ErasureClient.Option> options) {
         List<List<byte[]>> calls = new ArrayList<>();
+        List<byte[]> last = new ArrayList<>();
         long bytes = 0;
         for (ByteBuffer key : keys) {
             bytes += key.remaining();
-            if (calls.isEmpty()
-                    || bytes > MAX_BYTES
-                    || calls.get(calls.size() - 1).size() == MAX_KEYS) {
-                calls.add(new ArrayList<>());
+            if (calls.isEmpty() || bytes > MAX_BYTES || last.size() == MAX_KEYS) {
+                last = new ArrayList<>();
+                calls.add(last);
                 bytes = key.remaining();
             }
-            calls.get(calls.size() - 1).add(key.array());
+            last.add(key.array());
         }
         long erased = 0;
         long kept = 0;
