@@ -21,7 +21,7 @@ final class KeyLocations {
     private static final long MAX_KEYS = 10_000_000;
     private static final double ERROR_RATE = 1e-9;
     private static final double MAX_ERROR_RATE = 1e-6;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final BloomFilter<byte[]> places;
     private final SortedSet<Integer> partitions = new TreeSet<>();
@@ -38,7 +38,7 @@ final class KeyLocations {
                 .sum();
         // Records behind an open transaction are not counted yet.
         places = BloomFilter.create(Funnels.byteArrayFunnel(), Math.min(MAX_KEYS, offsets + MAX_KEYS / 10), ERROR_RATE);
-        StreamScan.run(connection, cluster, stream, PATIENCE, record -> {
+        StreamScan.run(connection, cluster, stream, TIMEOUT, record -> {
             byte[] key = record.key();
             if (key != null && record.value() != null) {
                 int partition = positions

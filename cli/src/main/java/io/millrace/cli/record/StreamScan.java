@@ -20,16 +20,16 @@ public final class StreamScan {
     private StreamScan() {}
 
     /**
-     * @param patience how long to wait for open transactions, and for the next record of a shard or tier that is unavailable
+     * @param timeout how long to wait for open transactions, and for the next record of a shard or tier that is unavailable
      * @throws CommandFailure if that is not enough
      */
     public static void run(
             ConnectionOptions connection,
             Cluster cluster,
             String stream,
-            Duration patience,
+            Duration timeout,
             Consumer<ReadRecord> each) {
-        new OpenTransactions(connection, cluster, stream).await(id -> true, patience);
+        new OpenTransactions(connection, cluster, stream).await(id -> true, timeout);
         KafkaPositions positions = new KafkaPositions(cluster, stream);
         ReadEnds ends = new ReadEnds(cluster, stream, positions, positions.partitions(id -> true), Long.MAX_VALUE);
         try (StreamReader reader =
@@ -44,8 +44,8 @@ public final class StreamScan {
             for (long searched = 0, emptyPolls = 0; !reader.isFinished(); ) {
                 List<ReadRecord> records = reader.poll(POLL);
                 emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;
-                if (POLL.multipliedBy(emptyPolls).compareTo(patience) > 0) {
-                    throw CommandFailure.refused("No record could be read for " + Human.duration(patience) + ".");
+                if (POLL.multipliedBy(emptyPolls).compareTo(timeout) > 0) {
+                    throw CommandFailure.refused("No record could be read for " + Human.duration(timeout) + ".");
                 }
                 for (ReadRecord record : records) {
                     if (ends.isPast(record)) {

@@ -26,7 +26,7 @@ final class Erasure {
     private static final int MAX_BYTES = 1 << 20;
 
     /** Like the servers, a search waits for as long as it takes. */
-    private static final Duration PATIENCE = ChronoUnit.FOREVER.getDuration();
+    private static final Duration TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
     private final ConnectionOptions connection;
     private final Cluster cluster;
@@ -41,7 +41,7 @@ final class Erasure {
     /** Gives all records to a census. Returns false if the caller may only erase, or if the stream is deleted. */
     boolean search(KeyCensus census) {
         try {
-            StreamScan.run(connection, cluster, stream, PATIENCE, census::add);
+            StreamScan.run(connection, cluster, stream, TIMEOUT, census::add);
             return true;
         } catch (MillraceException e) {
             boolean isDenied = e.code() == ErrorCode.ACCESS_DENIED;
