@@ -24,11 +24,7 @@ public final class StreamScan {
      * @throws CommandFailure if that is not enough
      */
     public static void run(
-            ConnectionOptions connection,
-            Cluster cluster,
-            String stream,
-            Duration timeout,
-            Consumer<ReadRecord> each) {
+            ConnectionOptions connection, Cluster cluster, String stream, Duration timeout, Consumer<ReadRecord> each) {
         new OpenTransactions(connection, cluster, stream).await(id -> true, timeout);
         KafkaPositions positions = new KafkaPositions(cluster, stream);
         ReadEnds ends = new ReadEnds(cluster, stream, positions, positions.partitions(id -> true), Long.MAX_VALUE);
