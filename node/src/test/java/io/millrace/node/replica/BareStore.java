@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.LongConsumer;
 
 /** A store with one shard and without its replica, so that a test can hold its locks and give its background work wrong facts. */
 final class BareStore implements StoredShards, AutoCloseable {
@@ -31,6 +32,9 @@ final class BareStore implements StoredShards, AutoCloseable {
     volatile long floor;
     volatile long applied = Long.MAX_VALUE;
     volatile boolean packsAllowed = true;
+    volatile LongConsumer onCorrupt = baseOffset -> {
+        throw new AssertionError("The block at " + baseOffset + " is corrupt.");
+    };
 
     /** Opens the store that a {@link ReplicaRig} has left in a directory. */
     BareStore(Path directory, Disk disk) {
@@ -81,7 +85,7 @@ final class BareStore implements StoredShards, AutoCloseable {
 
     @Override
     public void corrupt(long shardUid, long baseOffset) {
-        throw new AssertionError("The block at " + baseOffset + " is corrupt.");
+        onCorrupt.accept(baseOffset);
     }
 
     @Override

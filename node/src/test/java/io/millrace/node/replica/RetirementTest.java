@@ -3,6 +3,7 @@ package io.millrace.node.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.common.file.DurableFiles;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.store.files.BadDisk;
 import io.millrace.node.store.index.DatabaseGuard;
@@ -11,9 +12,11 @@ import io.millrace.node.store.index.RocksDatabase;
 import io.millrace.node.store.index.RocksShared;
 import io.millrace.node.store.index.StoreBatch;
 import io.millrace.node.store.index.StoreConfig;
+import io.millrace.node.store.log.EntryFiles;
 import io.millrace.node.store.log.Place;
 import io.millrace.node.store.reclaim.PurgedStore;
 import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.raft.log.EntryFile;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.File;
@@ -23,7 +26,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -352,6 +357,24 @@ class RetirementTest {
 
             assertThat(file).doesNotExist();
             assertThat(bare.store.faults().violations()).isZero();
+        }
+    }
+
+    @Test
+    void theBlocksOfLostEntriesAreReportedAsCorruptAndNotAsADefect() throws IOException {
+        Path file = write();
+        ForgedPacks.knowOnlyFirstBlock(directory.resolve("db"), 1, block(0).length);
+        EntryFiles.Kept kept = EntryFiles.Kept.named(file, 0).orElseThrow();
+        DurableFiles.write(file, EntryFile.contents(kept.first(), kept.last(), index -> null));
+        try (BareStore bare = new BareStore(directory, disk)) {
+            Set<Long> corrupt = new HashSet<>();
+            bare.onCorrupt = corrupt::add;
+            bare.round();
+            bare.round(Duration.ofDays(2));
+
+            assertThat(bare.store.faults().violations()).isZero();
+            assertThat(corrupt).hasSize(BLOCKS);
+            assertThat(file).exists();
         }
     }
 

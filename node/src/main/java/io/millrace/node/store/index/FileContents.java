@@ -1,5 +1,6 @@
 package io.millrace.node.store.index;
 
+import com.google.common.collect.Range;
 import io.millrace.node.store.files.UnreadableStoreException;
 import io.millrace.node.store.log.AppendLayout;
 import io.millrace.node.store.log.BlockCounts;
@@ -98,7 +99,23 @@ public record FileContents(long last, List<Part> parts, boolean reliable, int bl
         } catch (IOException e) {
             throw new UnreadableStoreException("cannot read " + file.path(), e);
         }
-        return store(db, file, commands.isPresent() ? count(commands.get()) : everyShard(db, file));
+        boolean isWhole = commands.isPresent() && !hasLostBlocks(db, file, commands.get());
+        return store(db, file, isWhole ? count(commands.orElseThrow()) : everyShard(db, file));
+    }
+
+    /** A file that stands in for a lost part of the log has intact entries without commands, to which the index still refers. */
+    private static boolean hasLostBlocks(RocksDatabase db, EntryFiles.Kept file, List<ByteBuffer> commands)
+            throws RocksDBException {
+        List<Range<Long>> empty = new ArrayList<>();
+        for (int from = 0, to = 0; from < commands.size(); from = ++to) {
+            while (to < commands.size() && !commands.get(to).hasRemaining()) {
+                to++;
+            }
+            if (to > from) {
+                empty.add(Range.closed(file.first() + from, file.first() + to - 1));
+            }
+        }
+        return !empty.isEmpty() && !PlacedRows.withLiveBlocks(db, empty).isEmpty();
     }
 
     /** Like {@link #of}, but accepts any row, so that an upgrade does not read all files. It may only decide that a file stays. */
