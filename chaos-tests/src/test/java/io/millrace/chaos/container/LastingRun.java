@@ -29,7 +29,9 @@ import java.util.stream.Stream;
  * no server exits for the fault of another. The history's checkers judge the records afterward. For one thread.
  */
 final class LastingRun {
-    private static final Duration RECOVERY = Duration.ofMinutes(4);
+    /** The loss of a log file leaves thousands of blocks to repair, which takes minutes under load. */
+    private static final Duration RECOVERY = Duration.ofMinutes(10);
+
     private static final Duration BETWEEN_VISITS = Duration.ofSeconds(5);
 
     private final ProcessCluster cluster;
