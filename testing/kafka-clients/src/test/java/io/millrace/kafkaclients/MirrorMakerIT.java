@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Moves a topic and a group from a real Kafka, as docs/start/migrate-from-kafka.md describes. */
+/** Moves a topic and a group from a real Kafka, as docs/start/migrate-with-mirrormaker.md describes. */
 @Tag("external-tools")
 class MirrorMakerIT {
 
