@@ -25,8 +25,12 @@ install -d -m 0750 "$root/etc/millrace-agent"
 rm -rf "$root/usr/share/millrace-agent/lib"
 cp -R "$here/lib" "$root/usr/share/millrace-agent/lib"
 install -m 0755 "$here/bin/millrace-agent" "$root/usr/bin/millrace-agent"
-install -m 0644 "$here/agent.md" "$root/usr/share/doc/millrace-agent/agent.md"
-install -m 0644 "$here/mqtt.md" "$root/usr/share/doc/millrace-agent/mqtt.md"
+# Earlier versions installed their pages at the top.
+rm -f "$root/usr/share/doc/millrace-agent/"*.md
+for part in build reference; do
+    install -d "$root/usr/share/doc/millrace-agent/$part"
+    install -m 0644 "$here/docs/$part/"*.md "$root/usr/share/doc/millrace-agent/$part/"
+done
 install -m 0644 "$here/LICENSE" "$here/NOTICE" "$here/THIRD-PARTY.txt" "$root/usr/share/doc/millrace-agent/"
 install -m 0644 "$here/systemd/millrace-agent.service" "$root/lib/systemd/system/millrace-agent.service"
 [ -e "$root/etc/millrace-agent/agent.json" ] || install -m 0640 "$here/etc/agent.json" "$root/etc/millrace-agent/agent.json"

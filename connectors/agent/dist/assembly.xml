@@ -44,9 +44,19 @@
     </file>
     <file>
       <source>../../docs/build/agent.md</source>
+      <outputDirectory>docs/build</outputDirectory>
     </file>
     <file>
       <source>../../docs/build/mqtt.md</source>
+      <outputDirectory>docs/build</outputDirectory>
+    </file>
+    <file>
+      <source>../../docs/reference/agent.md</source>
+      <outputDirectory>docs/reference</outputDirectory>
+    </file>
+    <file>
+      <source>../../docs/reference/mqtt.md</source>
+      <outputDirectory>docs/reference</outputDirectory>
     </file>
     <file>
       <source>../../LICENSE</source>

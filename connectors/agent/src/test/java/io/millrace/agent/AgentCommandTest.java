@@ -143,7 +143,7 @@ class AgentCommandTest {
 
     @Test
     void theGuideNamesEachNumber() throws IOException {
-        String guide = Files.readString(Path.of("../..", "docs", "build", "agent.md"), UTF_8);
+        String guide = Files.readString(Path.of("../..", "docs", "reference", "agent.md"), UTF_8);
         assertThat(guide).contains("`" + MetricsPage.STALLED_SECONDS + "`");
         for (AgentMetric metric : AgentMetric.values()) {
             assertThat(guide).contains("`" + metric.metricName() + "`");

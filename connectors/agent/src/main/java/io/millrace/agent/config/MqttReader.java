@@ -61,7 +61,7 @@ final class MqttReader {
                         members.number("retryMaxBackoffMillis", 10_000, 1, 600_000)));
         if (!members.unknown().isEmpty()) {
             throw new AgentConfigException(String.join(", ", members.unknown())
-                    + " cannot be used in an MQTT flow; mqtt.md in the manual lists the settings that can");
+                    + " cannot be used in an MQTT flow; docs/reference/mqtt.md lists the settings that can");
         }
         for (MqttConfig other : others) {
             if (other.sessionId().equals(config.sessionId())) {
