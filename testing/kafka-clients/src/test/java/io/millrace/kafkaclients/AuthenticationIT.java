@@ -221,7 +221,7 @@ class AuthenticationIT {
 
     /** Returns a file of the manual, with this cluster's addresses and credentials. */
     private static String fromManual(String file) throws IOException {
-        String page = Files.readString(Path.of("../../docs/build/kafka.md"));
+        String page = Files.readString(Path.of("../../docs/build/kafka-security.md"));
         String opening = "`" + file + "`:\n\n```properties\n";
         assertThat(page).contains(opening);
         int start = page.indexOf(opening) + opening.length();

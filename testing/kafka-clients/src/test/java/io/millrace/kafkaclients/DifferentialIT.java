@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares Millrace's responses to {@link RequestScript} with those of Apache Kafka. Kafka's are recorded, and the
- * differences are the ones that docs/build/kafka.md and docs/reference/kafka-requests.md list. Run with -Dupdate to rewrite both files.
+ * differences are the ones that docs/reference/kafka-compatibility.md and docs/reference/kafka-requests.md list.
+ * Run with -Dupdate to rewrite both files.
  */
 class DifferentialIT {
 
@@ -75,7 +76,7 @@ class DifferentialIT {
         }
     }
 
-    /** The differences are the ones that docs/operate/kafka-acls.md and docs/operate/quotas.md list. */
+    /** The differences are the ones that docs/reference/acls.md and docs/operate/quotas.md list. */
     @Test
     void aclsWorkLikeKafkasExceptForTheKnownDifferences() throws IOException {
         try (TestCluster cluster = TestCluster.builder(directory)
@@ -102,7 +103,7 @@ class DifferentialIT {
         }
     }
 
-    /** The differences are the ones that docs/build/share-groups.md lists. */
+    /** The differences are the ones that docs/reference/kafka-share-groups.md lists. */
     @Test
     void shareGroupsWorkLikeKafkasExceptForTheKnownDifferences() throws IOException {
         try (TestCluster cluster = TestCluster.builder(directory).start()) {
