@@ -24,7 +24,7 @@ class DevOverlayIT {
     void aServerAcceptsTheManualsTokenSettingsServesItsPortsAndStopsWithSuccess(@TempDir Path directory)
             throws IOException {
         Matcher ca = Pattern.compile("(/var/run/secrets/\\S+/ca\\.crt)")
-                .matcher(Files.readString(Path.of("../docs/operate/security.md")));
+                .matcher(Files.readString(Path.of("../docs/operate/identity-providers.md")));
         assertThat(ca.find()).isTrue();
         try (LocalPods pods = new LocalPods(directory, Kubectl.overlay("dev"))) {
             Program server = pods.startServer(Map.of(
