@@ -126,7 +126,7 @@ public final class LeaseExport {
         }
     }
 
-    /** When the record arrived at Amazon's service: digits 30 to 38 of the 47 that its numbers have in hex (ADR 0004). */
+    /** When the record arrived at Amazon's service: digits 30 to 38 of the 47 that its numbers have in hex. */
     private static Optional<Instant> arrival(String checkpoint) {
         String hex = new BigInteger(checkpoint).toString(16);
         return hex.length() == 47

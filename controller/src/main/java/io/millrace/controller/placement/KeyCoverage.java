@@ -18,6 +18,15 @@ import java.util.stream.Collectors;
 /**
  * Decides what missing data keys mean for leadership and for stops. While the key service is down, the keys exist only in
  * the memory of servers that have not restarted, so those servers should lead and keep running. Pure; not thread-safe.
+ *
+ * <p>Each heartbeat lists the streams for which its node lacks keys, and the nodes are compared with each other. A node
+ * may not stop while it has keys that another lacks. It is not ready while it lacks keys that another may have, or before
+ * its first attempts have ended. If every node that lacks any key were unready, a load balancer would drop all servers,
+ * and one deleted master key would become an outage of all streams. A replica without keys still votes, copies and
+ * repairs. Treating it as unhealthy would block its own restart and every move of a replica.
+ *
+ * <p>Raft knows nothing about keys, so an election or a forced stop can make a node without keys the leader. It hands
+ * over after its next heartbeat. The first restart during an outage is allowed, because no server has noticed the outage.
  */
 public final class KeyCoverage {
 

@@ -26,6 +26,12 @@ import java.util.TreeMap;
 /**
  * Finds the shards of one delivery or function that have work left and make no progress. It uses only the lag and the
  * leases, so it also finds stalls of which no worker is aware. Not thread-safe.
+ *
+ * <p>Workers report the stalls whose cause they know, but a worker cannot report a shard that it has lost track of, and
+ * that stall lasts longest. The leading controller measures the lag every 30 seconds. The measurements are not in the
+ * log, so a new leader starts the time again. It only reports a stall and does not move the lease, because that could
+ * repeat a long call without end. It has no lag of queues, so a function that reads one relies on its workers' reports
+ * and on the alerts for queues.
  */
 final class ProgressWatch {
 

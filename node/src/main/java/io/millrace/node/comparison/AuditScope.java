@@ -7,12 +7,25 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Selects the records that a pass compares (ADR 0130).
+ * Selects the records that a pass compares.
  *
  * <p>A shard's offsets are cut into stripes, which are dealt in turn to {@value #SLICES} slices. Periods are numbered from the
  * epoch, and each has one slice. An incremental pass stands for an interval of time: it compares what changed in that interval,
  * and the slices of the periods that began in it. A record never changes its slice, so passes whose intervals adjoin cover
  * everything, whichever servers run them.
+ *
+ * <p>At the default rate, a whole pass takes 33 hours for each terabyte, so the periodic passes of a replica group above 1 GiB
+ * are incremental. They also compare the shards that were rewritten or moved, and the records in which a difference is already
+ * known. An audit that an operator requests compares everything.
+ *
+ * <p>A leader needs only the time of the last pass, which its followers learn with every request. If all replicas restart and
+ * forget it, the next pass covers the last three periods. A replicated position for each shard would need a feature level, and
+ * audits would write to the log that they check. Taking a thirtieth of each shard's current range would miss records, because
+ * appends and trims move its bounds.
+ *
+ * <p>Corruption in records that nobody reads can go unnoticed for 30 periods. The leader tracks rewritten shards only in
+ * memory, so blocks that were replaced before its last start wait for their slice, as do records that are imported with old
+ * arrival times. An older server is not told of an incremental pass, and starts a whole one when it leads.
  *
  * @param sinceMillis the start of the interval
  * @param untilMillis its end, at which the pass first began

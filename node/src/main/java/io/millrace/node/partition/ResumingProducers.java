@@ -10,12 +10,25 @@ import java.util.Optional;
 
 /**
  * Decides when a Kafka producer may continue at a sequence that a shard does not expect, because the shard has forgotten it, the
- * topic was created again, or the cluster was restored (ADR 0085).
+ * topic was created again, or the cluster was restored.
  *
  * <p>Such a batch looks like one that has overtaken a rejected or delayed batch, so its producer is first told to retry. A
  * producer retries from its oldest unacknowledged batch, and a connection keeps the order of requests. So if a connection goes
  * back to its earliest unstored batch, or to one before it, nothing is missing before that batch. This holds only within a
  * connection, so each has its own instance. Thread-safe.
+ *
+ * <p>The leader marks that batch in the log entry, and this is the only way to begin above sequence 0. It rejects an unmarked
+ * one before the log, after it has waited for the connection's earlier requests, which may introduce the producer. It rejects
+ * the producer's other batches in that request too, because KafkaJS uses the sequences of a whole request again if any part of
+ * it fails. From feature level 10, the shard applies the rule as well, for a producer that it forgets after the leader's check.
+ * Resuming costs one more retry for each partition, and another after a change of the leader, the stream or the connection.
+ *
+ * <p>The other responses are worse. librdkafka treats OUT_OF_ORDER_SEQUENCE_NUMBER for its oldest batch as fatal for all its
+ * topics. It recovers from UNKNOWN_PRODUCER_ID only if the batch has never been retried, and a batch for a deleted topic usually
+ * has been. Accepting any first sequence, as Kafka does, would make librdkafka report an overtaken batch as delivered too, and a
+ * first batch is most likely to fail just after a topic was created. The producer's age decides nothing, because an old producer
+ * can also write its first batch to a partition. A retry on another connection does not count, because a delayed copy would look
+ * like one.
  */
 final class ResumingProducers {
     /** As many as one request may have. A producer whose entry is dropped is told to retry once more. */

@@ -7,7 +7,18 @@ import java.util.Optional;
 
 /**
  * The messages that have recently moved to a queue in another replica group. A backup may have copied that group before the
- * move and this one after it, and a restore then returns them to this queue (ADR 0069).
+ * move and this one after it, and a restore then returns them to this queue.
+ *
+ * <p>The old queue keeps the row and the record for 24 hours, together with the position of the new record. A restore cuts
+ * each queue back to the ends of the shards in the backup. If the new record lies beyond such an end, the message returns:
+ * as a dead letter, which then moves again, or at the start of its message group. A backup thus needs no help from the
+ * cluster. This needs feature level 7.
+ *
+ * <p>Copying sources before destinations would not work, because dead letters and redrives move in opposite directions.
+ * Moves are not suspended during a backup, because it can take hours, and one that fails must not leave them suspended.
+ *
+ * <p>Moved messages use disk space in both queues for a day. If a destination was deleted in the day before a backup, a
+ * restore returns the messages that had moved there during that day.
  */
 final class TransferredMessages {
 

@@ -11,9 +11,17 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Decides how long shards remember producers (ADR 0119). A shard always keeps its {@link #MIN_PER_SHARD} latest producers. It keeps
- * the others, its surplus, for a day, within one limit for the shard and one for its replica group. Replicas must agree on these
+ * Decides how long shards remember producers. A shard always keeps its {@link #MIN_PER_SHARD} latest producers. It keeps the
+ * others, its surplus, for a day, within one limit for the shard and one for its replica group. Replicas must agree on these
  * numbers, so they cannot change within a feature level. Pure.
+ *
+ * <p>The rule covers the producers of Kafka and of the SDK, from feature level 8. A Kafka producer cannot be told that an outcome
+ * is unknown, so a forgotten one stores its retry again. With thousands of producers on a partition, the latest 1,000 change within
+ * moments. Time alone, as in Kafka, would let short-lived producers fill the heap. Keeping older producers only on disk would cost
+ * a read on the apply thread for each new one, and reshards and moves would have to copy the rows in steps.
+ *
+ * <p>Producers are forgotten while appends are applied, by the time in the log entry, so a replica group without writes forgets
+ * nothing.
  */
 public final class ProducerRetention {
 

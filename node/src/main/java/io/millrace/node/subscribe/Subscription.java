@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * first signal schedules {@link #work} on an executor. Later signals are only counted, and the work repeats until it
  * has handled them all. Steps therefore run one at a time, on any thread, and no signal is lost. A step sends at most
  * one event, and only if the sink is ready. If the executor's queue is full, the subscription ends with OVERLOADED.
+ *
+ * <p>An empty event is sent at least every five seconds. The last event of a closed shard names its children.
  */
 final class Subscription {
 

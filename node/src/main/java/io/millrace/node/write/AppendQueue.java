@@ -13,8 +13,18 @@ import java.util.function.Supplier;
 /**
  * The bounded queue of one group's batcher. Appends wait while the maximum number of log entries is in flight, and
  * small appends wait while any entry is. Concurrent small appends also wait until the linger time has elapsed since the
- * last entry began (ADR 0053); a single caller never lingers. Bytes count against the budget until their entry has
- * completed. Any thread may add appends, and one thread takes them.
+ * last entry began; a single caller never lingers. Bytes count against the budget until their entry has completed. Any
+ * thread may add appends, and one thread takes them.
+ *
+ * <p>A small log entry costs several milliseconds of CPU time across three servers, however few records it has. The
+ * default of {@code write.linger}, 5 ms, is a compromise between that cost and latency, and small concurrent puts wait
+ * that long even when the CPUs are idle. With 1,000 records a second to four shards of one group on two cores, 5 ms
+ * took 0.60 cores, at a latency of 8 ms (p50) and 20 ms (p99). With 10 ms, it was 0.36 cores, 15 ms and 28 ms. An
+ * interval of 2 ms or less lowers the median by 1 to 3 ms, but costs 50% more CPU time.
+ *
+ * <p>The interval does not adapt to the CPU load, which is measured a second late and includes other programs.
+ * Lingering in the client, as Kafka's producer does, would not help: many producers with few records each would create
+ * just as many entries.
  */
 final class AppendQueue {
 

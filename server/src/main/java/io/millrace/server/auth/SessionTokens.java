@@ -16,8 +16,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Signs and verifies session tokens, and derives their secret access keys, so that nothing has to be stored (ADR 0109). Forging
- * either takes both a sealing key and the cluster's metadata. Thread-safe.
+ * Signs and verifies session tokens, and derives their secret access keys, so that nothing has to be stored. Forging either
+ * takes both a sealing key and the cluster's metadata. Thread-safe.
+ *
+ * <p>A token contains the role, its owner and the expiry, with an HMAC, and the secret access key is a second HMAC of the same
+ * contents. Pods renew their credentials all the time, and that should neither fill the metadata log nor need the controllers.
+ * The contents are not secret, so they need no encryption, whose random nonces would limit the number of sessions for each key.
+ *
+ * <p>A single session cannot be listed or revoked. {@code RoleSessions} instead checks at each call that the owner may still
+ * assume the role. A random UID keeps old sessions away from a new role of the same name.
  */
 public final class SessionTokens {
     private static final int SECRET_BYTES = 30;

@@ -41,13 +41,22 @@ import org.slf4j.LoggerFactory;
  * Sends the records of a set of files to a stream, each exactly once. A flow has no thread of its own: {@link #step} does
  * whatever can be done without waiting.
  *
- * <p>One batch is in flight at a time (ADR 0049). Before it is sent, the batch is written to the journal together with the
- * file positions after its records. After a crash the next process sends the same batch again, and the servers recognize
- * the blocks that they already have by their sequence numbers. The batch stays in the journal until all of its records
- * have an outcome and the next entry replaces it.
+ * <p>One batch is in flight at a time. Before it is sent, the batch is written to the journal together with the file
+ * positions after its records. After a crash the next process sends the same batch again, and the servers recognize the
+ * blocks that they already have by their sequence numbers. The batch stays in the journal until all of its records have an
+ * outcome and the next entry replaces it.
  *
  * <p>No record can stop a flow: one that cannot be converted is sent unchanged. Whatever does delay the flow is published
  * as a {@link Stall} in its {@link FlowStats}.
+ *
+ * <p>The journal has the records themselves, at the price of writing each line to disk a second time, so the batch can be
+ * resent even if its file was deleted or a setting has changed. Storing only the positions of acknowledged lines would
+ * duplicate those in flight at every crash. The standard producer with a fixed ID would not do, because the contents of
+ * its blocks depend on timing. Several batches cannot be in flight, because servers track only the last five blocks.
+ *
+ * <p>If the shard has forgotten the agent's producer by the time that the agent restarts, the outcome is unknown. The
+ * batch is then resent, and its records are counted in {@code millrace_agent_records_in_doubt_total}. This is rare,
+ * because a shard always remembers its 1,000 latest producers, and normally keeps the others for a day.
  */
 public final class Flow implements SteppedFlow {
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Stores a flow's file positions and the batch in flight, so that both survive a crash (ADR 0049). */
+/** Stores a flow's file positions and the batch in flight, so that both survive a crash. */
 public interface Journal extends Closeable {
 
     /** Returns the latest state, or nothing if the flow has never run. */

@@ -14,9 +14,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes all holders of a shard write the same objects for a range whose outcome depends on more than its records, for example on a
- * function's response (ADR 0150). A store cannot reject the write of a former holder, which may have been frozen just before it. The
- * outcome is therefore staged under a name of the holder's own, and no object is written until the lease names that copy as complete.
- * Later holders write the objects from the copy, so a late write changes nothing. One thread at a time; calls block.
+ * function's response. A store cannot reject the write of a former holder, which may have been frozen just before it. The outcome is
+ * therefore staged under a name of the holder's own, and no object is written until the lease names that copy as complete. Later
+ * holders write the objects from the copy, so a late write changes nothing. One thread at a time; calls block.
+ *
+ * <p>Checking the lease before each write is not enough, because the freeze can come between the check and the write. Storing only
+ * each record's fate in the lease would leave the next holder without the transformed data if the function now fails, and the fates
+ * may exceed 4 KiB. Conditional writes protect one name, whereas the holders disagree about which names exist, and not all stores
+ * support them.
+ *
+ * <p>Staging needs feature level 10. Such a range is uploaded twice, and takes four log entries instead of two. Other ranges are not
+ * staged, so one case remains: if later holders fail three times to compress or convert a file that a frozen holder has finished, its
+ * records can be in that file and in the error output. A request of a frozen holder can also still reach a remote destination after
+ * its successor has given up.
  */
 final class RangeStager {
     private static final Logger LOG = LoggerFactory.getLogger(RangeStager.class);

@@ -9,6 +9,10 @@ import java.time.Duration;
  * stays with its reader until no worker has come for a while, so that a wave moves it once, and to a worker that is ready. Kafka's
  * groups wait alike ({@code group.initial.rebalance.delay.ms}, 3 s).
  *
+ * <p>Additional workers therefore take effect {@link #QUIET} later, but the shards of a worker that has failed or left are
+ * reassigned without this delay. Unlike in Kafka, the shards are still being read meanwhile, so the length of the delay needs no
+ * setting. Workers do not report when they are ready instead, because a worker cannot know which code it has not loaded yet.
+ *
  * <p>Times are nanoseconds of the coordinator's monotonic clock. Its thread.
  */
 final class Arrivals {

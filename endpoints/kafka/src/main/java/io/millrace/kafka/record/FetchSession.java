@@ -27,10 +27,18 @@ import org.apache.kafka.common.requests.FetchMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fetch session of one connection (ADR 0118). It keeps the client's partitions, and knows which of them are <i>due</i> for a
- * read. A partition stops being due when the client has reached its end, and becomes due again when one of its shards changes. All
- * become due when anything else changes on which a read depends. A session caches no decision: every read is authorized and
- * resolved like one without a session. Used only on the connection's thread, except for {@link #changed}.
+ * The fetch session of one connection. It keeps the client's partitions, and knows which of them are <i>due</i> for a read. A
+ * partition stops being due when the client has reached its end, and becomes due again when one of its shards changes. All become
+ * due when anything else changes on which a read depends. A session caches no decision: every read is authorized and resolved like
+ * one without a session. Used only on the connection's thread, except for {@link #changed}.
+ *
+ * <p>A stale session can therefore delay an error, but cannot return records that a fetch without a session would not get. Clients
+ * open a new session after they reconnect, so one that ends with its connection needs no eviction and cannot be used by anybody
+ * else. Sessions get memory in the order of their arrival.
+ *
+ * <p>Sessions are not in the node, because a call would then read streams that it does not name, and permissions are checked by
+ * those names. Only shortening the messages would leave the node visiting every partition for each record. That still happens
+ * while the metadata changes constantly, or while the node reports a download from the tier and does the waiting itself.
  */
 final class FetchSession implements AutoCloseable {
 

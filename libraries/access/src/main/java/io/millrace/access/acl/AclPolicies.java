@@ -25,6 +25,15 @@ import javax.naming.ldap.Rdn;
 /**
  * Presents ACLs to the policy evaluator. It selects those whose principal, resource and operation match a request, and
  * returns each as a policy of one statement, whose only condition is the caller's address. Immutable.
+ *
+ * <p>The metadata holds each ACL exactly as a client sent it, with the identity that its principal stands for.
+ * Terraform and Strimzi compare what they read with what they wrote, so ACLs cannot be converted into policies when
+ * they are stored. An authorizer of its own in the Kafka port would let a denied user read the same topic through the
+ * Kinesis port.
+ *
+ * <p>A Deny from either source overrides an Allow from the other. An action that has no Kafka operation is never
+ * allowed by an ACL, so a new action on streams or groups needs a line in {@link AclTarget}. Kafka operations that
+ * share an action cannot be told apart, unless the method's rule says so with {@code inAclsLike}.
  */
 public final class AclPolicies {
 

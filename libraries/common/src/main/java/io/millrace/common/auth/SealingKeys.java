@@ -16,6 +16,20 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * Seals the secrets of access keys before they are stored, and opens them. The first key seals, each opens what it has sealed. Keys
  * are made from texts by HKDF-SHA256 (RFC 5869). Thread-safe.
+ *
+ * <p>A server needs the secret itself to verify a signature, so a hash is not sufficient, and without encryption, anyone who
+ * obtained a log file or a backup could sign requests. The leading controller therefore encrypts each secret with AES-256-GCM
+ * before it proposes the log entry. Passwords, and the URLs and credentials of deliveries and functions, are sealed in the same
+ * way. After the leader has sealed the plaintext secrets of earlier versions, it steps down once instead of padding the log. Ratis
+ * starts a new log file for each term, so the old file can then be deleted.
+ *
+ * <p>The texts are {@code security.sealing-keys}, or {@code cluster.secret} if that list is empty. If neither is set, the
+ * encryption provides no protection. If {@code cluster.secret} changes, access keys continue to work only if the old value is
+ * listed in {@code security.sealing-keys} or {@code cluster.accepted-secrets}.
+ *
+ * <p>An operator adds a new key with one reload, and puts it first with another. If servers reported their keys in heartbeats, the
+ * controllers could check that all know a key before it is used. That is safer, but not worthwhile for a procedure that is
+ * performed once a year.
  */
 public final class SealingKeys {
 

@@ -12,6 +12,10 @@ import java.util.Arrays;
  * Reads files that may have bad sectors. What the disk cannot read is returned as zeros, which fail the checksums of whatever was there.
  * So a read error costs only the data in that sector, and is repaired like corruption. Only data with checksums may be read this way.
  * Thread-safe.
+ *
+ * <p>The check of the Raft log must not take these zeros for an interrupted write. Ending the process at a read error would cost a whole
+ * replica instead of one block, and the sector stays bad after a restart. Nor does the server become unready, because if all servers had
+ * read errors, no client would reach any.
  */
 public final class SectorReader {
 

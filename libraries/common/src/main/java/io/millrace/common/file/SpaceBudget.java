@@ -8,6 +8,15 @@ import java.util.function.Supplier;
 /**
  * The free space of a disk, as background jobs share it. A job reserves what its next step will write, and waits if it cannot, so
  * that no job fills the disk and halts the server. Bytes count twice from when they are written until they are released. Thread-safe.
+ *
+ * <p>A server's copies, erasures and reclamation share one budget, and a job that waits says so. All replicas have about the same
+ * data and the same jobs, so without it, their disks would fill together. The limits follow from {@code data.slow-at-percent}, at
+ * which writers are throttled; writers reserve nothing. A copy checks its reservation before each file, and deletes what it has
+ * downloaded if it must wait on a nearly full disk. The rewrite of a file to which the log or a checkpoint still has a link gets only
+ * spare space, because deleting that file frees nothing yet.
+ *
+ * <p>RocksDB can empty only its oldest blob files, so a job cannot rewrite just those that have garbage. Each step that empties blob
+ * files also rewrites the index.
  */
 public final class SpaceBudget {
 

@@ -15,6 +15,13 @@ import org.pcollections.TreePMap;
  * An immutable snapshot of the controllers' metadata. Nodes, gateways and controllers hold the latest version in a
  * volatile field. {@code MetadataDelta} applies changes, which arrive as records.
  *
+ * <p>A command handler is a pure function from an image and a command to a list of records. Snapshots and the updates
+ * for nodes contain records, not images, and controllers and nodes apply them with the same code, so they always agree.
+ *
+ * <p>Readers get a consistent view without locks. The maps are persistent, so a split in a cluster of 20,000 shards
+ * copies only the parts that change. With mutable tables and locks, every reader on the data path would either wait for
+ * writers or see a partial change.
+ *
  * @param version increases by one with each applied change; 0 for the empty image
  * @param cluster the ID, secrets and counters of the cluster
  * @param streams the streams by name

@@ -15,6 +15,12 @@ import java.util.Arrays;
  * <p>Sequence numbers increase with the offset within a shard. They also increase from parent to child, because a child
  * is created at least one second after its parents (INV-5).
  *
+ * <p>Clients compare sequence numbers as integers or as strings, and pass them back in later requests, so the numbers
+ * must also have a fixed width and identify their shard. They are never stored, but computed on demand. Because the
+ * creation time comes first, a child's numbers are the greater ones wherever its parents ended. A clock that jumps
+ * backward is harmless, because the controller uses the later of its own time and the parents' creation time plus one
+ * second.
+ *
  * @param epochSeconds the creation time of the shard in seconds since the epoch, from 0 to 2^36-1
  * @param shardNumber the number of the shard within its stream
  * @param offset the offset of the record in the shard; must not be negative

@@ -17,6 +17,14 @@ import org.jspecify.annotations.Nullable;
  * name two different rows. Unless the format is declared, such a key is never read as binary. It is read as text only if the stream's
  * keys are known to be text, which the records of written rows show, because they have the key and the column's value side by side.
  * Thread-safe.
+ *
+ * <p>For example, {@code 1234} is also the binary integer 825373492. A wrong guess deletes another row, and nothing shows it, so a key
+ * without evidence from the stream or the registry is reported as an error. Rejecting every ambiguous key would break working tables,
+ * because all text keys from 10 to 99, and Debezium's Avro keys from 8,192 to 1,048,575, have the length of a binary integer. If
+ * whichever of the two rows exists were deleted, a repeated tombstone would delete the other one.
+ *
+ * <p>The evidence is kept in memory. After a restart, a delivery rejects ambiguous keys that consist of digits until it has written a
+ * row with a text key. SQL, and deliveries from before feature level 8, presume text instead.
  */
 public final class TombstoneKeys {
     private static final Pattern PRINTABLE = Pattern.compile("[ -~\\s]+");

@@ -35,6 +35,12 @@ import org.slf4j.LoggerFactory;
  * Measures this server's disk and its round trips to other members, and gives its leaderships away while it is an
  * {@linkplain Slowness outlier}. Ratis never does that, because heartbeats need no disk. The disk is measured with a file
  * of its own, so an idle server knows its state too. One thread calls {@link #run}; the other methods are thread-safe.
+ *
+ * <p>Ratis commits only what the leader has synced, so a leader with a sick disk delays every write. If one of an
+ * outlier's syncs hangs for another 20 seconds, the server exits. Timing the log's own syncs would make an idle server
+ * look healthy, and give it its leaderships back. The price is that an idle server syncs once a second, and that a fault
+ * which affects only the log's files is not seen. Such a leader reports after 10 s that it cannot commit, and exits after
+ * a minute.
  */
 public final class HostHealth {
     private static final Logger LOG = LoggerFactory.getLogger(HostHealth.class);

@@ -16,6 +16,9 @@ import java.util.Optional;
  * this server's own link or processor is slow. A server is an outlier if its <em>median</em> sample is several times the
  * <em>worst</em> sample of most peers. So one pause moves nothing, and neither does a time in which all are slow. Pure;
  * not thread-safe.
+ *
+ * <p>Each server decides for itself, because the sick one may be the leading controller. A fixed limit would not do:
+ * under overload, all leaders would step down in turn, and each election needs syncs too.
  */
 public final class Slowness {
     private static final int WINDOW = 5;

@@ -22,6 +22,12 @@ import org.slf4j.LoggerFactory;
  * Leaves only the members' own service on the Raft port. Ratis also offers its client and admin services there, with
  * which anybody on the network could write to groups or remove them; nobody here uses them. With TLS, the caller
  * must also have a certificate for the host of a member, because the same authority may certify clients.
+ *
+ * <p>That is a server certificate for a host in the settings, the metadata or a local Raft configuration, which every
+ * server already has. Requiring the cluster secret instead would break a rolling upgrade, because earlier versions do
+ * not send it to this port. A client certificate that names a server's host is admitted, but it could impersonate that
+ * server anyway; {@code tls.client-authorities} keeps such an authority away from the port. Without TLS, only the
+ * network protects it.
  */
 public final class PeersOnly implements ServerInterceptor {
 

@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What readers see of a shard: its view, and where its newest blocks begin, so that a reader in the middle of a block finds it in
  * the cache. Written by the thread that applies, read by any.
+ *
+ * <p>A new block is cached only if a client is reading the tail of the shard from this server ({@link #isKept}). Retention,
+ * audits and measurements do not count as readers, and most followers have none. Cached blocks live long enough for the garbage
+ * collector to copy them, and writers wait during that copying. Collecting less often would only make each collection copy more.
+ * The price is that the first reader of a shard reads a few blocks from disk.
  */
 public final class PublishedShard {
 

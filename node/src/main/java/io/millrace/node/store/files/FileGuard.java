@@ -11,7 +11,13 @@ import org.rocksdb.RocksDBException;
 /**
  * Keeps the log files and packs of one open database on disk for as long as anybody may need them. Three parties may: the index as it is
  * now, the index that a crash would bring back, and a reader that has looked up a row and not yet read its file. {@link #retire} rules
- * them out in that order. Thread-safe.
+ * them out in that order: it asks the index, flushes RocksDB, and waits for the readers. It then deletes the file, syncs the directory,
+ * and deletes the rows that describe the file itself. Thread-safe.
+ *
+ * <p>Nothing else deletes these files while the store is open. Jobs choose files by summaries, and a wrong summary is wrong on all
+ * replicas at once, so no peer could repair the loss. With one sequence of deletion on one injected disk, a test can cut the power at
+ * every step. Keeping deleted files for a while instead would conflict with erasure and with full disks. The price is a few seeks for
+ * each shard whenever log files are deleted.
  */
 public final class FileGuard {
 

@@ -23,6 +23,10 @@ import org.rocksdb.Slice;
  * uid, bytes and end, then the byte {@link #APPLIED}, the number of blocks, and a byte that is 1 for a final file. Earlier versions ignore
  * what follows the shards, and write only the first of those three, or none. The ends come from the index, so all entries of the file must be applied.
  *
+ * <p>Versions up to feature level 7 could store an incomplete row after a crash, so each log file of such a version is read once before it
+ * is packed or deleted. This happens even before the upgrade is finalized, because those versions can read the new rows. Versions that have
+ * packs but no final files turn a final file into a pack by linking it.
+ *
  * @param last index of the file's last entry
  * @param reliable whether the row has the mark
  * @param blocks the number of blocks, {@link #UNCOUNTED} or {@link #UNREADABLE}. If it is a number, every shard of which the file has any

@@ -13,6 +13,14 @@ import java.util.regex.Pattern;
  * Names a delivery's manifests and manifest lists. Some stores accept only Iceberg's usual names in the metadata folder, which
  * have room for nothing but a UUID. Its 32 digits therefore hold what {@link OrphanFiles} needs: 12 of a hash of the delivery's
  * ID, 11 of the time, and 9 random ones. Immutable.
+ *
+ * <p>The table buckets of SeaweedFS are such a store, and refuse other folders too. The cleanup must still tell a delivery's
+ * files from those of other writers, and know their age without trusting the store's clock. It therefore lists the manifest
+ * lists of all writers. It cannot be left to the catalog, because a JDBC catalog has none.
+ *
+ * <p>For the same stores, rejected records wait for their commit in the delivery's data folder, in a file without an extension.
+ * Deliveries from before feature level 8 keep them in {@code metadata/millrace-ID}, because earlier servers would take a file
+ * that they cannot find for one that was published.
  */
 final class ManifestNames {
     private static final String LISTS = "snap-";

@@ -22,7 +22,22 @@ import org.postgresql.copy.PGCopyOutputStream;
 
 /**
  * Applies the rows of one batch within a transaction. It tries them in bulk first. If that fails, it halves them until
- * they are few, and applies those one by one, which finds the rows that the database refuses (ADR 0079). Not thread-safe.
+ * they are few, and applies those one by one, which finds the rows that the database refuses. Not thread-safe.
+ *
+ * <p>Whether a failure depends on the row is found by trying, because a list of SQLSTATEs for bad rows is never complete:
+ * {@code ltree} reports a syntax error, {@code hstore} an internal error, and a trigger whatever its author chose. Each
+ * omission would stall a shard forever. A wrongly rejected row is in the error output, so doubt is resolved in favor of
+ * progress.
+ *
+ * <p>If the statements also fail without rows, the table is at fault and no row is rejected. The whole batch is also
+ * retried if the server reports a condition such as a deadlock or a full disk, or if the failure seems not to depend on
+ * the row ({@link RowFailure}). That is the case if no other row of the same kind was accepted, the error is neither
+ * about data nor raised on purpose, and a test row of default values fails too. The test row must fail in the same way,
+ * unless the error names a missing object or privilege. It is always rolled back, but it advances sequences.
+ *
+ * <p>A trigger that raises an error for every row sends all of them to the error output. A broken trigger can have the
+ * same effect, if its error names no missing object and a NOT NULL constraint rejects the test row before the trigger
+ * runs.
  */
 final class Loader {
 

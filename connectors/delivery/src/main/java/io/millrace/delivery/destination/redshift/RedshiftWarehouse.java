@@ -24,11 +24,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Loads objects once, in a transaction that also adds their IDs to the delivery's ledger table (ADR 0127).
+ * Loads objects once, in a transaction that also adds their IDs to the delivery's ledger table.
  *
  * <p>Redshift enforces no keys, and a transaction sees the data as of its first query. The ledger is therefore locked before it is read.
  * The whole transaction is one message, so a server that freezes cannot keep that lock. SQL has no condition that could skip a COPY, so
  * an ID that is already there ends the transaction with a division by zero. After any error, the ledger decides whether the load is done.
+ *
+ * <p>A repeated load appears in Redshift's logs as that division. An ID covers the first and the last record, so a restore can repeat
+ * rows. The ledger of PostgreSQL deliveries would need ON CONFLICT and {@code jsonb}, and with one ledger for all deliveries, they would
+ * wait for each other's loads. Rejected rows are not retried for the whole retry duration, because one bad record would stop its shard
+ * for an hour.
  */
 final class RedshiftWarehouse implements Warehouse {
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);

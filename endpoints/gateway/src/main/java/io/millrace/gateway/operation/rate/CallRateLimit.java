@@ -15,8 +15,18 @@ import java.util.function.Supplier;
 
 /**
  * Refuses calls above the rates of the limit profile with LimitExceededException, or with
- * ProvisionedThroughputExceededException where a shard's readers share the rate. Counts the calls of this server alone
- * (decision 0020); a rate allows one second's worth at once. Thread-safe.
+ * ProvisionedThroughputExceededException where a shard's readers share the rate. Counts the calls of this server alone;
+ * a rate allows one second's worth at once. Thread-safe.
+ *
+ * <p>Software written for Kinesis backs off on these errors, and users test that behavior against Millrace. Millrace
+ * itself does not rely on them, because bounded queues protect it, so the gRPC API has no call rates. A call counts
+ * after its signature and its constraints have been verified.
+ *
+ * <p>A client that spreads its calls over N servers can make N times as many. The same applies to the read rates of a
+ * shard, whereas write rates are exact, because only the leader accepts records. Counting at the controllers would be
+ * exact, but DescribeStream, which any server can serve from memory, would need a round trip to the leading controller
+ * and would fail when there is none. Dividing the rates by the number of servers would be wrong for most clients, which
+ * connect to a single server.
  */
 public final class CallRateLimit {
 
