@@ -20,7 +20,12 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A sector that the disk cannot read is served, repaired and reported like corruption (INV-10). */
+/**
+ * A sector that the disk cannot read is served, repaired and reported like corruption (INV-10).
+ *
+ * <p>The regular test fails reads of packs. The long one fails those of a kept log file, the Raft log and RocksDB's
+ * tables.
+ */
 @Needs(Tool.GCC)
 @EnabledOnOs(OS.LINUX)
 class BadSectorsIT {

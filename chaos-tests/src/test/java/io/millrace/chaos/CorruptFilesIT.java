@@ -35,6 +35,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Corrupts one file of a server that was killed. Every acknowledged record is read back, or, if it has no other
  * copy to use, the server refuses with a message and leaves the file as it is. {@code -Dcorruption.seed} picks
  * other places.
+ *
+ * <p>The long test corrupts every kind of file in eight ways, with one and with three replicas. The regular one has
+ * five cases.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CorruptFilesIT {

@@ -16,7 +16,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Four servers with four cores each lead a group of their own. One is killed under load, and its replicas are rebuilt. */
+/**
+ * Four servers with four cores each lead a group of their own. One is killed under load, and its replicas are rebuilt.
+ *
+ * <p>Its regular counterpart is {@code PlacementSimTest}.
+ */
 @Tag("long")
 class DeadNodeIT {
 

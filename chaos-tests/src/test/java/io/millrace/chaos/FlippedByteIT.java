@@ -13,7 +13,11 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A byte that changed on one server's disk is noticed, never served, and mended from a peer (INV-10). */
+/**
+ * A byte that changed on one server's disk is noticed, never served, and mended from a peer (INV-10).
+ *
+ * <p>Its regular counterparts are {@code CorruptFilesIT} and {@code RepairIT}.
+ */
 @Tag("long")
 class FlippedByteIT {
 

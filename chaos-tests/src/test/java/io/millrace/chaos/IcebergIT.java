@@ -44,6 +44,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Orders go through a stream into an Iceberg table while servers are killed, the stream is resharded and the schema changes.
  * Other programs, each in a process of its own, then find every order once.
+ *
+ * <p>With the external tools, PyIceberg and Spark read the table, after a frozen server and a rewrite by Spark too. Its
+ * regular counterparts are {@code IcebergSimTest} and {@code WholeProductIT}.
  */
 @Needs(Tool.POSTGRESQL)
 class IcebergIT {

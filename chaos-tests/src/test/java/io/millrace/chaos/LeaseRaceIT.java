@@ -35,6 +35,8 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
  * ConditionalCheckFailedException. Who is told neither asks again, and finds its own name if it had won.
  *
  * <p>{@code LeaseRaceSimTest} does the same simulated, in each build. {@code -Dlease-race.rounds=1000} takes four minutes.
+ *
+ * <p>For the full race, use {@code -Dlease-race.rounds=10000} and {@code -Dlease-race.rounds-per-kill=200}.
  */
 @Tag("long")
 class LeaseRaceIT {

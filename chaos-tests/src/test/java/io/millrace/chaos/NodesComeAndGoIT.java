@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Test;
  * replicas are equal by hash (ADR 0026).
  *
  * <p>{@code -Dnodes-come-and-go.groups=6} moves six times as many replicas, and restarts the three one by one at the end.
+ *
+ * <p>Its regular counterparts are {@code ChangedControllersIT} and {@code OperatorManualIT}.
  */
 @Tag("long")
 class NodesComeAndGoIT {

@@ -35,7 +35,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Orders go through a stream into PostgreSQL while servers are killed and the database crashes. Each is stored once. */
+/**
+ * Orders go through a stream into PostgreSQL while servers are killed and the database crashes. Each is stored once.
+ *
+ * <p>Its regular counterparts are {@code PostgresRecipientIT} and {@code WholeProductIT}.
+ */
 @Needs(Tool.POSTGRESQL)
 @Tag("long")
 class PostgresIT {

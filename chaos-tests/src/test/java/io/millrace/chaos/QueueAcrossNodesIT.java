@@ -24,7 +24,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On six servers, the leader of a queue has no replica of some shards of its stream, and reads them from other servers. */
+/**
+ * On six servers, the leader of a queue has no replica of some shards of its stream, and reads them from other servers.
+ *
+ * <p>Its regular counterpart is {@code QueueIT}.
+ */
 @Tag("long")
 class QueueAcrossNodesIT {
 

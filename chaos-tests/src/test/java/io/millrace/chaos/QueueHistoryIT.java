@@ -41,6 +41,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Senders and worker processes use queues while workers and the queues' leaders are killed with SIGKILL. {@link QueueHistory}
  * judges what the workers saw.
+ *
+ * <p>The leader of a queue is killed three times under load, and 64 workers process 200,000 ordered records across a split
+ * and a merge. Its regular counterparts are {@code QueueSimTest} and {@code WholeProductIT}.
  */
 @Tag("long")
 class QueueHistoryIT {

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Test;
  * addresses and in other places, are filled from the backup: every record that was acknowledged before the backup began is
  * where it was, consumers go on where they were. With {@code -Dbackup.store=true} the same backup goes to an S3 store, from which
  * a server is filled too.
+ *
+ * <p>Its regular counterparts are {@code RestoreIT} and {@code WholeProductIT}.
  */
 @Needs(Tool.NODE)
 @Tag("long")

@@ -32,7 +32,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A delivery with the defaults writes to SeaweedFS's REST catalog, whose store accepts only Iceberg's usual file names. */
+/**
+ * A delivery with the defaults writes to SeaweedFS's REST catalog, whose store accepts only Iceberg's usual file names.
+ *
+ * <p>PyIceberg reads the table after a schema change and a retry of errors. Its regular counterpart is
+ * {@code IcebergDeliveryTest}.
+ */
 @Tag("external-tools")
 @Needs({Tool.SEAWEEDFS, Tool.PYICEBERG})
 class SeaweedCatalogIT {

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Test;
 /**
  * 200 subscribers that read nothing, on servers whose memory would not hold what they were sent, plus one that reads: it
  * gets everything, and the servers stay within their bounds (INV-12).
+ *
+ * <p>Its regular counterpart is {@code SubscriptionEngineTest}.
  */
 @Tag("long")
 class SlowSubscribersIT {

@@ -52,6 +52,9 @@ import software.amazon.awssdk.services.kinesis.model.KinesisException;
 /**
  * Writes ten times what the disks hold to an encrypted topic with a tier in SeaweedFS. The local retention keeps its default of a
  * day, so only the filling disks cause evictions. It needs root.
+ *
+ * <p>Meanwhile, servers are killed, a disk is lost, and the store has an outage. Its regular counterpart is
+ * {@code TieredReadsIT}.
  */
 @Tag("external-tools")
 @Needs(Tool.SEAWEEDFS)

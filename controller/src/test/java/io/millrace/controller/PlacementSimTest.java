@@ -21,6 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A cluster with uneven zones and disks grows while skewed streams are created, loses servers and a whole zone, and
  * drains a server.
+ *
+ * <p>The regular test has 20 servers. The long one simulates the largest clusters, whose figures are among the
+ * published benchmarks.
  */
 class PlacementSimTest {
 

@@ -32,6 +32,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Starts the launcher under the conditions of other machines, which {@code conditions.sh} creates. With {@code -Dlauncher=FILE}, it
  * tests that of an unpacked archive instead.
+ *
+ * <p>The launcher lies in a path with a space. Conditions that need root privileges are skipped without them.
+ *
+ * <p>A command must run without a warning on a stand-in for a JVM without Linux's options, on a kernel that reports huge pages as
+ * {@code never}, and with only BusyBox's tools. Standard output must have only the command's result when the JVM prints messages,
+ * {@code JAVA_TOOL_OPTIONS} has another collector, or the locale cannot name the home directory.
+ *
+ * <p>{@code millrace dev} must take every codec over TLS and write its access log with a {@code noexec} temporary directory or as
+ * another user, with an Arabic or Turkish locale and {@code %} in the data directory. If no directory allows executable files, the
+ * process must end, and name the cause and the fix. With a limit of 1,024 open files, the start must log a warning.
  */
 class LauncherIT {
 

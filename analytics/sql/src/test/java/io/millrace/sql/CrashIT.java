@@ -42,7 +42,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kills processes and tasks while the source and the targets reshard, and compares the output with a batch computation. */
+/**
+ * Kills processes and tasks while the source and the targets reshard, and compares the output with a batch computation.
+ *
+ * <p>The query runs both embedded and on a JobManager with two TaskManagers. Its regular counterparts are
+ * {@code ConnectorIT} and {@code ConnectorBundleIT}.
+ */
 @Tag("long")
 class CrashIT {
     private static final int KEYS = 40;

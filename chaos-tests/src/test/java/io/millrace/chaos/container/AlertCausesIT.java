@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Every alert of deploy/prometheus fires by its cause in a real Prometheus, no other one does, and it ends with the cause; none fires
  * while all is well. All times of the rules are divided by {@code alerts.factor}, 20 by default.
+ *
+ * <p>Its regular counterpart is {@code AlertRulesTest}.
  */
 class AlertCausesIT {
 

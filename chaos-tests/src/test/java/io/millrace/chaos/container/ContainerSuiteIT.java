@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 /**
  * A short history in every build: servers lose power, which nothing but containers can do to them. The seeds are fixed: which faults
  * come in which order is the same each time, what they meet is not. {@link NightlyIT} has all fault sets and workloads.
+ *
+ * <p>The long test runs seven histories, each with {@code -Dchaos.suite-seconds=N} of faults.
  */
 @Needs(Tool.DOCKER)
 class ContainerSuiteIT {

@@ -14,7 +14,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The partitions of the histories heal before anything is checked. Here, clients must make progress while one lasts. */
+/**
+ * The partitions of the histories heal before anything is checked. Here, clients must make progress while one lasts.
+ *
+ * <p>The server in the clients' zone is cut off from the others. Its regular counterparts are {@code RouteTest} and
+ * {@code IsolatedServerTest}.
+ */
 @Tag("long")
 class CutOffZoneIT {
 

@@ -14,6 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * What operators do, under load: no call of a client fails, no record is lost, stored twice or out of order, and the output says
  * how long acknowledgements took. {@code -Dchaos.day-two=rolling-upgrade} takes only one of them.
+ *
+ * <p>The scenarios add and remove nodes, replace a disk, and restart, upgrade and roll back servers.
+ * {@code -Dupgrade.from=COMMIT} sets the version to upgrade from. No regular test covers them.
  */
 class DayTwoIT {
 

@@ -13,7 +13,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Runs {@link GrowthRun} in network namespaces, and prints its figures. It shows balance, not speed. */
+/**
+ * Runs {@link GrowthRun} in network namespaces, and prints its figures. It shows balance, not speed.
+ *
+ * <p>It also measures Kafka if {@code -Dgrowth.kafka-class-path} has a broker's jars.
+ */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
 @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "network namespaces need root")

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.condition.OS;
 /**
  * The history of {@link KafkaWorkload} on server processes. In each of {@code kafka-history.rounds} rounds, a leader of
  * records and the leading controller are isolated and killed in turn, and then all servers are killed at once.
+ *
+ * <p>It needs no Docker. Its regular counterparts are {@code TopicAdministrationIT} and {@code JavaClientIT}.
  */
 @Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs several loopback addresses")

@@ -23,7 +23,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Histories in which the cluster must serve new clients during each fault. See {@link LastingRun}. */
+/**
+ * Histories in which the cluster must serve new clients during each fault. See {@link LastingRun}.
+ *
+ * <p>The long history inflicts every fault. The regular one has three, which last until new clients have succeeded.
+ */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs several loopback addresses")
 class LastingFaultsHistoryIT {
     private static final long SEED = Seeds.shifted(1);

@@ -8,7 +8,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Container histories in which partitions move all the time, with {@linkplain MoveStepFaults a fault in each step of a move}. */
+/**
+ * Container histories in which partitions move all the time, with {@linkplain MoveStepFaults a fault in each step of a move}.
+ *
+ * <p>The responsible leader is killed or cut off during each step.
+ */
 @Tag("long")
 class MoveStepsIT {
     @ParameterizedTest

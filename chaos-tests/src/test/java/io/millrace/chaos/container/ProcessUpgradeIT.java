@@ -31,6 +31,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /**
  * A rolling upgrade of server processes under load, back, and forward for good. {@code upgrade.class-path} is the class
  * path of a release. Afterward, its partitions move, and Kafka clients read the stream that both versions have resharded.
+ *
+ * <p>A second test upgrades with 2 GB on disks that are 70% full, waits for the packs, and checks every record on every
+ * replica. {@code .ci/long} builds the release and passes its jars. Its regular counterpart is {@code ReleasedDataIT}.
  */
 @Tag("long")
 @EnabledIfSystemProperty(named = "upgrade.class-path", matches = ".+")

@@ -26,7 +26,12 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.kinesis.KinesisClient;
 import software.amazon.awssdk.services.sqs.SqsClient;
 
-/** A Spring Boot application in eu-west-1 that knows only the container's endpoint. {@link MillraceContainerIT} is the short test. */
+/**
+ * A Spring Boot application in eu-west-1 that knows only the container's endpoint. {@link MillraceContainerIT} is the short test.
+ *
+ * <p>Two instances run with the Kinesis binder and an SQS listener, and one is killed. It needs Docker. {@code AwsSetupIT} is another
+ * short test.
+ */
 @Tag("long")
 @Needs(Tool.DOCKER)
 class SpringApplicationIT {

@@ -10,7 +10,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Histories of {@link TransactionWorkload} in containers. Even seeds encrypt the stream. */
+/**
+ * Histories of {@link TransactionWorkload} in containers. Even seeds encrypt the stream.
+ *
+ * <p>They have three replica groups, and kills, pauses and partitions. Its regular counterparts are
+ * {@code TransactionHistoriesTest} and {@code CommittedRecordsIT}.
+ */
 @Tag("long")
 @Needs(Tool.DOCKER)
 class TransactionHistoryIT {

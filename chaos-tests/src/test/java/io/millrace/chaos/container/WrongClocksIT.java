@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
  * Real clocks of one server, then of all, are wrong for {@code chaos.wrong-clocks} seconds while records are put: none is lost, each has the right
  * time, and the server is named. A quarter of an hour in which all are wrong is followed, and deletes nothing either; it is left out when
  * they are wrong for less than a minute each.
+ *
+ * <p>Its regular counterpart is {@code ClockSimTest}.
  */
 class WrongClocksIT {
 

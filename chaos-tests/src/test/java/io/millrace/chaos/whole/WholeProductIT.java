@@ -18,7 +18,21 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Runs all features together under faults, and accounts for every record in every output. */
+/**
+ * Runs all features together under faults, and accounts for every record in every output.
+ *
+ * <p>The regular test plays one round with a light load, in which a server freezes during a split, a move and a backup.
+ * The long part {@code whole-light} plays four fixed rounds, in which servers also join, leave and lose a disk, and the
+ * bucket and the key service fail. The parts {@code upgrade} and {@code upgrade-last} start on the jars of an earlier
+ * release, and upgrade under load before the first round.
+ *
+ * <p>The part {@code whole} has the full load, and three replica groups instead of two. The writers offer more than
+ * 1,000 records a second, and a share group reads them too. Each server has a disk of 1 GiB in memory. Two more topics
+ * fill it to 60% at the start, and one of them expires during the history. Disks become slow. Servers are restarted or
+ * killed, or stay away until the logs no longer reach back to them. Operators create data keys, erase keys, run audits,
+ * delete and undelete a topic, and set and lift a Deny. Any of the backups may be the one that is restored. Finally,
+ * the cluster is lost again, and the two tiered streams are recovered from the bucket alone.
+ */
 @Needs(Tool.POSTGRESQL)
 @EnabledOnOs(OS.LINUX)
 class WholeProductIT {

@@ -22,6 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs Apache Kafka's own integration tests against Millrace. The files in {@code apache-suites} name the classes and the
  * expected failures. Results and logs are left in {@code target/apache-suites}.
+ *
+ * <p>The suites are those of Streams, Connect and the tools. An unexpected failure fails this test, and so does an
+ * expected failure that passes. Its regular counterpart is {@code DifferentialIT}.
  */
 @Tag("long")
 @Timeout(value = 50, unit = TimeUnit.MINUTES)

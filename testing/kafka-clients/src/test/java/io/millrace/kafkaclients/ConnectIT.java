@@ -32,7 +32,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Kafka Connect in distributed mode against three servers. */
+/**
+ * Kafka Connect in distributed mode against three servers.
+ *
+ * <p>The regular test starts one worker. With the external tools, two workers run the Debezium recipe of the manual.
+ */
 class ConnectIT {
 
     private static final int ROWS = 300;

@@ -36,7 +36,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Debezium copies the types that only MySQL has into PostgreSQL and Iceberg, from its snapshot and from the binary log. */
+/**
+ * Debezium copies the types that only MySQL has into PostgreSQL and Iceberg, from its snapshot and from the binary log.
+ *
+ * <p>Its regular counterparts are {@code CatalogTypesIT} and {@code ParquetEnvelopesTest}.
+ */
 @Tag("external-tools")
 @Needs({Tool.MYSQL, Tool.POSTGRESQL, Tool.PYICEBERG})
 class DebeziumMysqlIT {

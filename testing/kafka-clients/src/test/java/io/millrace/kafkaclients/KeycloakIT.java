@@ -23,7 +23,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses the tokens of a real Keycloak beside those of a second issuer. */
+/**
+ * Uses the tokens of a real Keycloak beside those of a second issuer.
+ *
+ * <p>Its regular counterparts are {@code TokenIT} and {@code TokenIssuersTest}.
+ */
 @Tag("long")
 class KeycloakIT {
     private static final Duration LIMIT = Duration.ofMinutes(15);

@@ -29,7 +29,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Cleans large topics on a server process with the default heap, and prints how long that takes beside Kafka. */
+/**
+ * Cleans large topics on a server process with the default heap, and prints how long that takes beside Kafka.
+ *
+ * <p>The topics have 1 GB of 1,000 keys, and ten million keys. Its regular counterpart is {@code CompactionIT}.
+ */
 @Tag("long")
 class LargeCompactionIT {
 

@@ -29,6 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs librdkafka's own tests against three servers. {@code librdkafka/exceptions.txt} names those that do not pass. Results and logs
  * are left in {@code target/librdkafka}. {@code -Dlibrdkafka.tests=REGEX} selects tests by their names.
+ *
+ * <p>It compiles the tests, and runs them twice, with and without TLS. Its regular counterparts are {@code OtherClientsIT} and
+ * {@code DifferentialIT}.
  */
 @Tag("long")
 @Timeout(value = 55, unit = TimeUnit.MINUTES)

@@ -41,7 +41,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/start/migrate-from-kafka.md against a real Kafka broker with TLS and SASL, and kills the copy ten times. */
+/**
+ * Runs the commands of docs/start/migrate-from-kafka.md against a real Kafka broker with TLS and SASL, and kills the copy ten times.
+ *
+ * <p>The topics are compacted, transactional, trimmed or empty, and use all codecs. A group and a Kafka Streams application then
+ * continue. Its regular counterparts are {@code MigrationRunTest} and {@code MirrorStreamsIT}.
+ */
 @Tag("long")
 class MigrationIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);

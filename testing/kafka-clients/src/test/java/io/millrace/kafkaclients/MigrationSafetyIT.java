@@ -79,7 +79,12 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A migration from a real Kafka either ends with an equal copy, or fails and says why. Each test has topics of its own. */
+/**
+ * A migration from a real Kafka either ends with an equal copy, or fails and says why. Each test has topics of its own.
+ *
+ * <p>The long test changes Kafka with ten seeds while the command is killed, and compares both sides through Kafka's
+ * clients. {@code PartitionCopySimTest} simulates that.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class MigrationSafetyIT {

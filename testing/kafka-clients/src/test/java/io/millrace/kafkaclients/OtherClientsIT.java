@@ -25,7 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients and tools in their own processes, against three servers. The programs are in src/clients. */
+/**
+ * Clients and tools in their own processes, against three servers. The programs are in src/clients.
+ *
+ * <p>The regular tests use kcat, confluent-kafka and KafkaJS. Kafka's tools for topics, configs, groups and offsets run
+ * with the external tools.
+ */
 class OtherClientsIT {
 
     private static final Path CLIENTS = Path.of("src", "clients").toAbsolutePath();

@@ -36,7 +36,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Random and damaged requests of every kind and version that the port offers. Set -Dfuzz.rounds for a longer run. */
+/**
+ * Random and damaged requests of every kind and version that the port offers. Set -Dfuzz.rounds for a longer run.
+ *
+ * <p>The regular test has five rounds, and {@code -Dfuzz.seed=N} sets the first seed.
+ */
 class RequestFuzzIT {
 
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 5);

@@ -41,7 +41,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Migrates from a real Kafka with SCRAM, certificates and ACLs, and compares what the same clients may do on both sides. */
+/**
+ * Migrates from a real Kafka with SCRAM, certificates and ACLs, and compares what the same clients may do on both sides.
+ *
+ * <p>Its regular counterparts are {@code PasswordsIT} and {@code AclTableTest}.
+ */
 @Tag("long")
 class UserMigrationIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);

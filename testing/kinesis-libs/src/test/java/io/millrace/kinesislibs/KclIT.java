@@ -34,6 +34,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Runs the unmodified KCL against Millrace alone, each worker in its own JVM. As a reference it also runs with its
  * leases in dynalite, and moves from there to Millrace. {@link KplIT} runs one KCL worker in each build.
+ *
+ * <p>KCL 1, 2 and 3 go through a split, a merge, and workers that join and fail. It also covers a rolling restart, and
+ * {@code LeaseTableIT} is the short test of their calls.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")

@@ -32,6 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Moves a KCL application on a resharded stream from kinesalite to a cluster, with the command of docs/start/migrate-from-kinesis.md, and from
  * there to a mirror.
+ *
+ * <p>That application uses KCL 1. Those of KCL 2 and 3 are migrated from another cluster. Its regular counterpart is
+ * {@code ExpiringKinesisIT}.
  */
 @Needs(Tool.NODE)
 @Tag("long")

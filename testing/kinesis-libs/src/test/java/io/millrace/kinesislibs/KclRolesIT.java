@@ -22,7 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the KCL with nothing but a token file, through expiries of its credentials and an outage of the issuer. */
+/**
+ * Runs the KCL with nothing but a token file, through expiries of its credentials and an outage of the issuer.
+ *
+ * <p>Its regular counterpart is {@code RolesIT}.
+ */
 @Tag("long")
 class KclRolesIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);

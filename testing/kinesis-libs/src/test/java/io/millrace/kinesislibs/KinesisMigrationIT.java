@@ -23,7 +23,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Migrates a resharded stream from kinesalite, with a lease table from dynalite. */
+/**
+ * Migrates a resharded stream from kinesalite, with a lease table from dynalite.
+ *
+ * <p>Its regular counterpart is {@code MirrorStreamsIT}.
+ */
 @Needs(Tool.NODE)
 @Tag("external-tools")
 class KinesisMigrationIT {

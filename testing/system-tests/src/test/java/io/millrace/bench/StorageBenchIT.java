@@ -14,7 +14,11 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The smallest run of {@code millrace bench storage} with all kinds of topics. It needs 8 GB of disk space. */
+/**
+ * The smallest run of {@code millrace bench storage} with all kinds of topics. It needs 8 GB of disk space.
+ *
+ * <p>It writes 1.5 GB, and fails if a limit is missed.
+ */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
 class StorageBenchIT {

@@ -31,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Two clusters in network namespaces, joined by a link of 2 Mbit/s that is cut while the mirror is behind. It needs root
  * privileges and iproute2.
+ *
+ * <p>It then forces a promotion, writes to both clusters, rejoins and fails back. Its regular counterpart is
+ * {@code MirrorIT}.
  */
 @Tag("long")
 class MirrorLinkIT {

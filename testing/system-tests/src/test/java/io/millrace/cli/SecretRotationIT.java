@@ -21,7 +21,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rotates the cluster secret as docs/operate/operate.md says, while it also seals an access key and a password, and protects an encrypted stream. */
+/**
+ * Rotates the cluster secret as docs/operate/operate.md says, while it also seals an access key and a password, and protects an encrypted
+ * stream.
+ *
+ * <p>The long test has three servers under load, and the regular one has one server.
+ */
 class SecretRotationIT {
     private static final String OLD = TestCluster.SECRET;
     private static final String NEW = "the next secret of this cluster";

@@ -29,6 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * A user has every permission except the administration of access, and a Deny on some streams. It takes all {@link Route routes} to their
  * records at once, with the steps in a random order. It must neither get a record nor remove one.
+ *
+ * <p>Without the Deny, each route must reach the records. The regular test takes one order for each kind of Deny, and
+ * {@code -Ddeny.seeds=N} takes more.
  */
 class DenyIT {
     private static final List<Route> ROUTES = Stream.of(ReadRoutes.ALL, CopyRoutes.ALL, RemovalRoutes.ALL)

@@ -32,7 +32,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Puts a mirror and a migration through the events that concern every feature. The migration reads the source's Kafka port. */
+/**
+ * Puts a mirror and a migration through the events that concern every feature. The migration reads the source's Kafka port.
+ *
+ * <p>The events are restarts, a key outage, a Deny, a restore and a small heap. Its regular counterpart is {@code MirrorIT}.
+ */
 @Tag("long")
 class CopyEventsIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);

@@ -31,7 +31,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Encryption at rest with a real Vault and with moto's imitation of AWS KMS. An outage freezes the service's process. */
+/**
+ * Encryption at rest with a real Vault and with moto's imitation of AWS KMS. An outage freezes the service's process.
+ *
+ * <p>Keys are rotated under load, and a server restarts during an outage and with a wrong key. {@code EncryptionIT} is
+ * the regular counterpart, with the keyring.
+ */
 @Tag("external-tools")
 class KeyServicesIT {
     private static final String KEY = "millrace";

@@ -54,7 +54,11 @@ import software.amazon.awssdk.services.sqs.model.SendMessageBatchResponse;
 import software.amazon.awssdk.services.sqs.model.SendMessageResponse;
 import software.amazon.awssdk.services.sqs.model.SqsException;
 
-/** SQS with real clients on three servers. The SDK for Java verifies the MD5 digests of all that it sends and receives. */
+/**
+ * SQS with real clients on three servers. The SDK for Java verifies the MD5 digests of all that it sends and receives.
+ *
+ * <p>With the external tools, Celery also runs with a queue as its broker.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.CONCURRENT)
 class SqsIT {

@@ -31,7 +31,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Terraform's AWS provider with endpoints alone: it creates, changes, imports and destroys everything, and each plan in between is empty. */
+/**
+ * Terraform's AWS provider with endpoints alone: it creates, changes, imports and destroys everything, and each plan in between is empty.
+ *
+ * <p>Its regular counterparts are {@code DeliveryStreamsIT} and {@code SqsIT}.
+ */
 @Tag("external-tools")
 @Needs(Tool.TERRAFORM)
 class TerraformIT {
