@@ -73,8 +73,26 @@ class CommandPageTest {
                 "| Code | Meaning |",
                 root.usageMessage().exitCodeList().entrySet().stream()
                         .map(code -> "| " + code.getKey().strip() + " | " + text(code.getValue()) + " |"));
-        subcommands(root).forEach(command -> describe(command, "##"));
+        for (CommandSpec command : subcommands(root).toList()) {
+            if (command.name().equals("bench")) {
+                summarize(command);
+            } else {
+                describe(command, "##");
+            }
+        }
         return String.join("\n\n", paragraphs) + "\n";
+    }
+
+    /** Leaves out the options of the subcommands, which are many and concern few readers. */
+    private void summarize(CommandSpec command) {
+        paragraphs.add("## " + command.qualifiedName());
+        paragraphs.add(description(command));
+        paragraphs.add("Add `--help` to one of these commands to see its options.");
+        table("| Command | Purpose |", subcommands(command).map(CommandPageTest::summary));
+    }
+
+    private static String summary(CommandSpec command) {
+        return "| `" + command.qualifiedName() + "` | " + description(command) + " |";
     }
 
     private void describe(CommandSpec command, String heading) {
