@@ -46,9 +46,15 @@ class GuideSnippetsTest {
     @TempDir
     private Path directory;
 
-    @Test
-    void javaOfTheGuideCompiles() throws IOException {
-        String guide = "docs/build/client-sdk.md";
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "docs/build/client-sdk.md",
+                "docs/build/sdk-consumer-groups.md",
+                "docs/build/sdk-exactly-once.md",
+                "docs/reference/java-sdk.md"
+            })
+    void javaOfTheGuideCompiles(String guide) throws IOException {
         List<String> snippets = snippets(Files.readString(ROOT.resolve(guide)));
         assertThat(snippets).as("Java blocks of %s", guide).isNotEmpty();
         for (String snippet : snippets) {
