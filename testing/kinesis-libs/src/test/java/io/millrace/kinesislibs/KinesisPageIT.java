@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The Java of docs/build/kinesis.md is compiled as it stands, with the KCL and the KPL that it is for. */
+/** The Java of the pages on Kinesis is compiled as it stands, with the KCL and the KPL that it is for. */
 class KinesisPageIT {
 
     private static final Pattern BLOCK = Pattern.compile("^```java\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
@@ -35,9 +36,10 @@ class KinesisPageIT {
             }
             """;
 
-    @Test
-    void javaOfThePageCompiles(@TempDir Path directory) throws IOException {
-        List<String> snippets = BLOCK.matcher(Files.readString(Path.of("../..", "docs", "build", "kinesis.md")))
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/build/kinesis.md", "docs/build/kcl.md"})
+    void javaOfThePageCompiles(String page, @TempDir Path directory) throws IOException {
+        List<String> snippets = BLOCK.matcher(Files.readString(Path.of("../..", page)))
                 .results()
                 .map((MatchResult block) -> block.group(1))
                 .toList();
