@@ -142,7 +142,7 @@ class ContinuousQueryIT {
                             "millrace_sql_lag_seconds{stream=\"watched\"} 0");
             String monitoring = Files.readString(Path.of("../../deploy/prometheus/rules.yml"))
                     + Files.readString(Path.of("../../deploy/grafana/millrace-sql.json"))
-                    + Files.readString(Path.of("../../docs/operate/sql-operations.md"));
+                    + Files.readString(Path.of("../../docs/reference/sql.md"));
             assertThat(Pattern.compile("millrace_sql_\\w+").matcher(monitoring).results())
                     .isNotEmpty()
                     .allSatisfy(name -> assertThat(metrics).contains("# TYPE " + name.group() + " "));

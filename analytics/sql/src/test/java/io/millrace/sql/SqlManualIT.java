@@ -7,16 +7,19 @@ import io.millrace.testkit.cluster.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Types the commands of the manual's page on SQL, as the command line's ManualIT does for the other pages. */
+/** Types the commands of the manual's pages on SQL, as the command line's ManualIT does for the other pages. */
 @Tag("long")
 class SqlManualIT {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final List<String> PAGES =
+            List.of("docs/build/sql.md", "docs/build/sql-tables.md", "docs/build/sql-anomalies.md");
     private static final Pattern BLOCK =
             Pattern.compile("(?:`([\\w.]+)`:\\s+)?^```(\\w+)\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
 
@@ -34,8 +37,15 @@ class SqlManualIT {
                 """.formatted(
                         System.getProperty("java.home"), System.getProperty("java.class.path")));
         assertThat(launcher.toFile().setExecutable(true)).isTrue();
+        for (String page : PAGES) {
+            type(page, work);
+        }
+        assertThat(server.streams().read("alarms")).isNotEmpty();
+    }
+
+    private static void type(String page, Path work) throws Exception {
         String printed = "";
-        for (Matcher block = BLOCK.matcher(Files.readString(ROOT.resolve("docs/build/sql.md"))); block.find(); ) {
+        for (Matcher block = BLOCK.matcher(Files.readString(ROOT.resolve(page))); block.find(); ) {
             if (block.group(1) != null) {
                 Files.writeString(work.resolve(block.group(1)), block.group(3));
             } else if (block.group(2).equals("text")) {
@@ -50,6 +60,5 @@ class SqlManualIT {
                 assertThat(shell.waitFor()).as(printed).isZero();
             }
         }
-        assertThat(server.streams().read("alarms")).isNotEmpty();
     }
 }
