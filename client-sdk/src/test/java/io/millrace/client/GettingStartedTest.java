@@ -2,10 +2,15 @@ package io.millrace.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.fake.FakeCluster;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,37 +26,59 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
 
-/** What somebody needs who uses the library from another project: its POMs, and the project of the guide. */
+/** What somebody needs who uses the library from another project: its POMs, and the programs of the manual. */
 class GettingStartedTest {
 
     private static final Path ROOT = Path.of("..");
     private static final Path GUIDE = ROOT.resolve("docs/start/getting-started.md");
+    private static final Path README = ROOT.resolve("README.md");
+    private static final String CONNECTION = "MillraceClient.builder().endpoint(\"127.0.0.1:7400\").build()";
 
     @TempDir
     private Path directory;
 
     @Test
     void theProgramOfTheGuideCompilesAsItStands() throws IOException {
-        Path source = Files.writeString(directory.resolve("Orders.java"), block("java"));
-        StringWriter out = new StringWriter();
-        ToolProvider.findFirst("javac")
-                .orElseThrow()
-                .run(
-                        new PrintWriter(out),
-                        new PrintWriter(out),
-                        "-proc:none",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "-d",
-                        directory.toString(),
-                        source.toString());
-        assertThat(out.toString()).isEmpty();
+        compile("Orders", block(GUIDE, "java"));
+    }
+
+    @Test
+    void theProgramOfTheReadmeCompilesAsItStands() throws IOException {
+        compile("Visits", block(README, "java"));
+    }
+
+    /** The program gets its client and its output from the test, and is otherwise unchanged. */
+    @Test
+    void theProgramOfTheReadmeAddsARecordAndPrintsAll() throws Exception {
+        String program = block(README, "java");
+        // Without this check, a changed program would connect to whatever listens on the default port.
+        assertThat(program).contains(CONNECTION);
+        compile(
+                "Visits",
+                program.replace("String[] args", "MillraceClient fake, java.io.PrintStream out")
+                        .replace(CONNECTION, "fake")
+                        .replace("System.out", "out"));
+
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        URL[] classes = {directory.toUri().toURL()};
+        try (FakeCluster cluster = new FakeCluster("visits", 1, "a:1");
+                MillraceClient client = ClientFixture.client(cluster);
+                URLClassLoader loader = new URLClassLoader(classes, getClass().getClassLoader())) {
+            try (Producer producer = client.producer("visits")) {
+                producer.put("earlier", "{\"page\": \"/cart\"}".getBytes(StandardCharsets.UTF_8));
+            }
+            loader.loadClass("Visits")
+                    .getMethod("main", MillraceClient.class, PrintStream.class)
+                    .invoke(null, client, new PrintStream(printed, true, StandardCharsets.UTF_8));
+        }
+        assertThat(printed.toString(StandardCharsets.UTF_8).lines())
+                .containsExactly("{\"page\": \"/cart\"}", "{\"page\": \"/pay\"}");
     }
 
     @Test
     void theProjectOfTheGuideTakesThisVersion() throws Exception {
         String version = value(pom("pom.xml"), "/project/version");
-        Document project = xml(block("xml").getBytes(StandardCharsets.UTF_8));
+        Document project = xml(block(GUIDE, "xml").getBytes(StandardCharsets.UTF_8));
         assertThat(value(project, "//dependencyManagement//version")).isEqualTo(version);
         assertThat(value(pom("libraries/bom/pom.xml"), "/project/version")).isEqualTo(version);
     }
@@ -86,10 +113,27 @@ class GettingStartedTest {
         }
     }
 
-    private static String block(String language) throws IOException {
+    private void compile(String name, String program) throws IOException {
+        Path source = Files.writeString(directory.resolve(name + ".java"), program);
+        StringWriter out = new StringWriter();
+        ToolProvider.findFirst("javac")
+                .orElseThrow()
+                .run(
+                        new PrintWriter(out),
+                        new PrintWriter(out),
+                        "-proc:none",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "-d",
+                        directory.toString(),
+                        source.toString());
+        assertThat(out.toString()).isEmpty();
+    }
+
+    private static String block(Path page, String language) throws IOException {
         Matcher block = Pattern.compile("^```" + language + "\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL)
-                .matcher(Files.readString(GUIDE));
-        assertThat(block.find()).as("%s in %s", language, GUIDE).isTrue();
+                .matcher(Files.readString(page));
+        assertThat(block.find()).as("%s in %s", language, page).isTrue();
         return block.group(1);
     }
 
