@@ -1,6 +1,6 @@
 # Three zones, TLS everywhere, access keys. Requires Kubernetes 1.30 or later.
 #
-# Before the first apply (docs/operate/kubernetes.md):
+# Before the first apply (docs/operate/kustomize.md):
 #   kubectl -n millrace create secret generic millrace --from-literal=cluster-secret=$(openssl rand -hex 32)
 #   a Secret millrace-tls with tls.crt, tls.key and ca.crt, such as cert-manager makes and renews
 apiVersion: kustomize.config.k8s.io/v1beta1

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows "Recover from the bucket" in docs/operate/backup.md, with encrypted streams. */
+/** Follows "Recover from the bucket" in docs/operate/lost-cluster.md, with encrypted streams. */
 class BucketRecoveryIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String ORDERS = "orders";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows "Recover from surviving servers" in docs/operate/backup.md. */
+/** Follows "Recover from surviving servers" in docs/operate/lost-cluster.md. */
 class SurvivorIT {
     private static final String STREAM = "orders";
 

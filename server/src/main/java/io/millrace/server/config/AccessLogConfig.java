@@ -14,7 +14,7 @@ public record AccessLogConfig(
         @Setting(
                 doc = "If `true`, the log also contains a line, with the number of requests, for each minute in"
                         + " which a caller wrote or read records. Not every line can name the stream; see"
-                        + " [Security](../operate/security.md#the-access-log).",
+                        + " [Security](../operate/access-log.md).",
                 fallback = "false")
         boolean data,
 

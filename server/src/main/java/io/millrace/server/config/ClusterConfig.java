@@ -24,7 +24,7 @@ public record ClusterConfig(
         @Setting(
                 doc = "Further secrets that this server accepts from others, and with which it opens what they"
                         + " have sealed. Set them only while you [rotate the cluster"
-                        + " secret](../operate/operate.md#rotate-the-cluster-secret).")
+                        + " secret](../operate/rotate-secrets.md).")
         List<Secret> acceptedSecrets,
 
         @Setting(
@@ -48,7 +48,7 @@ public record ClusterConfig(
 
         @Setting(
                 doc = "How long a node must be silent before its replicas are [rebuilt on other"
-                        + " nodes](../operate/placement.md#dead-nodes). With `0s`, they never are.",
+                        + " nodes](placement.md#dead-nodes). With `0s`, they never are.",
                 fallback = "30m")
         Duration replaceAfter,
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 public record IssuerConfig(
         @Setting(
                 doc =
-                        "The URL of a [further issuer](../operate/security.md#several-issuers) of tokens. NAME consists of"
+                        "The URL of a [further issuer](../operate/identity-providers.md#several-issuers) of tokens. NAME consists of"
                                 + " lowercase letters and digits, and the issuer's groups are known as `group/NAME:GROUP`.")
         String issuer,
 

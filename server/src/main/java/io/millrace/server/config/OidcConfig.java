@@ -55,13 +55,13 @@ public record OidcConfig(
 
         @Setting(
                 doc =
-                        "[Claims](../operate/security.md#issuers-that-serve-everybody) that every token must have, each as"
+                        "[Claims](../operate/identity-providers.md#issuers-that-serve-everybody) that every token must have, each as"
                                 + " `CLAIM=VALUE`. A value can contain the wildcards `*` and `?`. If a claim is listed several"
                                 + " times, one of its values must match.")
         List<String> requiredClaims,
 
         @Setting(
-                doc = "The client ID of the [console](../operate/console.md#sign-in-at-an-identity-provider) at the"
+                doc = "The client ID of the [console](../operate/console-setup.md#sign-in-at-an-identity-provider) at the"
                         + " provider. If it is set, users sign in to the console through the provider. Otherwise,"
                         + " they need an access key.")
         String clientId,

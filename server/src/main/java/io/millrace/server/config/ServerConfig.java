@@ -62,7 +62,7 @@ public record ServerConfig(
         @Section(
                 doc = "These settings enable TLS on the gRPC and Raft ports. All three files must be in PEM or"
                         + " DER format. They are reread every minute, so you can [renew"
-                        + " certificates](../operate/operate.md#renew-certificates) without a restart.")
+                        + " certificates](../operate/certificates.md) without a restart.")
         TlsConfig tls,
 
         @Section(doc = "These settings control where and how data is stored.")

@@ -21,7 +21,7 @@ public record TlsConfig(
 
         @Setting(
                 doc =
-                        "Further CA certificates that verify only [clients](../operate/security.md#client-certificates), on"
+                        "Further CA certificates that verify only [clients](../operate/client-certificates.md), on"
                                 + " the gRPC and Kafka ports. They never identify a server.")
         Optional<Path> clientAuthorities,
 

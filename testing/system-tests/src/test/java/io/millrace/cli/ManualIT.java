@@ -44,20 +44,27 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ManualIT {
 
     /** Their Java is compiled by GuideSnippetsTest and, with Amazon's libraries, by KinesisPageIT. */
-    private static final List<String> COMPILED = List.of("docs/build/client-sdk.md", "docs/build/kinesis.md");
+    private static final List<String> COMPILED = List.of(
+            "docs/build/client-sdk.md",
+            "docs/build/sdk-consumer-groups.md",
+            "docs/build/sdk-exactly-once.md",
+            "docs/reference/java-sdk.md",
+            "docs/build/kinesis.md",
+            "docs/build/kcl.md");
 
     private static final String POSTGRESQL_PAGE = "docs/build/postgresql.md";
     private static final String REDSHIFT_PAGE = "docs/build/redshift.md";
     private static final String ICEBERG_PAGE = "docs/build/iceberg.md";
-    /** Needs Flink, so SqlManualIT runs it in the module of SQL. */
-    private static final String SQL_PAGE = "docs/build/sql.md";
+    /** They need Flink, so SqlManualIT runs them in the module of SQL. */
+    private static final List<String> SQL_PAGES =
+            List.of("docs/build/sql.md", "docs/build/sql-tables.md", "docs/build/sql-anomalies.md");
 
     /** ConnectIT runs it, with Kafka Connect. */
     private static final String DEBEZIUM_PAGE = "docs/build/debezium.md";
 
     /** MigrationIT and KclMoveIT run them, with Kafka and kinesalite. */
     private static final List<String> MIGRATION_PAGES =
-            List.of("docs/start/migrate-from-kafka.md", "docs/start/migrate-from-kinesis.md");
+            List.of("docs/start/migrate-from-kafka.md", "docs/start/migrate-kafka-users.md", "docs/start/migrate-from-kinesis.md");
 
     /** Needs Docker, so MillraceContainerIT tests what it describes. */
     private static final String CONTAINER_PAGE = "docs/start/test-container.md";
@@ -161,7 +168,7 @@ class ManualIT {
                 .filter(page -> !page.name().equals(POSTGRESQL_PAGE))
                 .filter(page -> !page.name().equals(REDSHIFT_PAGE))
                 .filter(page -> !page.name().equals(ICEBERG_PAGE))
-                .filter(page -> !page.name().equals(SQL_PAGE))
+                .filter(page -> !SQL_PAGES.contains(page.name()))
                 .filter(page -> !page.name().equals(DEBEZIUM_PAGE))
                 .filter(page -> !MIGRATION_PAGES.contains(page.name()))
                 .filter(page -> !page.name().equals(MIRROR_PAGE))

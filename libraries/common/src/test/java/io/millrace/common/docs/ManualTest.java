@@ -26,7 +26,7 @@ class ManualTest {
     private static final Set<String> PASSED_OVER = Set.of("target", "node_modules");
     /** Pages that are read in another place than where they lie: in packages. */
     private static final Map<String, String> READ_IN =
-            Map.of("deploy/dist/README.md", "", "deploy/agent/README.md", "docs/build");
+            Map.of("deploy/dist/README.md", "");
 
     /** What the alerts, messages and deployment files of released versions point to. */
     private static final Path RELEASED_LINKS = Path.of("src/test/resources/released-links.txt");
@@ -148,7 +148,7 @@ class ManualTest {
                 "docs/internals/architecture.md",
                 "docs/internals/releasing.md",
                 "docs/internals/testing.md",
-                "docs/start/guarantees.md")) {
+                "docs/reference/guarantees.md")) {
             Matcher named = CLASS.matcher(Files.readString(ROOT.resolve(page)));
             while (named.find()) {
                 if (!classes.contains(named.group(1))) {
