@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A full disk takes its server down with a clear message. One: writes go on. Two: typed errors, nothing acknowledged is lost,
- * and writing resumes after space was freed and the servers were started again.
+ * and writing resumes after space was freed and the servers were started again. It needs root privileges.
  */
 @Tag("long")
 class DiskFullIT {

@@ -33,7 +33,10 @@ public record MoveState(long id, Role role, int sourceGroup, long sourceEnd, lon
         ADOPTED,
         /** The target's copy, which takes records while the old ones are copied. */
         ARRIVING,
-        /** The source's copy before it becomes {@link #LEAVING}. Its blocks may still be uploaded and evicted. */
+        /**
+         * The source's copy before it becomes {@link #LEAVING}. Its blocks may still be uploaded and evicted. Below feature
+         * level 8, the copy skips this role.
+         */
         TIERING
     }
 

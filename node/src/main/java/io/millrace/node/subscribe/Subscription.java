@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * has handled them all. Steps therefore run one at a time, on any thread, and no signal is lost. A step sends at most
  * one event, and only if the sink is ready. If the executor's queue is full, the subscription ends with OVERLOADED.
  *
- * <p>An empty event is sent at least every five seconds. The last event of a closed shard names its children.
+ * <p>HTTP/2 flow control provides back-pressure, so a subscriber that does not read holds one event in memory. An empty
+ * event is sent at least every five seconds. The last event of a closed shard names its children.
  */
 final class Subscription {
 

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Rotates the cluster secret as docs/operate/operate.md says, while it also seals an access key and a password, and protects an encrypted
- * stream.
+ * Rotates the cluster secret as docs/operate/rotate-secrets.md says, while it also seals an access key and a password, and protects an
+ * encrypted stream.
  *
  * <p>The long test has three servers under load, and the regular one has one server.
  */

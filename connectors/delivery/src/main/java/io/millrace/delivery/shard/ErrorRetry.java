@@ -31,8 +31,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * delivered stays in its object. An interrupted try does no harm: the next one gives the same records the same names and ids. Thread-safe;
  * calls wait.
  *
- * <p>A server does this, and reads each object into memory whole, because the user who runs the command has neither the bucket's address
- * nor its credentials. The records are not written back to the stream, because all of its readers would receive them again, after newer
+ * <p>A server does this, because the user who runs the command has neither the bucket's address nor its credentials. It reads each object
+ * into memory whole. The records are not written back to the stream, because all of its readers would receive them again, after newer
  * records. A separate stream for errors would let them expire, whereas an object stays in the bucket until none of its records remain.
  * Rejected changes of a PostgreSQL table with a key are not retried (ADR 0080).
  */

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stale session can therefore delay an error, but cannot return records that a fetch without a session would not get. Clients
  * open a new session after they reconnect, so one that ends with its connection needs no eviction and cannot be used by anybody
- * else. Sessions get memory in the order of their arrival.
+ * else. Its ID is random, so a client that continues on another connection is told to open a new session. Sessions get memory in
+ * the order of their arrival.
  *
  * <p>Sessions are not in the node, because a call would then read streams that it does not name, and permissions are checked by
  * those names. Only shortening the messages would leave the node visiting every partition for each record. That still happens
