@@ -105,12 +105,12 @@ public final class S3Connection implements StoreConnection {
     }
 
     private AwsCredentialsProvider credentials() {
-        String profile = settings.profile().orElse(null);
-        if (settings.useRole()) {
-            return DefaultCredentialsProvider.builder().profileName(profile).build();
+        // The default chain would prefer the environment's key to a profile that is named.
+        if (settings.profile().isPresent()) {
+            return ProfileCredentialsProvider.create(settings.profile().get());
         }
-        return profile != null
-                ? ProfileCredentialsProvider.create(profile)
+        return settings.useRole()
+                ? DefaultCredentialsProvider.builder().build()
                 : AwsCredentialsProviderChain.of(
                         SystemPropertyCredentialsProvider.create(),
                         EnvironmentVariableCredentialsProvider.create(),

@@ -216,10 +216,18 @@ final class S3ObjectStore implements ObjectStore {
                 .keyMarker(space < 0 ? null : position.substring(space + 1))));
     }
 
-    private static List<ObjectVersion> noncurrent(ListObjectVersionsResponse page) {
-        return page.versions().stream()
-                .filter(version -> Boolean.FALSE.equals(version.isLatest()) && version.versionId() != null)
+    /** Google Cloud Storage lists a generation in place of a version. A deletion without a version would remove the current object. */
+    private List<ObjectVersion> noncurrent(ListObjectVersionsResponse page) {
+        List<ObjectVersion> old = page.versions().stream()
+                .filter(version -> !Boolean.TRUE.equals(version.isLatest()))
                 .toList();
+        for (ObjectVersion version : old) {
+            if (version.isLatest() == null || Objects.requireNonNullElse(version.versionId(), "").isEmpty()) {
+                throw new ObjectStoreException("bucket '" + bucket + "' lists a version of " + version.key()
+                        + " without IsLatest or VersionId; delete only the noncurrent versions with the store's own tools");
+            }
+        }
+        return old;
     }
 
     private Optional<String> next(ListObjectVersionsResponse page) {

@@ -1,5 +1,6 @@
 package io.millrace.objectstore;
 
+import software.amazon.awssdk.http.SdkHttpMethod;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +46,22 @@ final class WatchedUploads implements SdkHttpClient {
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
         return request.contentStreamProvider()
                 .<ExecutableHttpRequest>map(body -> new Upload(request, body))
-                .orElseGet(() -> client.prepareRequest(request));
+                .orElseGet(() -> client.prepareRequest(withLength(request)));
+    }
+
+    /** A URL connection sends a Content-Length only with a body, and Google Cloud Storage rejects a PUT without one, such as a copy. */
+    private static HttpExecuteRequest withLength(HttpExecuteRequest request) {
+        return request.httpRequest().method() == SdkHttpMethod.PUT
+                ? withBody(request, InputStream.nullInputStream())
+                : request;
+    }
+
+    private static HttpExecuteRequest withBody(HttpExecuteRequest original, InputStream body) {
+        return HttpExecuteRequest.builder()
+                .request(original.httpRequest())
+                .metricCollector(original.metricCollector().orElse(null))
+                .contentStreamProvider(() -> body)
+                .build();
     }
 
     @Override
@@ -65,12 +81,7 @@ final class WatchedUploads implements SdkHttpClient {
         private boolean isAbandoned;
 
         Upload(HttpExecuteRequest original, ContentStreamProvider body) {
-            InputStream watched = new Body(body.newStream());
-            request = client.prepareRequest(HttpExecuteRequest.builder()
-                    .request(original.httpRequest())
-                    .metricCollector(original.metricCollector().orElse(null))
-                    .contentStreamProvider(() -> watched)
-                    .build());
+            request = client.prepareRequest(withBody(original, new Body(body.newStream())));
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.millrace.objectstore;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -84,6 +85,20 @@ class S3DeletionsTest {
                         .found())
                 .isTrue();
         assertThat(versions).hasSize(6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<Generation>7</Generation><IsLatest>false</IsLatest>", "<VersionId>7</VersionId>"})
+    void aVersionInAnotherFormIsNeitherIgnoredNorDeleted(String members) {
+        List<String> methods = new CopyOnWriteArrayList<>();
+        server.createContext("/other", exchange -> {
+            methods.add(exchange.getRequestMethod());
+            send(exchange, 200, "<ListBucketResult><Version><Key>k</Key>" + members + "</Version></ListBucketResult>");
+        });
+
+        assertThatThrownBy(() -> bucket("other").deleteOldVersions("", "")).hasMessageContaining("lists a version of k");
+        assertThatThrownBy(() -> bucket("other").findOldVersions("", "")).hasMessageContaining("lists a version of k");
+        assertThat(methods).containsOnly("GET");
     }
 
     @ParameterizedTest
