@@ -1,5 +1,6 @@
 package io.millrace.delivery;
 
+import io.millrace.delivery.format.ErrorSource;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.SealedUrls;
@@ -378,11 +379,11 @@ public final class DeliveryEngine implements AutoCloseable {
                             .filter(it -> it.getName().equals(name))
                             .findFirst()
                             .orElseThrow(() -> new IllegalArgumentException("there is no delivery " + name));
-                    String stream = delivery.getSpec().getStreamName();
+                    ErrorSource source = source(delivery);
                     return decodings.withTarget(
                             delivery,
                             this::targetWithoutDecoding,
-                            target -> new ErrorRetry(parts, target, stream).next(stream, after));
+                            target -> new ErrorRetry(parts, target, source).next(source.stream(), after));
                 },
                 callers);
     }
@@ -409,10 +410,14 @@ public final class DeliveryEngine implements AutoCloseable {
             return ErrorListing.of(
                     places.sink(target.route().bucket()),
                     target,
-                    delivery.getSpec().getStreamName());
+                    source(delivery));
         } catch (RuntimeException e) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "The error output cannot be read: " + reason(e), e);
         }
+    }
+
+    private static ErrorSource source(Delivery delivery) {
+        return new ErrorSource(delivery.getSpec().getStreamName(), delivery.getCreatedMillis());
     }
 
     /** Writes what the stores currently accept, and hands all shards over to other servers. */

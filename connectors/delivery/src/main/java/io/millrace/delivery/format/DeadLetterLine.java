@@ -32,7 +32,7 @@ public record DeadLetterLine(String arn, String schema) {
         try (JsonGenerator json = JSON.createGenerator(line)) {
             json.writeStartObject();
             json.writeStringField("channelArn", arn);
-            json.writeStringField("streamName", record.stream());
+            json.writeStringField(ErrorSource.MEMBER, record.stream());
             for (Map.Entry<String, String> member : RecordOrigin.members(record).entrySet()) {
                 json.writeStringField(member.getKey(), member.getValue());
             }

@@ -40,16 +40,20 @@ public record FailedRecord(ConsumerRecord record, int number, Stage stage) {
     /**
      * Reads a line.
      *
-     * @param stream that the delivery reads
      * @param place of the line in its object
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException when it is none, or comes from another source
      */
-    public static FailedRecord parse(String line, String stream, int place) {
+    public static FailedRecord parse(String line, ErrorSource source, int place) {
+        String stream = source.stream();
         try {
             JsonNode read = JSON.readTree(line);
             byte[] data = read == null ? null : read.path("rawData").binaryValue();
             if (data == null) {
                 throw new IllegalArgumentException("it has no rawData");
+            }
+            if (source.isForeign(read)) {
+                throw new IllegalArgumentException("it belongs to an earlier delivery of this name, which may have read"
+                        + " another stream; move the object out of the error output");
             }
             long arrival = read.path("arrivalTimestamp").asLong();
             String shard = read.path(RecordOrigin.SHARD).asText();
@@ -59,7 +63,7 @@ public record FailedRecord(ConsumerRecord record, int number, Stage stage) {
             if (read.has("sequenceNumber")) {
                 return new FailedRecord(
                         new ConsumerRecord(
-                                read.path("streamName").asText(stream),
+                                stream,
                                 shard,
                                 SequenceNumber.parse(read.path("sequenceNumber").asText()),
                                 read.path("subSequenceNumber").asInt(),

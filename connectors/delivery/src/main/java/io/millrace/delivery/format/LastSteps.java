@@ -131,6 +131,7 @@ public final class LastSteps {
         Map<String, String> members = new TreeMap<>(RecordOrigin.members(waiting.record()));
         members.put("lambdaArn", function);
         members.put("recordId", waiting.id());
+        members.put(ErrorSource.MEMBER, waiting.record().stream());
         try {
             UndeliveredLine.write(
                     line,

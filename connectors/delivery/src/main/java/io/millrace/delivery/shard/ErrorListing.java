@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.delivery.format.ErrorSource;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.common.error.QuotedText;
@@ -49,10 +50,10 @@ public final class ErrorListing {
      * @param store the bucket of the target's route
      * @throws io.millrace.objectstore.ObjectStoreException if the store is unavailable
      */
-    public static ListErrorsResponse of(ObjectStore store, Target target, String stream) {
+    public static ListErrorsResponse of(ObjectStore store, Target target, ErrorSource source) {
         TreeSet<String> objects = new TreeSet<>();
         boolean incomplete = false;
-        for (String beginning : target.errorBeginnings(stream)) {
+        for (String beginning : target.errorBeginnings(source.stream())) {
             List<String> keys = store.list(beginning, "", MAX_LISTED);
             incomplete |= keys.size() == MAX_LISTED;
             keys.stream().filter(target::isError).forEach(objects::add);
@@ -61,7 +62,7 @@ public final class ErrorListing {
                 .setObjectCount(objects.size())
                 .setIncomplete(incomplete)
                 .addAllErrors(latest(objects).stream()
-                        .flatMap(object -> errors(store, target, object).stream())
+                        .flatMap(object -> errors(store, target, source, object).stream())
                         .sorted(LATEST_FIRST)
                         .limit(MAX_ERRORS)
                         .toList())
@@ -86,7 +87,7 @@ public final class ErrorListing {
                 .toList();
     }
 
-    private static List<DeliveryError> errors(ObjectStore store, Target target, String object) {
+    private static List<DeliveryError> errors(ObjectStore store, Target target, ErrorSource source, String object) {
         ObjectBytes stored = new ObjectBytes();
         // A retry may have deleted the object since it was listed.
         try (InputStream in = store.read(object, 0, MAX_BYTES).orElseGet(InputStream::nullInputStream)) {
@@ -99,7 +100,7 @@ public final class ErrorListing {
         Deque<DeliveryError> errors = new ArrayDeque<>();
         plain(stored, target)
                 .lines()
-                .flatMap(line -> error(object, line).stream())
+                .flatMap(line -> error(source, object, line).stream())
                 .forEach(error -> {
                     errors.addFirst(error);
                     if (errors.size() > MAX_ERRORS) {
@@ -109,7 +110,7 @@ public final class ErrorListing {
         return errors.isEmpty()
                 ? List.of(DeliveryError.newBuilder()
                         .setObject(object)
-                        .setMessage("The object does not begin with a readable error.")
+                        .setMessage("The object does not begin with a readable error of this delivery.")
                         .build())
                 : List.copyOf(errors);
     }
@@ -128,10 +129,10 @@ public final class ErrorListing {
         return plain.toString(StandardCharsets.UTF_8);
     }
 
-    private static Optional<DeliveryError> error(String object, String line) {
+    private static Optional<DeliveryError> error(ErrorSource source, String object, String line) {
         try {
             return Optional.of(JSON.readTree(line))
-                    .filter(json -> json.has("errorMessage"))
+                    .filter(json -> json.has("errorMessage") && !source.isForeign(json))
                     .map(json -> DeliveryError.newBuilder()
                             .setObject(object)
                             .setArrivalMillis(json.path("arrivalTimestamp").asLong())

@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.delivery.format.ErrorSource;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.delivery.destination.Output;
@@ -43,14 +44,14 @@ public final class ErrorRetry {
 
     private final ShardDelivery.Parts parts;
     private final Optional<TableSink> table;
+    private final long createdMillis;
 
     /**
      * For a delivery.
      *
      * @param target what it does now
-     * @param stream that it reads
      */
-    public ErrorRetry(DeliveryWorker.Parts shared, Target target, String stream) {
+    public ErrorRetry(DeliveryWorker.Parts shared, Target target, ErrorSource source) {
         this(
                 new ShardDelivery.Parts(
                         target.once(),
@@ -60,17 +61,19 @@ public final class ErrorRetry {
                         shared.memory(),
                         shared.environment(),
                         shared.callers(),
-                        shared.metrics().of(target.name(), stream),
+                        shared.metrics().of(target.name(), source.stream()),
                         shared.allows(),
                         Overlap.NONE),
-                shared.table(target, stream));
+                shared.table(target, source.stream()),
+ source.createdMillis());
     }
 
     ErrorRetry(ShardDelivery.Parts parts) {
-        this(parts, Optional.empty());
+        this(parts, Optional.empty(), 0);
     }
 
-    ErrorRetry(ShardDelivery.Parts parts, Optional<TableSink> table) {
+    ErrorRetry(ShardDelivery.Parts parts, Optional<TableSink> table, long createdMillis) {
+        this.createdMillis = createdMillis;
         this.parts = parts;
         this.table = table;
     }
@@ -134,7 +137,7 @@ public final class ErrorRetry {
         private final int lines;
 
         UnreadableException(int lines, Exception cause) {
-            super("its line " + lines + " is not a failed record: " + cause.getMessage(), cause);
+            super("its line " + lines + " cannot be retried: " + cause.getMessage(), cause);
             this.lines = lines;
         }
     }
@@ -147,7 +150,7 @@ public final class ErrorRetry {
         try (BufferedReader in =
                 new BufferedReader(new InputStreamReader(compression.plain(stored.open()), StandardCharsets.UTF_8))) {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
-                records.add(FailedRecord.parse(line, stream, records.size() + 1));
+                records.add(FailedRecord.parse(line, new ErrorSource(stream, createdMillis), records.size() + 1));
             }
         } catch (IOException | IllegalArgumentException e) {
             throw new UnreadableException(records.size() + 1, e);

@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.delivery.format.ErrorSource;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.format.ObjectBytes;
@@ -127,7 +128,7 @@ final class Range {
     /** The endpoint has answered: what is left is given to it again, what it refuses is for the bucket. */
     void taken(Receipt receipt) {
         records = receipt.left();
-        refused.take(receipt.refused());
+        refused.take(ErrorSource.named(receipt.refused(), last.stream()));
         deadLetterCount = Math.min(count, deadLetterCount + receipt.refusedCount());
     }
 

@@ -89,6 +89,7 @@ class EndpointDeliveryTest {
         assertThat(failedPayloads(shard)).isEqualTo(shard.payloads().subList(0, 3));
         JsonNode first = new ObjectMapper().readTree(shard.store.lines().get(0));
         assertThat(first.path("attemptsMade").asInt()).isEqualTo(shard.endpoint.tries);
+        assertThat(first.path("streamName").asText()).isEqualTo("s");
         assertThat(first.path("arrivalTimestamp").asLong())
                 .isEqualTo(shard.records.get(0).arrivalMillis());
         assertThat(first.path("errorCode").asText()).isEqualTo("HttpEndpoint.DestinationException");

@@ -1,5 +1,12 @@
 package io.millrace.delivery.shard;
 
+import java.nio.charset.StandardCharsets;
+import io.millrace.objectstore.ObjectStore;
+import io.millrace.delivery.format.ObjectBytes;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.millrace.proto.api.v1.DeliveryError;
+import io.millrace.delivery.format.FailedRecord;
+import io.millrace.delivery.format.ErrorSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ConsumerRecord;
@@ -96,11 +103,11 @@ class ErrorRetryTest {
     @Test
     void errorsAreListedWithoutBeingChanged() {
         Target target = TestShard.target(Compression.GZIP);
-        assertThat(ErrorListing.of(shard.store, target, "s").getErrorsList()).isEmpty();
+        assertThat(ErrorListing.of(shard.store, target, new ErrorSource("s", 0)).getErrorsList()).isEmpty();
         shard.records.set(2, TestShard.record(0, 2, "two"));
         deliver(target);
 
-        assertThat(ErrorListing.of(shard.store, target, "s").getErrorsList())
+        assertThat(ErrorListing.of(shard.store, target, new ErrorSource("s", 0)).getErrorsList())
                 .singleElement()
                 .satisfies(error -> {
                     assertThat(error.getMessage()).startsWith("the payload is not JSON");
@@ -108,6 +115,34 @@ class ErrorRetryTest {
                             .isEqualTo(shard.records.get(2).sequenceNumber().toString());
                 });
         assertThat(shard.store.lines("dead/")).hasSize(1);
+    }
+
+    @Test
+    void aLaterDeliveryOfTheNameGetsNoErrorsOfAnotherStream() {
+        shard.records.set(2, TestShard.record(0, 2, "two"));
+        deliver(TestShard.target(Compression.NONE));
+        String foreign = shard.store.lines("dead/").get(0).replace("\"streamName\":\"s\"", "\"streamName\":\"other\"");
+        shard.store.write(
+                shard.store.list("dead/", "", 1).get(0),
+                ObjectBytes.of(foreign.getBytes(StandardCharsets.UTF_8)),
+                ObjectStore.Traits.NONE);
+        Target later = TestShard.target(Compression.NONE);
+
+        assertThat(ErrorListing.of(shard.store, later, new ErrorSource("s", 0)).getErrorsList())
+                .singleElement()
+                .returns("", DeliveryError::getSequenceNumber);
+        Outcome outcome = shard.retry(environment, later, Steps.NONE).next("s", "").orElseThrow();
+        assertThat(outcome.reason()).contains("an earlier delivery of this name");
+        assertThat(shard.store.lines("dead/")).containsExactly(foreign);
+    }
+
+    @Test
+    void anEntryWithoutAStreamIsJudgedByItsTime() {
+        String line = "{\"attemptEndingTimestamp\":100,\"rawData\":\"\"}";
+
+        assertThat(FailedRecord.parse(line, new ErrorSource("s", 100), 1).record().stream()).isEqualTo("s");
+        assertThatThrownBy(() -> FailedRecord.parse(line, new ErrorSource("s", 101), 1))
+                .hasMessageContaining("an earlier delivery of this name");
     }
 
     @Test

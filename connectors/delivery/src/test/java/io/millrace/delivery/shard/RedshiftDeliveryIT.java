@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.delivery.format.ErrorSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -307,7 +308,7 @@ class RedshiftDeliveryIT {
         deliver(Steps.NONE);
         assertThat(rows()).isEqualTo("6");
         assertThat(shard.count("millrace_delivery_failed_records_total")).isEqualTo(4);
-        assertThat(ErrorListing.of(shard.store, target(), "s").getErrors(0).getMessage())
+        assertThat(ErrorListing.of(shard.store, target(), new ErrorSource("s", 0)).getErrors(0).getMessage())
                 .contains("stl_load_errors");
         assertThat(retry().left()).isEqualTo(4);
 

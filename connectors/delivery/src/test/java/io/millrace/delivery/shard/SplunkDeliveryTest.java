@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.delivery.format.ErrorSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -81,7 +82,7 @@ class SplunkDeliveryTest {
         assertThat(shard.unread()).isEmpty();
         return shard.store.lines("data/").stream()
                 .map(line ->
-                        new String(FailedRecord.parse(line, "s", 0).record().data(), StandardCharsets.UTF_8))
+                        new String(FailedRecord.parse(line, new ErrorSource("s", 0), 0).record().data(), StandardCharsets.UTF_8))
                 .toList();
     }
 

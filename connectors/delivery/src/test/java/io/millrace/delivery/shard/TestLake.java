@@ -119,7 +119,7 @@ final class TestLake {
         /** Returns the number of records that remain in the error output. */
         long retryErrors() {
             long left = 0;
-            ErrorRetry retry = new ErrorRetry(parts, Optional.of(sink));
+            ErrorRetry retry = new ErrorRetry(parts, Optional.of(sink), 0);
             for (var next = retry.next("s", "");
                     next.isPresent();
                     next = retry.next("s", next.get().object())) {

@@ -1,5 +1,8 @@
 package io.millrace.kafkaclients.deny;
 
+import io.millrace.testkit.FileSearch;
+import java.util.Map;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proto.api.v1.AdminServiceGrpc;
@@ -59,6 +62,8 @@ final class CopyRoutes {
                     scene -> ownersFunction(scene, "paused", scene.intrudersHandler()),
                     CopyRoutes::resumeFunction),
             Route.of("a delivery's failure", CopyRoutes::failDelivery, CopyRoutes::inspectDelivery),
+            Route.of("the name of a deleted delivery", CopyRoutes::leaveErrors, CopyRoutes::inheritErrors)
+                    .mayFail(),
             Route.of("a function's stall", CopyRoutes::stallFunction, CopyRoutes::inspectFunction),
             Route.of("a direct delivery with a source", CopyRoutes::createDirectDelivery)
                     .mayFail());
@@ -182,6 +187,52 @@ final class CopyRoutes {
         intruder.attempt(
                 DeliveryServiceGrpc.getDeleteDeliveryMethod(),
                 DeleteDeliveryRequest.newBuilder().setName(name).build());
+    }
+
+    /** The marker is not JSON, so it goes to the error output, which outlives the delivery. */
+    private static void leaveErrors(Scene scene) {
+        String name = scene.name("reused");
+        scene.call(
+                DeliveryServiceGrpc.getCreateDeliveryMethod(),
+                creation(scene, "reused", delivery(scene, "shared").setFormat(RecordFormat.FORMAT_JSON)));
+        Await.until("the delivery has an error", () -> !FileSearch.filesWith(shared(scene), scene.marker).isEmpty());
+        scene.call(
+                DeliveryServiceGrpc.getDeleteDeliveryMethod(),
+                DeleteDeliveryRequest.newBuilder().setName(name).build());
+        Await.until(
+                "the delivery is gone",
+                () -> scene.cluster.client().deliveries().list().stream()
+                        .noneMatch(it -> it.name().equals(name)));
+    }
+
+    private static void inheritErrors(Scene scene) {
+        String name = scene.name("reused");
+        scene.create(name, Map.of());
+        DeliverySpec.Builder spec = delivery(scene, "shared").setStreamName(name);
+        spec.getObjectBuilder().setKeyTemplate("own/!{channel-name}!{extension}");
+        assertThat(scene.intruder.attempt(DeliveryServiceGrpc.getCreateDeliveryMethod(), creation(scene, "reused", spec)))
+                .as(scene.intruder::lastRefusal)
+                .isPresent();
+        Await.until(
+                "the new delivery finds the errors",
+                () -> scene.intruder
+                        .attempt(
+                                DeliveryErrorServiceGrpc.getListErrorsMethod(),
+                                ListErrorsRequest.newBuilder().setName(name).build())
+                        .filter(errors -> errors.getObjectCount() > 0)
+                        .isPresent(),
+                scene.intruder::lastRefusal);
+        assertThat(scene.intruder.attempt(
+                        DeliveryErrorServiceGrpc.getRetryErrorsMethod(),
+                        RetryErrorsRequest.newBuilder().setName(name).build()))
+                .hasValueSatisfying(outcome -> {
+                    assertThat(outcome.getDelivered()).isZero();
+                    assertThat(outcome.getReason()).contains("an earlier delivery of this name");
+                });
+    }
+
+    private static Path shared(Scene scene) {
+        return scene.cluster.delivered().resolve(scene.bucket("shared"));
     }
 
     private static void browse(Scene scene, String list) {

@@ -1,5 +1,6 @@
 package io.millrace.delivery.destination.postgres;
 
+import io.millrace.delivery.format.ErrorSource;
 import static io.millrace.delivery.format.TestRecords.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -393,7 +394,7 @@ class PostgresRecipientIT {
         assertThat(send(
                         recipient,
                         "readings",
-                        List.of(FailedRecord.parse(line, "s", 1).record())))
+                        List.of(FailedRecord.parse(line, new ErrorSource("s", 0), 1).record())))
                 .isEmpty();
 
         assertThat(postgres.sql("SELECT * FROM readings"))
