@@ -1,5 +1,7 @@
 package io.millrace.server.accesslog;
 
+import java.util.regex.Pattern;
+import io.grpc.MethodDescriptor;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
@@ -32,6 +34,9 @@ public final class AccessLogging implements ServerInterceptor {
     private static final Set<String> REFUSALS =
             Set.of(ErrorCode.ACCESS_DENIED.name(), ErrorCode.UNAUTHENTICATED.name());
 
+    private static final Pattern ROUTINE =
+            Pattern.compile(".*/((Describe|List|Get|Report)\\w+|ClusterStatus|CanStopNode|GroupLag)");
+
     private final AccessLog log;
     private final @Nullable DataSums sums;
     private final TimeSource time;
@@ -46,7 +51,7 @@ public final class AccessLogging implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (headers.containsKey(Callers.FORWARDED) || Callers.isServer(Callers.current())) {
+        if (headers.containsKey(Callers.FORWARDED) || isOfAServer(call.getMethodDescriptor(), headers)) {
             return next.startCall(call, headers);
         }
         Logged<Q, A> logged = new Logged<>(call, Callers.current());
@@ -63,6 +68,17 @@ public final class AccessLogging implements ServerInterceptor {
                 }
             }
         };
+    }
+
+    /**
+     * An operator with the cluster's secret cannot be told from a server, so all calls with it are logged, except for those that servers
+     * and probes repeat all day. Only a server names itself as the caller in a header.
+     */
+    private static boolean isOfAServer(MethodDescriptor<?, ?> method, Metadata headers) {
+        return Callers.isServer(Callers.current())
+                && (headers.containsKey(Callers.HEADER)
+                        || PublicServices.isDataMethod(method.getFullMethodName())
+                        || ROUTINE.matcher(method.getFullMethodName()).matches());
     }
 
     /** Logs a call that was refused before anybody knew who made it. */

@@ -15,17 +15,29 @@ final class SafeFields {
 
     /** Each line names a message and its fields. Fields that are messages have lines of their own, except for maps. */
     private static final String DECLARED = """
+            AbortTransactionRequest transactional_id number
             Acl resource_type resource_name pattern_type principal host operation effect
             AclFilter resource_type resource_name pattern_type principal host operation effect
+            AddOffsetsToTransactionRequest group_name
+            AdoptTierRequest force
             AlterClientQuotaRequest validate_only
             AlterPasswordsRequest user remove remove_all
             AlterQuotaRequest validate_only
+            AppendBatchesRequest transactional_id
             AppendBlocksRequest stream_name
+            BeginOutputRequest group_name
             CanStopNodeRequest node_id claim
             CancelMoveTaskRequest queue_name task_id
             CheckSchemaRequest subject version
             CheckpointRequest group_name
+            ClassicHeartbeatRequest group_name
             ClientQuota user default_user client_id write_bytes_per_second read_bytes_per_second
+            CommitOffsetsInTransactionRequest group_name
+            CommitOffsetsRequest group_name
+            CommitOutputRequest group_name
+            ConfigureKafkaGroupRequest group_name set reset replace validate_only
+            ConfigureTopicRequest name set reset replace validate_only confirm_cleaning
+            ConsumerHeartbeatRequest group_name client_id
             CreateAccessKeyRequest description user
             CreateAclsRequest skip_invalid
             CreateDeliveryRequest name tags encryption_key_id
@@ -34,11 +46,13 @@ final class SafeFields {
             CreateStreamRequest stream_name shard_count retention_seconds tags max_record_size_kib mode
             CreateStreamRequest warm_throughput_mibps record_distribution
             CreateTableRequest table_name key_attribute key_attributes deletion_protection
+            CreateTopicRequest name partition_count configs validate_only automatic
             DeadLetterSources restricted queue_names
             DeleteAccessKeyRequest id
             DeleteDeliveryRequest name id
             DeleteGroupRequest group_name
             DeleteIdentityRequest name
+            DeleteOffsetsRequest group_name share
             DeletePolicyRequest name
             DeleteQueueRequest name id
             DeleteSchemaRequest name
@@ -63,11 +77,15 @@ final class SafeFields {
             DescribeStreamSummaryRequest stream_name
             DescribeSubjectRequest subject
             DescribeTableRequest table_name
+            DescribeTopicsRequest names all
+            DescribeTransactionRequest transactional_id
             DrainNodeRequest node_id cancel
             EndSessionRequest owner
+            EndTransactionRequest commit
             EraseKeysRequest stream_name with_aggregates dry_run
             ExplainGroupRequest group_name
             FailureDestination stream_name queue_name bucket
+            FetchOffsetsRequest group_name topic_names
             FindSchemaVersionRequest subject
             FirehoseNames prefix error_output_prefix file_extension time_zone
             FollowSourceRequest stream_name partition_count
@@ -80,6 +98,8 @@ final class SafeFields {
             GetRegistryConfigRequest subject
             GetSchemaVersionRequest subject version
             GetShardIteratorRequest stream_name shard_id
+            GroupOffset stream_name partition shard offset
+            GrowTopicRequest name partition_count validate_only
             ImportBlocksRequest stream_name shard_number
             ImportCheckpointsRequest group_name
             GroupLagRequest group_name
@@ -90,6 +110,11 @@ final class SafeFields {
             Identity name policies groups trust_policy
             ItemQuery index_name
             JoinGroup group_name worker_id host read_mode
+            JoinKafkaGroupRequest group_name client_id
+            KafkaGroupRequest group_name
+            KafkaOffset topic_name partition offset
+            KafkaTopicPartitions topic_name partitions
+            LeaveKafkaGroupRequest group_name
             ListConsumersRequest stream_name max_results exclusive_start_consumer_name
             ListDeliveriesRequest limit exclusive_start_name stream_names id kind
             ListErrorsRequest name
@@ -99,17 +124,27 @@ final class SafeFields {
             ListQueuesRequest name_prefix stream_name after_name limit kind dead_letter_queue
             ListShardsRequest stream_name exclusive_start_shard_id max_results filter filter_shard_id
             ListStreamsRequest limit exclusive_start_stream_name
+            ListSubjectsRequest prefix include_deleted after
             ListTablesRequest limit exclusive_start_table_name
             ListTagsRequest stream_name consumer_name
+            ListTransactionsRequest states producer_ids min_duration_millis after_transactional_id limit
             MergeShardsRequest stream_name shard_id adjacent_shard_id
             MirroredSettings retention_millis max_record_size_kib encryption_key_id
+            MovePartitionRequest stream_name partition to_group
             ObjectDestination bucket key_template error_prefix compression freshness_seconds
             ObjectDestination expected_bucket_owner storage_class size_mib
+            PartitionBatch stream_name partition
+            PartitionFetch stream_name partition
+            PartitionOffsetQuery stream_name partition
+            PartitionProducersQuery stream_name partition
+            PartitionTrim stream_name partition before_offset
+            PauseBalancerRequest paused
             PauseDeliveryRequest name
             PeekMessagesRequest queue_name max_messages dead_letters
             PromoteStreamRequest stream_name promotions gap
             ProvisionedUnits read write
             PostgresTable name user key_columns
+            PurgeStreamRequest stream_name stream_uid
             PutMetricsRequest namespace
             PutPolicyRequest name document
             PutRecordRequest stream_name dry_run
@@ -122,15 +157,19 @@ final class SafeFields {
             QueueSpec receive_wait_seconds start start_millis delay_seconds retention_seconds max_message_bytes
             QueueSpec content_based_deduplication deduplicate_per_group policy encryption_key_id
             Quota user write_bytes_per_second read_bytes_per_second
+            Quota max_connections max_streams max_groups
             ReadItemsRequest table_name
             ReceiptsRequest queue_name dead_letters
             ReceiveMessagesRequest queue_name dead_letters queue_id
             RecordProcessor step function retries batch_bytes role_arn interval_seconds disabled
+            RedshiftTable name user
             RegisterConsumerRequest stream_name consumer_name tags
             RegisterSchemaRequest subject id version
             RemoveNodeRequest node_id
+            ReportFunctionRequest name id version
             RewrapStreamKeysRequest stream_name
             RotateMasterKeyRequest key_id
+            SchemaReference name subject version
             SetDeliveryEncryptionRequest name key_id
             ReportDeliveryRequest name id version status
             ReportMirrorRequest stream_name mirror_name
@@ -143,22 +182,30 @@ final class SafeFields {
             ScramCredential mechanism iterations
             SearchIndex name rotation type without_ids user elasticsearch
             SendMessagesRequest queue_name
+            SetPartitioningRequest name partitioning
             ShardMetrics metrics
+            SharePartitionRequest stream_name partition
+            ShareRecordsRequest group_name
             SimulatePolicyRequest principal action resource
             SplitShardRequest stream_name shard_id new_starting_hash_key
             SplunkCollector events ack_timeout_seconds acks_optional
             StartMoveTaskRequest queue_name destination max_per_second
             StartingPosition type sequence_number timestamp_millis
             SubscribeRequest stream_name shard_id consumer_name exclusive
+            SyncKafkaGroupRequest group_name
             TableIndex index_name hash_attribute range_attribute keys_only
             TagDeliveryRequest name tags removed_keys
             TagFunctionRequest name tags removed_keys
             TagQueueRequest name set remove
             TagStreamRequest stream_name tags consumer_name
+            TransactionPartition topic_name partition
+            TransactionalProducer transactional_id
+            UndeleteStreamRequest stream_name stream_uid new_name
             UntagStreamRequest stream_name keys consumer_name
             UpdateAccountRequest committed
             UpdateDeliveryRequest name version id
             UpdateFunctionRequest name version
+            UpdateMatchedTopicsRequest group_name
             UpdateQueueRequest name id
             UpdateRegistryConfigRequest subject compatibility mode normalize force
             UpdateRetentionRequest stream_name retention_seconds direction

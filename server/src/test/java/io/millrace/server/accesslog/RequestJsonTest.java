@@ -1,5 +1,13 @@
 package io.millrace.server.accesslog;
 
+import java.util.stream.Collectors;
+import java.util.Set;
+import io.millrace.access.service.PublicServices;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.common.graph.Traverser;
+import com.google.common.collect.Streams;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.Descriptor;
@@ -39,6 +47,30 @@ class RequestJsonTest {
                         .path("url")
                         .asText())
                 .isEqualTo(shown);
+    }
+
+    /** An audit must show what a call has touched. */
+    @Test
+    void everyNameOfAResourceIsShown() {
+        Set<Descriptor> requests = PublicServices.methods().stream()
+                .map(method -> (ProtoMethodDescriptorSupplier) method.getSchemaDescriptor())
+                .map(method -> method.getMethodDescriptor().getInputType())
+                .collect(Collectors.toSet());
+        Iterable<Descriptor> messages = Traverser.<Descriptor>forGraph(message -> message.getFields().stream()
+                        .filter(field -> field.getJavaType() == JavaType.MESSAGE)
+                        .map(FieldDescriptor::getMessageType)
+                        .toList())
+                .breadthFirst(requests);
+
+        assertThat(Streams.stream(messages).flatMap(message -> message.getFields().stream()))
+                .filteredOn(field -> field.getJavaType() == JavaType.STRING)
+                .filteredOn(field -> field.getName().matches("(stream|topic|group|queue|table|new)_names?|transactional_id")
+                        || (field.getName().matches("names?") && requests.contains(field.getContainingType())))
+                .hasSizeGreaterThan(100)
+                .filteredOn(field -> !SafeFields.contains(field))
+                .extracting(FieldDescriptor::getFullName)
+                .as("fields that SafeFields does not list")
+                .isEmpty();
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.millrace.server.auth;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.millrace.proto.api.v1.DeleteIdentityRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -91,6 +93,23 @@ class CallerAuthenticationTest {
         assertThat(Files.readAllLines(port.logs.resolve("access.log")))
                 .filteredOn(line -> line.contains("\"errorCode\":\"UNAUTHENTICATED\""))
                 .hasSize(FailedAuthentications.AT_ONCE + 1);
+    }
+
+    @Test
+    void aChangeWithTheClusterSecretIsLoggedButNotTheRoutineOfServers() throws IOException {
+        Channel withSecret = port.servers(endpoint);
+        DeleteIdentityRequest request = DeleteIdentityRequest.newBuilder().setName("user/ann").build();
+        assertThat(Callers.isServer(call(withSecret, new Metadata()))).isTrue();
+        for (Channel channel : List.of(withSecret, Callers.callFor(Callers.AS_SERVER, withSecret))) {
+            assertThatThrownBy(() -> AccessServiceGrpc.newBlockingStub(channel).deleteIdentity(request))
+                    .hasMessageContaining("unimplemented");
+        }
+        port.close();
+
+        assertThat(Files.readAllLines(port.logs.resolve("access.log")))
+                .singleElement()
+                .asString()
+                .contains("DeleteIdentity", "\"principal\":\"server\"", "user/ann");
     }
 
     @Test
