@@ -1,5 +1,7 @@
 package io.millrace.cli.access;
 
+import io.millrace.access.policy.PolicyType;
+import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.acl.AclValidation;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.DocumentFile;
@@ -84,6 +86,7 @@ public final class UserCommand {
             trust.ifPresentOrElse(
                     document -> cluster.access().putRole(made, document),
                     () -> cluster.access().putIdentity(made));
+            trust.ifPresent(document -> warnOfOpenTrust(document, connection));
             if (made.policies().isEmpty() && made.groups().isEmpty()) {
                 connection.remark(
                         full + " has no permissions yet. Grant some with `millrace user attach " + name + " POLICY`.");
@@ -200,6 +203,7 @@ public final class UserCommand {
         return connection.run(cluster -> {
             IdentityDescription role = existing(cluster.access(), name);
             change.ifPresent(document -> cluster.access().putRole(role, document));
+            change.filter(document -> !remove).ifPresent(document -> warnOfOpenTrust(document, connection));
             String document =
                     change.orElseGet(() -> cluster.access().trustPolicies().getOrDefault(name, ""));
             List<String> shown = change.isPresent()
@@ -209,6 +213,13 @@ public final class UserCommand {
                     Map.of("name", name, "trustPolicy", document),
                     () -> document.isEmpty() ? List.of(name + " has no trust policy") : shown);
         });
+    }
+
+    private static void warnOfOpenTrust(String document, ConnectionOptions connection) {
+        for (String issuer : PolicyDocument.parse(PolicyType.TRUST, document).unconditionalIssuers()) {
+            connection.warn("Every token of " + issuer + " that the servers accept can assume this role. To limit that,"
+                    + " add a Condition on " + issuer + ":sub.");
+        }
     }
 
     /** An empty file must not remove a trust policy. */

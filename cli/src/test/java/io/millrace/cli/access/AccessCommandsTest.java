@@ -23,6 +23,10 @@ class AccessCommandsTest {
 
     private static final String POLICY = "{\"Statement\": {\"Effect\": \"Allow\"}}";
 
+    private static final String TRUST = """
+            {"Statement": {"Effect": "Allow", "Principal": {"Federated": "arn:aws:iam::000000000000:oidc-provider/login.example.com"},
+              "Action": "sts:AssumeRoleWithWebIdentity"}}""";
+
     private final CommandLineHarness cli = new CommandLineHarness();
 
     @TempDir
@@ -47,15 +51,20 @@ class AccessCommandsTest {
 
     @Test
     void setsShowsAndRemovesTheTrustPolicyOfARole() throws IOException {
-        String file = Files.writeString(directory.resolve("trust.json"), POLICY).toString();
+        String file = Files.writeString(directory.resolve("trust.json"), TRUST).toString();
         String empty = Files.writeString(directory.resolve("empty.json"), "\n").toString();
 
         assertThat(cli.run("user", "create", "role/reader", "--policy", "Consumer", "--trust-policy", file))
                 .isZero();
+        assertThat(cli.err).contains("Every token of login.example.com");
+        String limited = TRUST.replace("}}", ", \"Condition\": {\"StringEquals\": {\"login.example.com:sub\": \"ann\"}}}}");
+        assertThat(cli.run("user", "trust", "role/reader", Files.writeString(directory.resolve("sub.json"), limited).toString()))
+                .isZero();
+        assertThat(cli.err).isEmpty();
         assertThat(cli.run("user", "trust", "role/reader", empty)).isNotZero();
         assertThat(cli.run("user", "trust", "reader")).isEqualTo(ExitCode.USAGE);
         assertThat(cli.run("user", "trust", "role/reader")).isZero();
-        assertThat(cli.out).contains(POLICY);
+        assertThat(cli.out).contains(limited);
 
         assertThat(cli.run("user", "trust", "role/reader", "--remove")).isZero();
         assertThat(cli.cluster.access.trustPolicies()).isEmpty();

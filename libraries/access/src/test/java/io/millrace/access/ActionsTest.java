@@ -1,5 +1,6 @@
 package io.millrace.access;
 
+import io.millrace.proto.api.v1.ResetGroupRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -140,6 +141,15 @@ class ActionsTest {
         } catch (ReflectiveOperationException e) {
             throw new AssertionError(e);
         }
+    }
+
+    @Test
+    void theOlderResetRespectsADenyOnItsStreams() {
+        ResetGroupRequest.Builder request = ResetGroupRequest.newBuilder().setGroupName("g");
+        request.addStreamsBuilder().setStreamName("payroll");
+
+        assertThat(PublicServices.neededBy("millrace.api.v1.GroupService/ResetGroup", request.build(), NAMES))
+                .contains(Permission.unlessDenied("kinesis:DescribeStreamSummary", NAMES.stream("payroll")));
     }
 
     @Test

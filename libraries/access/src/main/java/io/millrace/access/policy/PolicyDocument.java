@@ -79,6 +79,17 @@ public final class PolicyDocument {
                 .anyMatch(arn -> arn.split(":", ARN_PARTS)[ARN_PARTS - 1].equals(identity));
     }
 
+    /** Returns the issuers of which a trust policy accepts every token, because a statement allows them without a condition. */
+    public List<String> unconditionalIssuers() {
+        return statements.stream()
+                .filter(statement -> statement.effect() == Statement.Effect.ALLOW
+                        && statement.conditions().all().isEmpty())
+                .flatMap(statement -> Stream.ofNullable(statement.principals()))
+                .flatMap(principals -> principals.issuers().stream())
+                .distinct()
+                .toList();
+    }
+
     public PolicyType type() {
         return type;
     }

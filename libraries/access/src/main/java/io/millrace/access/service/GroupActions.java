@@ -43,10 +43,11 @@ final class GroupActions {
             group("DescribeGroup", "millrace:DescribeGroup", DescribeGroupRequest::getGroupName),
             group("GroupLag", "millrace:GroupLag", GroupLagRequest::getGroupName),
             group("ExplainGroup", "millrace:ExplainGroup", ExplainGroupRequest::getGroupName),
-            group("ResetGroup", "millrace:ResetGroup", ResetGroupRequest::getGroupName),
+            group("ResetGroup", "millrace:ResetGroup", ResetGroupRequest::getGroupName)
+                    .also(DESCRIBE, (request, names) -> toSeeOffsets(request.getStreamsList(), List.of(), names)),
             group("ResetGroupOffsets", "millrace:ResetGroup", ResetGroupOffsetsRequest::getGroupName)
                     .also(SEARCH, GroupActions::toSearchTimestamps)
-                    .also(DESCRIBE, GroupActions::toSeeOffsets),
+                    .also(DESCRIBE, (request, names) -> toSeeOffsets(request.getStreamsList(), request.getOffsetsList(), names)),
             group("DeleteGroup", "millrace:DeleteGroup", DeleteGroupRequest::getGroupName));
 
     static final PublicService SERVICE = new PublicService(
@@ -69,11 +70,11 @@ final class GroupActions {
                 .toList();
     }
 
-    /** The response has the ends of any stream that the request names. Released callers have only ResetGroup, so only a Deny counts. */
-    private static List<Permission> toSeeOffsets(ResetGroupOffsetsRequest request, ResourceNames names) {
+    /** The response, or the group afterward, shows the ends of any stream that the request names. Released callers have only ResetGroup, so only a Deny counts. */
+    private static List<Permission> toSeeOffsets(List<GroupStream> streams, List<GroupOffset> offsets, ResourceNames names) {
         return Stream.concat(
-                        request.getStreamsList().stream().map(GroupStream::getStreamName),
-                        request.getOffsetsList().stream().map(GroupOffset::getStreamName))
+                        streams.stream().map(GroupStream::getStreamName),
+                        offsets.stream().map(GroupOffset::getStreamName))
                 .distinct()
                 .map(stream -> Permission.unlessDenied(DESCRIBE, names.stream(stream)))
                 .toList();
