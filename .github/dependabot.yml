@@ -53,6 +53,7 @@ updates:
     directories:
       - /endpoints/console/src/main/web
       - /endpoints/gateway/src/it/clients/node
+      - /site
       - /testing/testkit/src/main/resources/io/millrace/testkit/npm/*
     schedule:
       interval: monthly
