@@ -1,8 +1,8 @@
 package io.millrace.cli.access;
 
-import io.millrace.access.policy.PolicyType;
-import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.acl.AclValidation;
+import io.millrace.access.policy.PolicyDocument;
+import io.millrace.access.policy.PolicyType;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.DocumentFile;
 import io.millrace.cli.option.OutputOption;

@@ -57,8 +57,14 @@ class AccessCommandsTest {
         assertThat(cli.run("user", "create", "role/reader", "--policy", "Consumer", "--trust-policy", file))
                 .isZero();
         assertThat(cli.err).contains("Every token of login.example.com");
-        String limited = TRUST.replace("}}", ", \"Condition\": {\"StringEquals\": {\"login.example.com:sub\": \"ann\"}}}}");
-        assertThat(cli.run("user", "trust", "role/reader", Files.writeString(directory.resolve("sub.json"), limited).toString()))
+        String limited =
+                TRUST.replace("}}", ", \"Condition\": {\"StringEquals\": {\"login.example.com:sub\": \"ann\"}}}}");
+        assertThat(cli.run(
+                        "user",
+                        "trust",
+                        "role/reader",
+                        Files.writeString(directory.resolve("sub.json"), limited)
+                                .toString()))
                 .isZero();
         assertThat(cli.err).isEmpty();
         assertThat(cli.run("user", "trust", "role/reader", empty)).isNotZero();

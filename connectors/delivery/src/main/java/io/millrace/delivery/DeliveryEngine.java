@@ -1,6 +1,5 @@
 package io.millrace.delivery;
 
-import io.millrace.delivery.format.ErrorSource;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.SealedUrls;
@@ -15,6 +14,7 @@ import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.TableSink;
+import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.format.RowOptions;
@@ -407,10 +407,7 @@ public final class DeliveryEngine implements AutoCloseable {
                         new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "There is no delivery with this name."));
         try {
             Target target = target(delivery);
-            return ErrorListing.of(
-                    places.sink(target.route().bucket()),
-                    target,
-                    source(delivery));
+            return ErrorListing.of(places.sink(target.route().bucket()), target, source(delivery));
         } catch (RuntimeException e) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "The error output cannot be read: " + reason(e), e);
         }

@@ -1,6 +1,5 @@
 package io.millrace.access;
 
-import io.millrace.proto.api.v1.ResetGroupRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -43,6 +42,7 @@ import io.millrace.proto.api.v1.ListStreamsRequest;
 import io.millrace.proto.api.v1.PutResourcePolicyRequest;
 import io.millrace.proto.api.v1.PutToDeliveryRequest;
 import io.millrace.proto.api.v1.ReadItemsRequest;
+import io.millrace.proto.api.v1.ResetGroupRequest;
 import io.millrace.proto.api.v1.Resource;
 import io.millrace.proto.api.v1.RetentionDirection;
 import io.millrace.proto.api.v1.RetryErrorsRequest;

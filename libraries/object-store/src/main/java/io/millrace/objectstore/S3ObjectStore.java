@@ -222,9 +222,11 @@ final class S3ObjectStore implements ObjectStore {
                 .filter(version -> !Boolean.TRUE.equals(version.isLatest()))
                 .toList();
         for (ObjectVersion version : old) {
-            if (version.isLatest() == null || Objects.requireNonNullElse(version.versionId(), "").isEmpty()) {
-                throw new ObjectStoreException("bucket '" + bucket + "' lists a version of " + version.key()
-                        + " without IsLatest or VersionId; delete only the noncurrent versions with the store's own tools");
+            if (version.isLatest() == null
+                    || Objects.requireNonNullElse(version.versionId(), "").isEmpty()) {
+                throw new ObjectStoreException(
+                        "bucket '" + bucket + "' lists a version of " + version.key()
+                                + " without IsLatest or VersionId; delete only the noncurrent versions with the store's own tools");
             }
         }
         return old;

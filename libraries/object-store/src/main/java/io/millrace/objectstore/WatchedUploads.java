@@ -1,6 +1,5 @@
 package io.millrace.objectstore;
 
-import software.amazon.awssdk.http.SdkHttpMethod;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +18,7 @@ import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpMethod;
 
 /**
  * Fails an upload that stands still, so that the SDK repeats it on another connection. Thread-safe.

@@ -69,7 +69,8 @@ class S3ConnectionTest {
         URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
         try (S3Connection connection = new S3Connection(
                 new S3Settings(Optional.of(endpoint), Optional.of("us-east-1"), true, profile, /* useRole= */ true))) {
-            assertThat(connection.bucket("archive", problem -> "").copy("a", "b")).isTrue();
+            assertThat(connection.bucket("archive", problem -> "").copy("a", "b"))
+                    .isTrue();
         }
         return requests.get(requests.size() - 1);
     }

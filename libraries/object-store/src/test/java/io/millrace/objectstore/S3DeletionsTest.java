@@ -1,6 +1,5 @@
 package io.millrace.objectstore;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -96,7 +96,8 @@ class S3DeletionsTest {
             send(exchange, 200, "<ListBucketResult><Version><Key>k</Key>" + members + "</Version></ListBucketResult>");
         });
 
-        assertThatThrownBy(() -> bucket("other").deleteOldVersions("", "")).hasMessageContaining("lists a version of k");
+        assertThatThrownBy(() -> bucket("other").deleteOldVersions("", ""))
+                .hasMessageContaining("lists a version of k");
         assertThatThrownBy(() -> bucket("other").findOldVersions("", "")).hasMessageContaining("lists a version of k");
         assertThat(methods).containsOnly("GET");
     }

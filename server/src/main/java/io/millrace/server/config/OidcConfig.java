@@ -61,9 +61,10 @@ public record OidcConfig(
         List<String> requiredClaims,
 
         @Setting(
-                doc = "The client ID of the [console](../operate/console-setup.md#sign-in-at-an-identity-provider) at the"
-                        + " provider. If it is set, users sign in to the console through the provider. Otherwise,"
-                        + " they need an access key.")
+                doc =
+                        "The client ID of the [console](../operate/console-setup.md#sign-in-at-an-identity-provider) at the"
+                                + " provider. If it is set, users sign in to the console through the provider. Otherwise,"
+                                + " they need an access key.")
         String clientId,
 
         @Setting(

@@ -20,9 +20,8 @@ public record TlsConfig(
         Optional<Path> trustedCertificates,
 
         @Setting(
-                doc =
-                        "Further CA certificates that verify only [clients](../operate/client-certificates.md), on"
-                                + " the gRPC and Kafka ports. They never identify a server.")
+                doc = "Further CA certificates that verify only [clients](../operate/client-certificates.md), on"
+                        + " the gRPC and Kafka ports. They never identify a server.")
         Optional<Path> clientAuthorities,
 
         @Setting(

@@ -1,19 +1,19 @@
 package io.millrace.server.accesslog;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import io.millrace.access.service.PublicServices;
-import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.common.graph.Traverser;
-import com.google.common.collect.Streams;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Streams;
+import com.google.common.graph.Traverser;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.StringValue;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.millrace.access.service.PublicServices;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.HttpDestination;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,8 +64,9 @@ class RequestJsonTest {
 
         assertThat(Streams.stream(messages).flatMap(message -> message.getFields().stream()))
                 .filteredOn(field -> field.getJavaType() == JavaType.STRING)
-                .filteredOn(field -> field.getName().matches("(stream|topic|group|queue|table|new)_names?|transactional_id")
-                        || (field.getName().matches("names?") && requests.contains(field.getContainingType())))
+                .filteredOn(
+                        field -> field.getName().matches("(stream|topic|group|queue|table|new)_names?|transactional_id")
+                                || (field.getName().matches("names?") && requests.contains(field.getContainingType())))
                 .hasSizeGreaterThan(100)
                 .filteredOn(field -> !SafeFields.contains(field))
                 .extracting(FieldDescriptor::getFullName)

@@ -1,8 +1,7 @@
 package io.millrace.server.auth;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.millrace.proto.api.v1.DeleteIdentityRequest;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.Channel;
@@ -19,6 +18,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.node.peer.Peers;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.api.v1.DeleteIdentityRequest;
 import io.millrace.proto.api.v1.GetCallerRequest;
 import io.millrace.proto.api.v1.PutRecordsRequest;
 import io.millrace.proto.api.v1.PutRecordsResponse;
@@ -98,7 +98,8 @@ class CallerAuthenticationTest {
     @Test
     void aChangeWithTheClusterSecretIsLoggedButNotTheRoutineOfServers() throws IOException {
         Channel withSecret = port.servers(endpoint);
-        DeleteIdentityRequest request = DeleteIdentityRequest.newBuilder().setName("user/ann").build();
+        DeleteIdentityRequest request =
+                DeleteIdentityRequest.newBuilder().setName("user/ann").build();
         assertThat(Callers.isServer(call(withSecret, new Metadata()))).isTrue();
         for (Channel channel : List.of(withSecret, Callers.callFor(Callers.AS_SERVER, withSecret))) {
             assertThatThrownBy(() -> AccessServiceGrpc.newBlockingStub(channel).deleteIdentity(request))

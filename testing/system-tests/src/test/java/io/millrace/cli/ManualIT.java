@@ -63,8 +63,10 @@ class ManualIT {
     private static final String DEBEZIUM_PAGE = "docs/build/debezium.md";
 
     /** MigrationIT and KclMoveIT run them, with Kafka and kinesalite. */
-    private static final List<String> MIGRATION_PAGES =
-            List.of("docs/start/migrate-from-kafka.md", "docs/start/migrate-kafka-users.md", "docs/start/migrate-from-kinesis.md");
+    private static final List<String> MIGRATION_PAGES = List.of(
+            "docs/start/migrate-from-kafka.md",
+            "docs/start/migrate-kafka-users.md",
+            "docs/start/migrate-from-kinesis.md");
 
     /** Needs Docker, so MillraceContainerIT tests what it describes. */
     private static final String CONTAINER_PAGE = "docs/start/test-container.md";

@@ -34,7 +34,8 @@ public record ErrorSource(String stream, long createdMillis) {
         String beginning = "{\"" + MEMBER + "\":" + TextNode.valueOf(stream) + ",";
         try (BufferedReader in = new BufferedReader(new InputStreamReader(entries.open(), StandardCharsets.UTF_8))) {
             in.lines()
-                    .forEach(entry -> named.write((beginning + entry.substring(1) + "\n").getBytes(StandardCharsets.UTF_8)));
+                    .forEach(entry ->
+                            named.write((beginning + entry.substring(1) + "\n").getBytes(StandardCharsets.UTF_8)));
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be read", e);
         }

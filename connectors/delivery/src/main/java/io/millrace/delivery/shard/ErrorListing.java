@@ -1,10 +1,10 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.delivery.format.ErrorSource;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.common.error.QuotedText;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;

@@ -1,12 +1,12 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.delivery.format.ErrorSource;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.FailedRecord;
 import io.millrace.delivery.format.FailedRecord.Stage;
 import io.millrace.delivery.format.ObjectBytes;
@@ -65,7 +65,7 @@ public final class ErrorRetry {
                         shared.allows(),
                         Overlap.NONE),
                 shared.table(target, source.stream()),
- source.createdMillis());
+                source.createdMillis());
     }
 
     ErrorRetry(ShardDelivery.Parts parts) {

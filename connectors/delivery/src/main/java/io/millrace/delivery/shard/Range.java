@@ -1,8 +1,8 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.delivery.format.ErrorSource;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.metadata.RestoreInfo;
+import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
 import io.millrace.delivery.format.RecordContents;

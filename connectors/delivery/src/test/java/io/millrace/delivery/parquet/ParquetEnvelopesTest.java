@@ -1,6 +1,5 @@
 package io.millrace.delivery.parquet;
 
-import io.millrace.delivery.format.ErrorSource;
 import static io.millrace.delivery.format.TestRecords.kafka;
 import static io.millrace.delivery.format.TestRecords.plain;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -10,6 +9,7 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.DeadLetterLine;
+import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.FailedRecord;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordContents;
@@ -137,7 +137,10 @@ class ParquetEnvelopesTest {
     void metadataSurvivesTheErrorOutputAndTheWaitForAFunction() throws IOException {
         ConsumerRecord record = kafka(42, "key", "{'v':1}");
         String line = new String(contents("other int", record).pieces().get(0), UTF_8);
-        assertThat(read(METADATA, FailedRecord.parse(line, new ErrorSource("s", 0), 1).record())).isEqualTo(METADATA_ROW);
+        assertThat(read(
+                        METADATA,
+                        FailedRecord.parse(line, new ErrorSource("s", 0), 1).record()))
+                .isEqualTo(METADATA_ROW);
 
         ObjectBytes waiting = new ObjectBytes();
         waiting.write(contents(METADATA, record, RecordStep.function("f", 0, 1)).pieces());

@@ -1,13 +1,7 @@
 package io.millrace.delivery.shard;
 
-import java.nio.charset.StandardCharsets;
-import io.millrace.objectstore.ObjectStore;
-import io.millrace.delivery.format.ObjectBytes;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.millrace.proto.api.v1.DeliveryError;
-import io.millrace.delivery.format.FailedRecord;
-import io.millrace.delivery.format.ErrorSource;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.delivery.FirehosePrefix;
@@ -16,12 +10,18 @@ import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.search.SearchIndex;
 import io.millrace.delivery.destination.search.SearchIndex.Rotation;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.ErrorSource;
+import io.millrace.delivery.format.FailedRecord;
+import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.name.DeliveryStreamNames;
 import io.millrace.delivery.shard.ErrorRetry.Outcome;
 import io.millrace.delivery.shard.TestShard.Steps;
+import io.millrace.objectstore.ObjectStore;
+import io.millrace.proto.api.v1.DeliveryError;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.workers.http.EndpointException.Kind;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -103,7 +103,8 @@ class ErrorRetryTest {
     @Test
     void errorsAreListedWithoutBeingChanged() {
         Target target = TestShard.target(Compression.GZIP);
-        assertThat(ErrorListing.of(shard.store, target, new ErrorSource("s", 0)).getErrorsList()).isEmpty();
+        assertThat(ErrorListing.of(shard.store, target, new ErrorSource("s", 0)).getErrorsList())
+                .isEmpty();
         shard.records.set(2, TestShard.record(0, 2, "two"));
         deliver(target);
 
@@ -131,7 +132,8 @@ class ErrorRetryTest {
         assertThat(ErrorListing.of(shard.store, later, new ErrorSource("s", 0)).getErrorsList())
                 .singleElement()
                 .returns("", DeliveryError::getSequenceNumber);
-        Outcome outcome = shard.retry(environment, later, Steps.NONE).next("s", "").orElseThrow();
+        Outcome outcome =
+                shard.retry(environment, later, Steps.NONE).next("s", "").orElseThrow();
         assertThat(outcome.reason()).contains("an earlier delivery of this name");
         assertThat(shard.store.lines("dead/")).containsExactly(foreign);
     }
@@ -140,7 +142,8 @@ class ErrorRetryTest {
     void anEntryWithoutAStreamIsJudgedByItsTime() {
         String line = "{\"attemptEndingTimestamp\":100,\"rawData\":\"\"}";
 
-        assertThat(FailedRecord.parse(line, new ErrorSource("s", 100), 1).record().stream()).isEqualTo("s");
+        assertThat(FailedRecord.parse(line, new ErrorSource("s", 100), 1).record().stream())
+                .isEqualTo("s");
         assertThatThrownBy(() -> FailedRecord.parse(line, new ErrorSource("s", 101), 1))
                 .hasMessageContaining("an earlier delivery of this name");
     }

@@ -1,6 +1,5 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.delivery.format.ErrorSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.millrace.delivery.destination.Warehouse;
 import io.millrace.delivery.destination.postgres.Database;
 import io.millrace.delivery.destination.redshift.RedshiftDestination;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.proto.api.v1.Delivery;
@@ -308,7 +308,9 @@ class RedshiftDeliveryIT {
         deliver(Steps.NONE);
         assertThat(rows()).isEqualTo("6");
         assertThat(shard.count("millrace_delivery_failed_records_total")).isEqualTo(4);
-        assertThat(ErrorListing.of(shard.store, target(), new ErrorSource("s", 0)).getErrors(0).getMessage())
+        assertThat(ErrorListing.of(shard.store, target(), new ErrorSource("s", 0))
+                        .getErrors(0)
+                        .getMessage())
                 .contains("stl_load_errors");
         assertThat(retry().left()).isEqualTo(4);
 

@@ -1,6 +1,5 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.delivery.format.ErrorSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.splunk.SplunkRecipient;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.FailedRecord;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.SimulatedEnvironment;
@@ -81,8 +81,11 @@ class SplunkDeliveryTest {
     private List<String> failed() {
         assertThat(shard.unread()).isEmpty();
         return shard.store.lines("data/").stream()
-                .map(line ->
-                        new String(FailedRecord.parse(line, new ErrorSource("s", 0), 0).record().data(), StandardCharsets.UTF_8))
+                .map(line -> new String(
+                        FailedRecord.parse(line, new ErrorSource("s", 0), 0)
+                                .record()
+                                .data(),
+                        StandardCharsets.UTF_8))
                 .toList();
     }
 

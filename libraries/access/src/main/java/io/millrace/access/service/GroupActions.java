@@ -47,7 +47,10 @@ final class GroupActions {
                     .also(DESCRIBE, (request, names) -> toSeeOffsets(request.getStreamsList(), List.of(), names)),
             group("ResetGroupOffsets", "millrace:ResetGroup", ResetGroupOffsetsRequest::getGroupName)
                     .also(SEARCH, GroupActions::toSearchTimestamps)
-                    .also(DESCRIBE, (request, names) -> toSeeOffsets(request.getStreamsList(), request.getOffsetsList(), names)),
+                    .also(
+                            DESCRIBE,
+                            (request, names) ->
+                                    toSeeOffsets(request.getStreamsList(), request.getOffsetsList(), names)),
             group("DeleteGroup", "millrace:DeleteGroup", DeleteGroupRequest::getGroupName));
 
     static final PublicService SERVICE = new PublicService(
@@ -71,7 +74,8 @@ final class GroupActions {
     }
 
     /** The response, or the group afterward, shows the ends of any stream that the request names. Released callers have only ResetGroup, so only a Deny counts. */
-    private static List<Permission> toSeeOffsets(List<GroupStream> streams, List<GroupOffset> offsets, ResourceNames names) {
+    private static List<Permission> toSeeOffsets(
+            List<GroupStream> streams, List<GroupOffset> offsets, ResourceNames names) {
         return Stream.concat(
                         streams.stream().map(GroupStream::getStreamName),
                         offsets.stream().map(GroupOffset::getStreamName))

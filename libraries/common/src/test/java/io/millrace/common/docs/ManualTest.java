@@ -25,8 +25,7 @@ class ManualTest {
     /** Not ours, or made by the build. */
     private static final Set<String> PASSED_OVER = Set.of("target", "node_modules");
     /** Pages that are read in another place than where they lie: in packages. */
-    private static final Map<String, String> READ_IN =
-            Map.of("deploy/dist/README.md", "");
+    private static final Map<String, String> READ_IN = Map.of("deploy/dist/README.md", "");
 
     /** What the alerts, messages and deployment files of released versions point to. */
     private static final Path RELEASED_LINKS = Path.of("src/test/resources/released-links.txt");

@@ -1,8 +1,5 @@
 package io.millrace.kafkaclients.deny;
 
-import io.millrace.testkit.FileSearch;
-import java.util.Map;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.proto.api.v1.AdminServiceGrpc;
@@ -39,7 +36,10 @@ import io.millrace.proto.api.v1.TagFunctionRequest;
 import io.millrace.proto.api.v1.UpdateDeliveryRequest;
 import io.millrace.proto.api.v1.UpdateFunctionRequest;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.FileSearch;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** The routes on which deliveries and functions bring records to the intruder. */
 final class CopyRoutes {
@@ -195,7 +195,9 @@ final class CopyRoutes {
         scene.call(
                 DeliveryServiceGrpc.getCreateDeliveryMethod(),
                 creation(scene, "reused", delivery(scene, "shared").setFormat(RecordFormat.FORMAT_JSON)));
-        Await.until("the delivery has an error", () -> !FileSearch.filesWith(shared(scene), scene.marker).isEmpty());
+        Await.until(
+                "the delivery has an error",
+                () -> !FileSearch.filesWith(shared(scene), scene.marker).isEmpty());
         scene.call(
                 DeliveryServiceGrpc.getDeleteDeliveryMethod(),
                 DeleteDeliveryRequest.newBuilder().setName(name).build());
@@ -210,7 +212,8 @@ final class CopyRoutes {
         scene.create(name, Map.of());
         DeliverySpec.Builder spec = delivery(scene, "shared").setStreamName(name);
         spec.getObjectBuilder().setKeyTemplate("own/!{channel-name}!{extension}");
-        assertThat(scene.intruder.attempt(DeliveryServiceGrpc.getCreateDeliveryMethod(), creation(scene, "reused", spec)))
+        assertThat(scene.intruder.attempt(
+                        DeliveryServiceGrpc.getCreateDeliveryMethod(), creation(scene, "reused", spec)))
                 .as(scene.intruder::lastRefusal)
                 .isPresent();
         Await.until(

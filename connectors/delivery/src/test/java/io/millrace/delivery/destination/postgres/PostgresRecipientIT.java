@@ -1,6 +1,5 @@
 package io.millrace.delivery.destination.postgres;
 
-import io.millrace.delivery.format.ErrorSource;
 import static io.millrace.delivery.format.TestRecords.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +11,7 @@ import io.millrace.common.env.Timers;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.DeadLetterLine;
+import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.FailedRecord;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
@@ -394,7 +394,8 @@ class PostgresRecipientIT {
         assertThat(send(
                         recipient,
                         "readings",
-                        List.of(FailedRecord.parse(line, new ErrorSource("s", 0), 1).record())))
+                        List.of(FailedRecord.parse(line, new ErrorSource("s", 0), 1)
+                                .record())))
                 .isEmpty();
 
         assertThat(postgres.sql("SELECT * FROM readings"))
