@@ -21,7 +21,6 @@
     <rewrite match="tools/examples/src/main/resources/io/millrace/examples/(?=[\w-]+\.(?:log|csv))" to="examples/" />
     <rewrite match="in a clone of this repository, with" to="in the unpacked archive, with" />
     <!-- What only the source code has. -->
-    <rewrite match="\[([^\]]*)\]\(\.\./\.\./(?:[^)]*\.java|CONTRIBUTING\.md[^)]*)\)" to="\1" />
     <rewrite match="\./mvnw" to="mvn -f SOURCE" />
     <rewrite match="(?&lt;![\w/.-])(deploy/docker|\.ci/|tools/examples)" to="SOURCE/\1" />
     <rewrite match="(?s)\A(# [^\n]*\n)(?=.*(?:-f SOURCE|SOURCE/))"
