@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,37 @@ class CorruptFilesIT {
     @MethodSource("allCases")
     void everyCase(int replicas, FileKind kind, Corruption corruption) throws IOException {
         check(replicas, kind, corruption);
+    }
+
+    /** No timer flushes these servers, so only the audit keeps their next start from needing the corrupt entries. */
+    @Test
+    void afterAnAuditAllServersSurviveCorruptionOfTheirOpenLogFiles() throws IOException {
+        Path live = directory.resolve("audited");
+        Path killed = directory.resolve("killed");
+        try (SmallCluster cluster = new SmallCluster(live, 3, "1h")) {
+            cluster.servers().start();
+            cluster.createStream();
+            cluster.put(0, 12);
+            Await.until("the replicas are equal", () -> areEqual(cluster, 3));
+            Recoveries.millrace("cluster", "audit", "--wait", "--config", cluster.settings());
+            Await.until("the files have stopped changing", () -> tryCopy(live, killed));
+        }
+        for (int server = 1; server <= 3; server++) {
+            Path file = FileKind.OPEN.all(killed.resolve("dev-" + server)).get(0);
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[bytes.length - server * 80_000] ^= 1;
+            Files.write(file, bytes);
+        }
+        try (SmallCluster cluster = new SmallCluster(killed, 3, "1h")) {
+            cluster.servers().start();
+            cluster.put(12, 13);
+            Await.until(
+                    "the replicas are equal and healthy",
+                    () -> areEqual(cluster, 3) && cluster.problems().isEmpty(),
+                    () -> cluster.problems().toString());
+            assertThat(cluster.read(0)).isEqualTo(IntStream.range(0, 13).boxed().toList());
+            assertThat(SmallCluster.files(killed, ".*/quarantine/.*")).isEmpty();
+        }
     }
 
     /** These servers have written no packs, which {@link BadSectorsIT} covers. */

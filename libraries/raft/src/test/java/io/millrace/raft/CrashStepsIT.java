@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** After a crash at any step, a replica starts with its own log and needs no peer. A step that fails ends the process. */
 class CrashStepsIT {
@@ -84,6 +86,38 @@ class CrashStepsIT {
                         "RENAME log_0-2",
                         "SYNC current",
                         "TRUNCATE log_0-1");
+    }
+
+    /** The state ends inside a closed file, at its end, inside the open file, or at the end of the log. */
+    @ParameterizedTest
+    @CsvSource({"4, log_0-2", "5, log_3-5", "7, log_0-2", "7, log_inprogress_6", "8, log_inprogress_6"})
+    void aRemovalOfCorruptEntriesThatTheStateCovers(long durable, String corrupt) throws IOException {
+        group.append(3, at(3, 8), List.of(), durable).join();
+        commandsThrough(durable);
+        group.cluster.machine(SELF).flush();
+        assertThat(group.vote("n1", 4, at(3, 8))).isTrue();
+        Image damaged = group.disk.afterKill();
+        byte[] bytes = damaged.files().get(file(corrupt)).toByteArray();
+        bytes[20] ^= 1;
+        damaged.files().put(file(corrupt), ByteString.copyFrom(bytes));
+        group.cluster.crash(SELF);
+        group.disk.restore(damaged);
+        recordSteps();
+        group.cluster.restart(SELF);
+        assertThat(steps).contains("DELETE " + corrupt);
+        assertThat(group.cluster.machine(SELF).verifications()).isPositive();
+        assertThat(group.cluster.machine(SELF).logFiles().keySet()).anyMatch(given -> given.last() == durable);
+
+        for (Image image : newestFirst()) {
+            group.restartOn(image);
+            assertThat(group.vote("n2", 4, at(3, 8))).as("a second vote").isFalse();
+            assertThat(group.vote("n2", 5, at(3, 7)))
+                    .as("a vote for a shorter log")
+                    .isFalse();
+            assertThat(group.append(5, at(3, 8), entries(5, 9, 9), 9).join().getMatchIndex())
+                    .isEqualTo(9);
+            assertThat(commandsThrough(9)).hasSize(10).endsWith("2-5", "3-6", "3-7", "3-8", "5-9");
+        }
     }
 
     private void truncateAfter(TermIndex kept) throws IOException {

@@ -108,10 +108,12 @@ class DamagedLogIT {
     }
 
     @Test
-    void aFlippedByteInAClosedFileIsMovedAsideAndRepaired() throws IOException {
+    void aFlippedByteBeyondTheStateIsMovedAsideAndRepaired() throws IOException {
         cluster.machine(victim, DAMAGED).flush();
+        write(DAMAGED, "x".repeat(100 << 10));
+        awaitAll(victim);
         cluster.crash(victim);
-        flipByteInTheMiddle(segment("log_\\d+-\\d+"));
+        flipByteInTheMiddle(segment("log_inprogress_.*"));
         restartAndCheck();
         assertThat(quarantined()).hasSize(1);
         assertThat(cluster.machine(victim, DAMAGED).installs())

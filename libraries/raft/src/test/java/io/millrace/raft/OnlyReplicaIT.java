@@ -57,6 +57,22 @@ class OnlyReplicaIT {
     }
 
     @Test
+    void corruptEntriesThatTheStateCoversDoNotPreventTheStart() throws IOException {
+        cluster.machine(only, GROUP).flush();
+        cluster.crash(only);
+        Path segment = segment();
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(segment, bytes);
+
+        cluster.restart(only);
+        cluster.write(GROUP, "after");
+
+        assertThat(segment).doesNotExist();
+        assertThat(cluster.machine(only, GROUP).commands()).hasSize(21);
+    }
+
+    @Test
     void theCopyThatAnInterruptedStartLeftIsDeleted() throws IOException {
         cluster.crash(only);
         Path open = LogFiles.list(cluster.log(only, GROUP, "")).segments().stream()

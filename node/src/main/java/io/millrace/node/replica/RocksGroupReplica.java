@@ -102,7 +102,12 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         reclaimer = store.reclaimer(storage.reclaiming(), readable, () -> applied.index());
         integrity.rewriteFilesWith(reclaimer::beginNow);
         maintenance = new RocksMaintenance(
-                store, readable, reclaimer, () -> state, storage.metrics().repairs());
+                store,
+                this::flush,
+                readable,
+                reclaimer,
+                () -> state,
+                storage.metrics().repairs());
         queries = new StateQueries(group, () -> state, published, applying);
         checkpoints = new StoreCheckpoints(group, store);
     }

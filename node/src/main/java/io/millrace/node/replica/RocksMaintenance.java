@@ -41,6 +41,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
 
     RocksMaintenance(
             GroupStore store,
+            Runnable flush,
             ReadableReplica readable,
             SpaceReclaimer reclaimer,
             Supplier<GroupState> state,
@@ -53,7 +54,7 @@ final class RocksMaintenance implements ReplicaMaintenance {
         group = readable.group();
         space = new RocksSpace(store, readable.shards(), readable.reader(), readable.records(), reclaimer);
         repair = new BlockRepair(store);
-        ranges = new ReplicaRanges(group, store, readable.shards(), readable::cache, readable.damage(), metrics);
+        ranges = new ReplicaRanges(group, store, flush, readable.shards(), readable::cache, readable.damage(), metrics);
     }
 
     @Override

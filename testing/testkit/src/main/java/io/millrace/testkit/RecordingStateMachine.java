@@ -35,6 +35,7 @@ public final class RecordingStateMachine implements ReplicatedStateMachine<Strin
     private LogPosition position = LogPosition.NONE;
     private boolean open;
     private int installs;
+    private int verifications;
 
     public RecordingStateMachine(Disk disk) {
         this.disk = disk;
@@ -145,6 +146,15 @@ public final class RecordingStateMachine implements ReplicatedStateMachine<Strin
     }
 
     /** How many checkpoints this machine took over. */
+    @Override
+    public synchronized void verifyRecords() {
+        verifications++;
+    }
+
+    public synchronized int verifications() {
+        return verifications;
+    }
+
     public synchronized int installs() {
         return installs;
     }

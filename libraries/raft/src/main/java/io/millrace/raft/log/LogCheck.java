@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -29,30 +30,37 @@ public final class LogCheck {
     private final Path groupDir;
     private final Optional<SyncMark.Synced> synced;
 
+    /** The entries up to this index are not checked. */
+    private final long covered;
+
     private Optional<String> corruption = Optional.empty();
     private boolean unreadable;
-    private LogPosition last = LogPosition.NONE;
+    private LogPosition last;
     private int largestEntryBytes;
     private @Nullable Tail tail;
 
     /** The part of the open file that an interrupted write left behind. */
     private record Tail(Path file, int position, long bytes, boolean hasHole, boolean isDoubtful) {}
 
-    private LogCheck(Path groupDir, Optional<SyncMark.Synced> synced) {
+    private LogCheck(Path groupDir, Optional<SyncMark.Synced> synced, LogPosition covered) {
         this.groupDir = groupDir;
         this.synced = synced;
+        this.covered = covered.index();
+        last = covered;
     }
 
     /** Checks the log of a group that is not running. The directory need not exist. */
     public static LogCheck of(Path groupDir, LogFiles files) throws IOException {
-        LogCheck check = new LogCheck(groupDir, SyncMark.read(groupDir));
-        for (LogFiles.Segment segment : files.segments()) {
-            check.corruption = check.check(segment);
-            if (check.corruption.isPresent()) {
-                return check;
-            }
+        return after(groupDir, files, LogPosition.NONE);
+    }
+
+    /** Like {@link #of}, without the {@link CoveredEntries} of a state. The log must reach the state's position. */
+    public static LogCheck after(Path groupDir, LogFiles files, LogPosition state) throws IOException {
+        LogCheck check = new LogCheck(groupDir, SyncMark.read(groupDir), state);
+        check.corruption = check.check(files);
+        if (check.corruption.isEmpty()) {
+            check.corruption = check.missingFile(files);
         }
-        check.corruption = check.missingFile(files);
         if (check.corruption.isEmpty()) {
             check.corruption = check.staleTerm();
         }
@@ -64,7 +72,7 @@ public final class LogCheck {
 
     /** Checks one closed file, which may belong to a running log, and returns what is wrong with it. */
     public static Optional<String> ofClosedFile(Path groupDir, LogFiles.Segment segment) throws IOException {
-        return new LogCheck(groupDir, Optional.empty()).check(segment);
+        return new LogCheck(groupDir, Optional.empty(), LogPosition.NONE).check(segment);
     }
 
     /** Describes the first corruption that was found. */
@@ -124,6 +132,27 @@ public final class LogCheck {
         return torn.bytes();
     }
 
+    private Optional<String> check(LogFiles files) throws IOException {
+        List<LogFiles.Segment> all = files.segments();
+        if (covered >= 0 && all.stream().allMatch(segment -> segment.last() < covered)) {
+            return Optional.of("the log ends before log index " + covered);
+        }
+        for (int i = 0; i < all.size(); i++) {
+            LogFiles.Segment segment = all.get(i);
+            boolean isLast = i + 1 == all.size();
+            if (segment.last() <= covered || (!isLast && all.get(i + 1).first() == covered + 1 && covered >= 0)) {
+                continue;
+            }
+            Optional<String> problem = segment.closed() || isLast
+                    ? check(segment)
+                    : Optional.of(segment.in(groupDir).getFileName() + " is not the last file");
+            if (problem.isPresent()) {
+                return problem;
+            }
+        }
+        return Optional.empty();
+    }
+
     private Optional<String> check(LogFiles.Segment segment) throws IOException {
         Path path = segment.in(groupDir);
         SegmentBytes file = SegmentBytes.read(path);
@@ -133,9 +162,13 @@ public final class LogCheck {
             return Optional.of(path.getFileName() + " has sectors that the disk cannot read");
         }
         long before = last.index();
-        long next = segment.first();
-        int position = file.headerBytes();
-        if (position == SegmentBytes.HEADER.length) {
+        long first = Math.max(segment.first(), covered + 1);
+        long next = first;
+        int position = first == segment.first() ? file.headerBytes() : file.positionAfter(covered);
+        if (position < 0) {
+            return Optional.of(path.getFileName() + " lacks log index " + covered);
+        }
+        if (position >= SegmentBytes.HEADER.length) {
             SegmentBytes.Entry entry = file.entryAt(position);
             while (entry != null && entry.index() == next && next <= segment.last()) {
                 last = new LogPosition(entry.term(), next++);
@@ -144,7 +177,7 @@ public final class LogCheck {
                 entry = file.entryAt(position);
             }
         }
-        if (next > segment.first() && before >= 0 && segment.first() != before + 1) {
+        if (next > first && before >= 0 && first != before + 1) {
             return Optional.of(path.getFileName() + " does not follow log index " + before);
         }
         boolean endsEarly = !segment.closed() && isTorn(file, position, next);

@@ -80,6 +80,23 @@ final class SegmentBytes {
         return null;
     }
 
+    /** Returns where the entries after an index begin, or -1 if neither that entry nor the next is intact. Earlier ones may be corrupt. */
+    int positionAfter(long index) {
+        Entry entry = search(0, -1, index + 1);
+        while (entry != null && entry.index() < index) {
+            entry = search(entry.end(), entry.index(), index + 1);
+        }
+        return entry == null ? -1 : entry.index() == index ? entry.end() : entry.position();
+    }
+
+    /** Returns the contents of a log file that has the entries from a position on. */
+    byte[] asFileFrom(int position) {
+        return ByteBuffer.allocate(HEADER.length + size() - position)
+                .put(HEADER)
+                .put(bytes, position, size() - position)
+                .array();
+    }
+
     /** Returns where the entry at a position claims to end, which may be beyond the file; -1 if it has no length. */
     long claimedEnd(int position) {
         return EntryHead.claimedEnd(bytes, position, size());

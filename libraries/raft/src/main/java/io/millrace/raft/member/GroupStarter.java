@@ -12,6 +12,7 @@ import io.millrace.raft.Founding;
 import io.millrace.raft.RaftHostConfig;
 import io.millrace.raft.RaftMember;
 import io.millrace.raft.RaftTuning;
+import io.millrace.raft.log.CoveredEntries;
 import io.millrace.raft.log.DoubtfulTail;
 import io.millrace.raft.log.ForgottenLogs;
 import io.millrace.raft.log.FoundFiles;
@@ -36,9 +37,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Starts groups so that a corrupt one does not keep the others from starting. A log that fails the {@link LogCheck}, or
- * that does not match the state, is moved aside. The replica then rejoins its group with an empty log, which the leader
- * fills.
+ * Starts groups so that a corrupt one does not keep the others from starting. A log that is corrupt only in its {@link
+ * CoveredEntries} loses those. Any other log that fails the {@link LogCheck}, or that does not match the state, is moved
+ * aside. The replica then rejoins its group with an empty log, which the leader fills.
  *
  * <p>Such a replica has forgotten what it once acknowledged ({@link ForgottenLogs}), so it rejoins only when all other
  * members run and have those entries ({@link Admission}). The stored state is kept: it holds only committed entries, and
@@ -99,15 +100,19 @@ public final class GroupStarter {
         ForkGuard.requireNoFork(storageDir, group.group());
         boolean hasRun = memberFiles.contains(group.group());
         LogFiles files = LogFiles.list(group.progress().directory());
-        LogCheck check = LogCheck.of(group.progress().directory(), files);
-        check.requireSecondLook();
+        LogCheck check = check(group, files);
         LogPosition state = open(group, files, check);
         group.machine().recoverInstallation();
         LogFiles remaining = LogFiles.finishPurge(group.progress().directory(), state);
         if (!remaining.equals(files)) {
             files = remaining;
-            check = LogCheck.of(group.progress().directory(), files);
-            check.requireSecondLook();
+            check = check(group, files);
+        }
+        if (check.corruption().isPresent()
+                && state.index() >= 0
+                && dropCoveredEntries(group, state, files, check.corruption().get())) {
+            files = LogFiles.list(group.progress().directory());
+            check = check(group, files);
         }
         // All members of a restored group begin with the state of the backup: nobody has forgotten anything.
         boolean remembers = hasLog(group, files, check) || restored.contains(group.group(), state.index());
@@ -136,6 +141,37 @@ public final class GroupStarter {
         if (!hasRun) {
             recordMembers(group);
         }
+    }
+
+    private static LogCheck check(HostedGroup<?> group, LogFiles files) throws IOException {
+        LogCheck check = LogCheck.of(group.progress().directory(), files);
+        check.requireSecondLook();
+        return check;
+    }
+
+    /** Returns false, and changes nothing, if the log is also corrupt beyond the state. */
+    private boolean dropCoveredEntries(HostedGroup<?> group, LogPosition state, LogFiles files, String corruption)
+            throws IOException {
+        Path log = group.progress().directory();
+        LogCheck rest = LogCheck.after(log, files, state);
+        if (rest.corruption().isPresent()) {
+            return false;
+        }
+        LOG.error(
+                "{}: in the log at {}, {}. The replica has already applied everything up to log index {}, so it drops those"
+                        + " entries and verifies its records. Check the disk",
+                group.group(),
+                log,
+                corruption,
+                state.index());
+        group.machine().recordsMayBeLost();
+        truncateTornTail(group, rest);
+        CoveredEntries covered = new CoveredEntries(log, state);
+        covered.separate();
+        giveFiles(group, state);
+        group.machine().cutAfter(state);
+        covered.delete();
+        return true;
     }
 
     /** Ratis would format an emptied directory, and vote as if it had never acknowledged anything. */
@@ -235,10 +271,8 @@ public final class GroupStarter {
 
     private void tryToStart(HostedGroup<?> group, LogPosition state, LogCheck check) throws IOException {
         requireReadableEntries(group, check);
+        truncateTornTail(group, check);
         DoubtfulTail doubt = group.progress().doubt();
-        if (check.hasDoubtfulTail()) {
-            doubt.mark();
-        }
         doubt.load();
         if (doubt.exists() && hasOthers(group)) {
             LOG.warn(
@@ -246,6 +280,24 @@ public final class GroupStarter {
                             + " it votes only for a member that is known to have them. If no leader is elected, start all other members",
                     group.group(),
                     doubt.marker());
+        }
+        found.makeDurable(group.progress().directory());
+        giveFiles(group, state);
+        try {
+            server.add(group);
+        } catch (IOException e) {
+            // The same passing error on two servers would otherwise cost the group its majority of logs.
+            throw new IOException(
+                    group.group() + ": the log at " + group.progress().directory()
+                            + " is intact, but cannot be opened: " + rootOf(e)
+                            + ". Nothing was moved or deleted. Remove the cause, and start the server again",
+                    e);
+        }
+    }
+
+    private void truncateTornTail(HostedGroup<?> group, LogCheck check) throws IOException {
+        if (check.hasDoubtfulTail()) {
+            group.progress().doubt().mark();
         }
         Path copy = quarantine.tail(group.group(), env.time().wallMillis());
         if (check.saveTailWithHole(copy)) {
@@ -260,18 +312,6 @@ public final class GroupStarter {
                     "{}: truncated {} bytes that look like an interrupted write at the end of the log",
                     group.group(),
                     torn);
-        }
-        found.makeDurable(group.progress().directory());
-        giveFiles(group, state);
-        try {
-            server.add(group);
-        } catch (IOException e) {
-            // The same passing error on two servers would otherwise cost the group its majority of logs.
-            throw new IOException(
-                    group.group() + ": the log at " + group.progress().directory()
-                            + " is intact, but cannot be opened: " + rootOf(e)
-                            + ". Nothing was moved or deleted. Remove the cause, and start the server again",
-                    e);
         }
     }
 

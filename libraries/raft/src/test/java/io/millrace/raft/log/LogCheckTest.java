@@ -3,6 +3,7 @@ package io.millrace.raft.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.file.DurableFiles;
+import io.millrace.common.log.LogPosition;
 import io.millrace.raft.ratis.ConfigurationFile;
 import io.millrace.raft.ratis.SyncMark;
 import java.io.IOException;
@@ -167,6 +168,47 @@ class LogCheckTest {
         assertThat(check().corruption()).hasValue("log_inprogress_7 does not follow log index 5");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"log_inprogress_7", "log_7-12"})
+    void onlyAFlippedBitInTheCoveredEntriesIsIgnored(String name) throws IOException {
+        Path file = Files.move(open, open.resolveSibling(name));
+        for (int bit = 0; bit < intact.length * Byte.SIZE; bit++) {
+            byte[] bytes = intact.clone();
+            bytes[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            Files.write(file, bytes);
+            assertThat(checkAfter(9).corruption().isEmpty()).as("bit %d", bit).isEqualTo(bit / Byte.SIZE < ends.get(2));
+        }
+    }
+
+    @Test
+    void corruptionAtTheEndOfTheOpenFileMayHideLaterEntries() throws IOException {
+        forgetSyncMark();
+        Arrays.fill(intact, ends.get(4) + 3, intact.length, (byte) 1);
+        Files.write(open, intact);
+        assertThat(checkAfter(12).corruption()).hasValue("log_inprogress_7 lacks log index 12");
+    }
+
+    @Test
+    void aLogMustReachTheStateAndContinueIt() throws IOException {
+        forgetSyncMark();
+        Files.move(open, open.resolveSibling("log_7-12"));
+        assertThat(checkAfter(5).corruption()).hasValue("log_7-12 does not follow log index 5");
+        assertThat(checkAfter(6).corruption()).isEmpty();
+        assertThat(checkAfter(12).corruption()).isEmpty();
+        assertThat(checkAfter(13).corruption()).hasValue("the log ends before log index 13");
+    }
+
+    @Test
+    void theFileThatTheStateKeepsHasNoLaterEntries() throws IOException {
+        forgetSyncMark();
+        new CoveredEntries(groupDir, new LogPosition(3, 9)).separate();
+
+        assertThat(open).hasBinaryContent(Arrays.copyOf(intact, ends.get(2)));
+        assertThat(check().corruption()).hasValue("log_inprogress_7 is not the last file");
+        assertThat(checkAfter(9).corruption()).isEmpty();
+        assertThat(checkAfter(9).lastIndex()).isEqualTo(12);
+    }
+
     @Test
     void aTermBelowThatOfTheLogIsCorrupt() throws IOException {
         Files.writeString(open.resolveSibling("raft-meta"), "term=2\nvotedFor=\n");
@@ -201,6 +243,10 @@ class LogCheckTest {
 
     private void forgetSyncMark() throws IOException {
         Files.delete(groupDir.resolve("log-synced"));
+    }
+
+    private LogCheck checkAfter(long index) throws IOException {
+        return LogCheck.after(groupDir, LogFiles.list(groupDir), new LogPosition(3, index));
     }
 
     private LogCheck check() throws IOException {

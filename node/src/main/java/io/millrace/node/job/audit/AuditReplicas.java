@@ -1,6 +1,7 @@
 package io.millrace.node.job.audit;
 
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.comparison.AuditRange;
@@ -27,6 +28,7 @@ final class AuditReplicas {
     private final TimeSource time;
     private final Executor thread;
     private final Map<NodeId, Long> silentUntilNanos = new ConcurrentHashMap<>();
+    private final Map<GroupId, Long> syncedPasses = new ConcurrentHashMap<>();
 
     AuditReplicas(ClusterView view, Peers peers, TimeSource time, Executor thread) {
         this.view = view;
@@ -38,7 +40,7 @@ final class AuditReplicas {
 
     /** This node's. */
     AuditedReplica local(GroupReplica replica, Executor executor) {
-        return new LocalReplica(replica, fetcher, executor);
+        return new LocalReplica(replica, fetcher, syncedPasses, executor);
     }
 
     /** The replica on a node; empty when nothing is known of the node. */

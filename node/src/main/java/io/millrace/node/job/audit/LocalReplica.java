@@ -1,5 +1,7 @@
 package io.millrace.node.job.audit;
 
+import io.millrace.common.id.GroupId;
+import io.millrace.node.comparison.AuditPass;
 import io.millrace.node.comparison.AuditRange;
 import io.millrace.node.comparison.AuditState;
 import io.millrace.node.comparison.BlockEntry;
@@ -13,6 +15,8 @@ import io.millrace.node.replica.repair.StoredRanges.ReplaceReason;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.store.files.StorageFailedException;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -21,11 +25,14 @@ final class LocalReplica implements AuditedReplica {
 
     private final GroupReplica replica;
     private final BlockFetcher fetcher;
+    private final Map<GroupId, Long> syncedPasses;
     private final Executor thread;
 
-    LocalReplica(GroupReplica replica, BlockFetcher fetcher, Executor thread) {
+    /** @param syncedPasses the last pass for which each of the node's replicas was made durable */
+    LocalReplica(GroupReplica replica, BlockFetcher fetcher, Map<GroupId, Long> syncedPasses, Executor thread) {
         this.replica = replica;
         this.fetcher = fetcher;
+        this.syncedPasses = syncedPasses;
         this.thread = thread;
     }
 
@@ -33,8 +40,19 @@ final class LocalReplica implements AuditedReplica {
     @Override
     public CompletableFuture<ReplicaAnswer> read(AuditRange range, Detail detail, AuditState state) {
         return CompletableFuture.supplyAsync(
-                        () -> replica.maintenance().ranges().read(range, detail), thread)
+                        () -> {
+                            state.running().ifPresent(this::syncOnce);
+                            return replica.maintenance().ranges().read(range, detail);
+                        },
+                        thread)
                 .exceptionally(failure -> new ReplicaAnswer.Absent("cannot read its disk: " + failure.getMessage()));
+    }
+
+    /** An audit does not verify the log, so a restart after it must not need the entries that were applied before it. */
+    private void syncOnce(AuditPass pass) {
+        if (!Objects.equals(syncedPasses.put(replica.group(), pass.id()), pass.id())) {
+            replica.maintenance().ranges().sync();
+        }
     }
 
     @Override

@@ -32,21 +32,25 @@ public final class ReplicaRanges implements StoredRanges {
 
     private final GroupId group;
     private final GroupStore store;
+    private final Runnable flush;
     private final PublishedShards published;
     private final Supplier<BlockCache.Region> cache;
     private final ApplyLock applying;
     private final DamageListener damage;
     private final RepairMetrics metrics;
 
+    /** @param flush makes the store durable, but not beyond what the replica's own log has on disk */
     public ReplicaRanges(
             GroupId group,
             GroupStore store,
+            Runnable flush,
             PublishedShards published,
             Supplier<BlockCache.Region> cache,
             DamageListener damage,
             RepairMetrics metrics) {
         this.group = group;
         this.store = store;
+        this.flush = flush;
         this.published = published;
         this.cache = cache;
         applying = store.applying();
@@ -152,7 +156,7 @@ public final class ReplicaRanges implements StoredRanges {
     @Override
     public void sync() {
         damage.watch(group, () -> {
-            store.flush();
+            flush.run();
             return group;
         });
     }

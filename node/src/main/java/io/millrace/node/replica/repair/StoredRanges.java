@@ -28,7 +28,7 @@ public interface StoredRanges {
     boolean replace(long shardUid, long generation, List<StoredBlock> blocks, ReplaceReason reason);
 
     /**
-     * Makes what was replaced durable. Slow.
+     * Makes all that was applied or replaced durable. Slow.
      *
      * @throws io.millrace.node.store.files.StorageFailedException when the disk fails; when it is corrupt, the process ends
      */
