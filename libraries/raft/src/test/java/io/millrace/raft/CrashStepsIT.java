@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +119,26 @@ class CrashStepsIT {
                     .isEqualTo(9);
             assertThat(commandsThrough(9)).hasSize(10).endsWith("2-5", "3-6", "3-7", "3-8", "5-9");
         }
+    }
+
+    /** A hole counts as an interrupted write only in the file that the sync mark names, which the cut replaces. */
+    @Test
+    void aHoleAtTheEndIsTruncatedAndDoubtedBeforeTheLogIsCut() throws IOException {
+        group.append(3, at(3, 8), List.of(), 7).join();
+        commandsThrough(7);
+        group.cluster.machine(SELF).flush();
+        Image damaged = group.disk.afterKill();
+        byte[] torn = new byte[2 + 2048 + Integer.BYTES];
+        CodedOutputStream.newInstance(torn).writeUInt32NoTag(2048);
+        torn[torn.length - 1] = 1;
+        damaged.files().merge(file("log_inprogress_6"), ByteString.copyFrom(torn), ByteString::concat);
+        damaged.files().put(file("log_0-2"), ByteString.EMPTY);
+
+        group.restartOn(damaged);
+
+        assertThat(group.replica().getRaftLog().getStartIndex()).isEqualTo(8);
+        assertThat(group.replica().getRaftLog().getLastEntryTermIndex()).isEqualTo(at(3, 8));
+        assertThat(group.vote("n1", 4, at(3, 8))).as("a vote in doubt").isFalse();
     }
 
     private void truncateAfter(TermIndex kept) throws IOException {

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.DurableFiles;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogFile;
+import io.millrace.common.log.LogPosition;
 import io.millrace.node.store.index.ForgedPacks;
+import io.millrace.raft.log.CoveredEntries;
+import io.millrace.raft.log.EntryFile;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -92,6 +96,29 @@ class BlocksInTheLogTest {
                 other.replica.install(checkpoint);
             }
             assertThat(other.payloads(1, 0)).containsExactly("closed", "open");
+        }
+    }
+
+    /** The store gets a file when it is applied, so after a crash its link may reach beyond the state at which the log is cut. */
+    @Test
+    void cuttingTheLogInsideAFileLeavesTheStoresLinkWhole() throws IOException {
+        Path log = directory.resolve("raft");
+        Path file = Files.createDirectories(log.resolve("current")).resolve("log_0-2");
+        try (ReplicaRig rig = new ReplicaRig(directory.resolve("a"), 0);
+                ReplicaRig other = new ReplicaRig(directory.resolve("b"), 0)) {
+            rig.apply(Commands.open(1));
+            rig.append(1, Commands.block(1, Commands.records("covered")));
+            rig.append(2, Commands.block(1, Commands.records("later")));
+            DurableFiles.write(file, EntryFile.contents(0, 2, rig.log::command));
+            rig.replica.logFileClosed(new LogFile(file, 0, 2));
+
+            new CoveredEntries(log, new LogPosition(1, 1)).separate();
+
+            assertThat(file.resolveSibling("log_2-2")).exists();
+            try (Checkpoint checkpoint = rig.replica.checkpoint()) {
+                other.replica.install(checkpoint);
+            }
+            assertThat(other.payloads(1, 0)).containsExactly("covered", "later");
         }
     }
 

@@ -76,6 +76,17 @@ class RepairPowerCutTest {
     }
 
     @Test
+    void theFlushOfAnAuditWaitsForTheReplicasOwnLog() {
+        replica.log.lags = true;
+        scenario.append(FIRST, 1, SMALL);
+        assertThat(replica.log.acknowledged()).isLessThan(replica.rig.index());
+
+        replica.rig.replica.maintenance().ranges().sync();
+
+        assertThat(replica.log.acknowledged()).isEqualTo(replica.rig.index());
+    }
+
+    @Test
     void aLogThatHasLostEntriesLeavesARequestForAVerification() {
         scenario.cutDuring(replica.rig.replica::verifyRecords)
                 .covering("rename store/unverified")

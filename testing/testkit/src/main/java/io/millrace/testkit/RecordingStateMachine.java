@@ -145,7 +145,6 @@ public final class RecordingStateMachine implements ReplicatedStateMachine<Strin
         return position;
     }
 
-    /** How many checkpoints this machine took over. */
     @Override
     public synchronized void verifyRecords() {
         verifications++;
@@ -155,6 +154,7 @@ public final class RecordingStateMachine implements ReplicatedStateMachine<Strin
         return verifications;
     }
 
+    /** How many checkpoints this machine took over. */
     public synchronized int installs() {
         return installs;
     }

@@ -12,7 +12,8 @@ import java.nio.file.Path;
  * middle of a file, and so takes these steps:
  *
  * <ol>
- *   <li>{@link #separate} copies the later entries of that file into a new one, and then truncates the old one.
+ *   <li>{@link #separate} copies the later entries of that file into a new one. The old one must not change, because the state may
+ *       already have a link to all of it.
  *   <li>The caller gives the old files to the state, and writes the {@link LogStart}.
  *   <li>{@link #delete} deletes the old files, beginning with the oldest.
  * </ol>
@@ -23,11 +24,12 @@ import java.nio.file.Path;
  */
 public record CoveredEntries(Path groupDir, LogPosition state) {
 
-    /** Leaves no file with both covered and later entries. The log must have passed {@link LogCheck#after}. */
+    /** Makes the later entries begin in a file of their own. The log must have passed {@link LogCheck#after}. */
     public void separate() throws IOException {
         long index = state.index();
         for (LogFiles.Segment segment : LogFiles.list(groupDir).segments()) {
-            if (segment.first() > index || segment.last() <= index) {
+            Path rest = new LogFiles.Segment(index + 1, segment.last(), 0, 0).in(groupDir);
+            if (segment.first() > index || segment.last() <= index || Files.exists(rest)) {
                 continue;
             }
             SegmentBytes file = SegmentBytes.read(segment.in(groupDir));
@@ -35,15 +37,7 @@ public record CoveredEntries(Path groupDir, LogPosition state) {
                 throw new IOException(
                         segment.in(groupDir) + " cannot be read. Check the disk and start the server again");
             }
-            int end = file.positionAfter(index);
-            Path rest = new LogFiles.Segment(index + 1, segment.last(), 0, 0).in(groupDir);
-            if (!Files.exists(rest)) {
-                LogDisk.replace(rest, file.asFileFrom(end));
-            }
-            // The state keeps this file, and an erasure would not look for the later entries in it.
-            if (end >= 0) {
-                LogDisk.truncate(segment.in(groupDir), end);
-            }
+            LogDisk.replace(rest, file.asFileFrom(file.positionAfter(index)));
         }
     }
 

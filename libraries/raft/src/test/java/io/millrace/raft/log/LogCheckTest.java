@@ -199,11 +199,11 @@ class LogCheckTest {
     }
 
     @Test
-    void theFileThatTheStateKeepsHasNoLaterEntries() throws IOException {
+    void anInterruptedCutFailsOnlyInTheOldFile() throws IOException {
         forgetSyncMark();
         new CoveredEntries(groupDir, new LogPosition(3, 9)).separate();
 
-        assertThat(open).hasBinaryContent(Arrays.copyOf(intact, ends.get(2)));
+        assertThat(open).hasBinaryContent(intact);
         assertThat(check().corruption()).hasValue("log_inprogress_7 is not the last file");
         assertThat(checkAfter(9).corruption()).isEmpty();
         assertThat(checkAfter(9).lastIndex()).isEqualTo(12);
