@@ -77,6 +77,22 @@ public interface GroupAdmin {
     }
 
     /**
+     * Does what {@link #resetOffsets} does, but creates a Kafka consumer group if no group has the name.
+     *
+     * @param group the name of the group
+     * @param streams the streams, each with its start position
+     * @param clock what a time refers to
+     * @param dryRun true to check the reset and report its changes without making them
+     * @return the changes
+     * @throws io.millrace.common.error.MillraceException as {@link #resetOffsets} does, and with RESOURCE_NOT_FOUND if the
+     *     servers are too old to create the group
+     */
+    default GroupReset resetOrCreate(
+            String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
+        throw new UnsupportedOperationException("this client cannot create a group");
+    }
+
+    /**
      * Moves a group that has no workers to offsets, such as the {@link GroupReset#oldOffsets()} of a reset.
      *
      * @param group the name of the group

@@ -18,6 +18,7 @@ import io.millrace.functions.FunctionEngine;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.FailureDestination;
 import io.millrace.proto.api.v1.FunctionServiceGrpc;
+import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.api.v1.ListErrorsRequest;
 import io.millrace.proto.api.v1.ListErrorsResponse;
 import io.millrace.proto.api.v1.QueueAdminServiceGrpc;
@@ -83,7 +84,10 @@ final class DeliveryRole implements AutoCloseable {
                                 .toList(),
                         report -> report(channels, config.advertisedEndpoint(), signed(report)),
                         level -> image.get().cluster().allows(level),
-                        () -> image.get().cluster().restore()),
+                        () -> image.get().cluster().restore(),
+                        name -> image.get().stream(name)
+                                .map(stream -> stream.mirror().getLineage())
+                                .orElseGet(Lineage::getDefaultInstance)),
                 this::client,
                 context.environment(),
                 context.metrics());

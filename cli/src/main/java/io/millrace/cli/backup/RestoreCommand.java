@@ -6,6 +6,7 @@ import io.millrace.backup.RestoreJob;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.PlaceOptions;
 import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.input.GapConverter;
 import io.millrace.cli.server.SettingsOptions;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
@@ -67,6 +68,14 @@ public final class RestoreCommand implements Callable<Integer> {
                     "Restore although objects of the backup are missing from the tier. Their records are lost unless the objects are put back.")
     private boolean acceptMissingRecords;
 
+    @Option(
+            names = "--gap",
+            paramLabel = "N",
+            converter = GapConverter.class,
+            description = "Skip N offsets in each open shard, instead of over a billion. Use the same N on all servers."
+                    + GapConverter.RISK)
+    private long gap;
+
     /** The command, with what it needs from the outside. */
     public RestoreCommand(CommandContext context) {
         this.context = context;
@@ -77,7 +86,7 @@ public final class RestoreCommand implements Callable<Integer> {
         Narrator narrator = new TerminalNarrator(context, settings.verbosity());
         ServerConfig config = settings.load();
         try (BackupPlace place = places.open(from)) {
-            new RestoreJob(config, Backup.open(place), new TreeMap<>(nodeMap), narrator).run(acceptMissingRecords);
+            new RestoreJob(config, Backup.open(place), new TreeMap<>(nodeMap), narrator).run(acceptMissingRecords, gap);
         } catch (ObjectStoreException e) {
             throw CommandFailure.refused(String.valueOf(e.getMessage()));
         }

@@ -7,6 +7,7 @@ import io.millrace.backup.stream.TargetStream;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.DurationConverter;
+import io.millrace.cli.input.GapConverter;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.encryption.Keyring;
@@ -131,6 +132,21 @@ public final class RestoreStreamCommand implements Callable<Integer> {
             description = "Restore a stream whose resource policy had a Deny. That policy is never restored.")
     private boolean withoutPolicy;
 
+    @Option(
+            names = "--with-offsets",
+            description =
+                    "Also restore the offsets and checkpoints of the stream's consumer groups, which must be stopped.")
+    private boolean withOffsets;
+
+    @Option(
+            names = "--gap",
+            paramLabel = "N",
+            converter = GapConverter.class,
+            description =
+                    "Skip N offsets in each open shard (default: as many as the original has used since the backup, or over"
+                            + " a billion if this cluster no longer has it)." + GapConverter.RISK)
+    private long gap;
+
     private @Nullable KeyServices keys;
 
     public RestoreStreamCommand(CommandContext context) {
@@ -140,7 +156,7 @@ public final class RestoreStreamCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        StreamRestore.Request request = new StreamRestore.Request(name, uid, keyId, tier(), options());
+        StreamRestore.Request request = new StreamRestore.Request(name, uid, keyId, tier(), gap, options());
         return connection.run(cluster -> {
             TargetStream target = new TargetStream(
                     ClusterCalls.of(cluster.client()),
@@ -182,7 +198,8 @@ public final class RestoreStreamCommand implements Callable<Integer> {
                         StreamRestore.Option.DRY_RUN, dryRun,
                         StreamRestore.Option.ACCEPT_MISSING_RECORDS, acceptMissingRecords,
                         StreamRestore.Option.ALLOW_EMPTY, allowEmpty,
-                        StreamRestore.Option.WITHOUT_POLICY, withoutPolicy)
+                        StreamRestore.Option.WITHOUT_POLICY, withoutPolicy,
+                        StreamRestore.Option.WITH_OFFSETS, withOffsets)
                 .forEach((option, given) -> {
                     if (given) {
                         options.add(option);

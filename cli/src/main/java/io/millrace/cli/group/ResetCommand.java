@@ -84,6 +84,11 @@ final class ResetCommand implements Callable<Integer> {
             description = "Reset only this stream or topic (default: all that the group reads). Can be repeated.")
     private List<String> streams = new ArrayList<>();
 
+    @Option(
+            names = "--create",
+            description = "Create a Kafka consumer group if none has this name. It needs --topic and --to.")
+    private boolean create;
+
     @Option(names = "--dry-run", description = "Show the changes without making them.")
     private boolean dryRun;
 
@@ -94,6 +99,9 @@ final class ResetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (create && (streams.isEmpty() || start == null)) {
+            throw CommandFailure.usage("--create needs --topic and --to, for example --topic orders --to earliest.");
+        }
         if (start != null && file == null) {
             return moveTo(start.from(Instant.ofEpochMilli(
                     connection.context().environment().time().wallMillis())));
@@ -144,7 +152,9 @@ final class ResetCommand implements Callable<Integer> {
     /** During an upgrade, a plain reset must keep working on servers that cannot report its changes. */
     private GroupReset reset(Cluster cluster, Map<String, StartPosition> starts, GroupReset.Clock by) {
         try {
-            return cluster.groups().resetOffsets(group.name(), starts, by, dryRun);
+            return create
+                    ? cluster.groups().resetOrCreate(group.name(), starts, by, dryRun)
+                    : cluster.groups().resetOffsets(group.name(), starts, by, dryRun);
         } catch (MillraceException e) {
             if (e.code() != ErrorCode.UNSUPPORTED) {
                 throw e;

@@ -2,12 +2,14 @@ package io.millrace.cli.mirror;
 
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.Confirmation;
+import io.millrace.cli.input.GapConverter;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.cluster.ForcedPromotion;
 import io.millrace.mirror.cluster.MirrorException;
@@ -21,7 +23,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -112,8 +116,18 @@ public final class MirrorCommand {
                             names = "--force",
                             description =
                                     "Promote without the source, and without the records that were not copied yet.")
-                    boolean force)
+                    boolean force,
+            @Option(
+                            names = "--gap",
+                            paramLabel = "N",
+                            converter = GapConverter.class,
+                            description = "With --force, skip N offsets in each open shard, instead of 68 billion."
+                                    + GapConverter.RISK)
+                    @Nullable Long gap)
             throws IOException {
+        if (gap != null && !force) {
+            throw CommandFailure.usage("--gap applies only to --force, because a planned promotion leaves no gap.");
+        }
         if (force == options.hasSource()) {
             throw CommandFailure.usage(
                     "Give either --from HOST:PORT for a planned promotion, or --force if the source is lost. Only the former keeps the records that are not copied yet.");
@@ -131,7 +145,7 @@ public final class MirrorCommand {
             try {
                 return promoted(
                         new ForcedPromotion(ClusterCalls.of(cluster.client()), options.name(), connection::remark)
-                                .run(options.streams()),
+                                .run(options.streams(), Objects.requireNonNullElse(gap, MirrorStreams.GAP)),
                         options,
                         output);
             } catch (MirrorException e) {

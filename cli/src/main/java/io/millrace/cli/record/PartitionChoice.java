@@ -61,7 +61,19 @@ final class PartitionChoice {
             remarks.accept(
                     "The records before offset " + range.first() + " of " + name + " have expired or were deleted.");
         }
-        return between(Math.max(range.first(), offset < 0 ? range.end() + offset : offset), range.end());
+        return between(
+                Math.max(range.first(), offset < 0 ? beforeGap(range, range.end() + offset) : offset), range.end());
+    }
+
+    /** If counting back ends in a gap, such as that of a restore, it goes on before the gap. */
+    private long beforeGap(PartitionOffsets range, long offset) {
+        return partition.shards().stream()
+                .filter(shard -> offset > range.first() && shard.baseOffset() <= offset)
+                .reduce((earlier, later) -> later)
+                .flatMap(shard ->
+                        OpenTransactions.calls(cluster, stream).gapAt(shard.shardId(), offset - shard.baseOffset()))
+                .map(gap -> offset - (gap.getToOffset() - gap.getFromOffset()))
+                .orElse(offset);
     }
 
     private List<ReaderOptions> between(long from, long partitionEnd) {

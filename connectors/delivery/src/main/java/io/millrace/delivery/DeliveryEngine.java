@@ -33,6 +33,7 @@ import io.millrace.objectstore.Place;
 import io.millrace.proto.api.v1.Decoding;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryStatus;
+import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.api.v1.ListErrorsResponse;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
 import io.millrace.proto.api.v1.SchemaSpec;
@@ -118,12 +119,14 @@ public final class DeliveryEngine implements AutoCloseable {
      * @param reports sends a delivery's status to the controllers; throws MillraceException if none accepts it
      * @param allows whether the cluster has reached a feature level
      * @param restore returns the restore that created the cluster
+     * @param lineages returns the lineage of a stream, which is empty for an unknown one
      */
     public record Cluster(
             Supplier<List<Delivery>> deliveries,
             Consumer<ReportDeliveryRequest> reports,
             IntPredicate allows,
-            Supplier<RestoreInfo> restore) {}
+            Supplier<RestoreInfo> restore,
+            Function<String, Lineage> lineages) {}
 
     /** A worker is replaced when any of these changes. */
     private record Revision(String id, long version, SchemaSpec schema, DeliveryDecoding.Revision subject) {}
@@ -267,14 +270,17 @@ public final class DeliveryEngine implements AutoCloseable {
     }
 
     private Worker start(Delivery delivery) {
+        String stream = delivery.getSpec().getStreamName();
         return DeliveryWorker.start(
                 parts,
                 target(delivery),
                 new DeliveryWorker.Source(
                         Deliveries.group(delivery.getName()),
-                        delivery.getSpec().getStreamName(),
+                        stream,
                         DeliveryTargets.start(delivery),
-                        Overlap.of(cluster.restore().get(), delivery.getCreatedMillis())));
+                        Overlap.of(cluster.restore().get(), delivery.getCreatedMillis())
+                                .withGaps(shard ->
+                                        cluster.lineages().apply(stream).getPromotedAtOrDefault(shard, 0))));
     }
 
     private Target target(Delivery delivery) {

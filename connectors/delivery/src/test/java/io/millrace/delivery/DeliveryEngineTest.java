@@ -14,6 +14,7 @@ import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.FirehoseNames;
 import io.millrace.proto.api.v1.HttpDestination;
+import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.api.v1.ObjectDestination;
 import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
@@ -100,7 +101,8 @@ class DeliveryEngineTest {
                                 () -> deliveries,
                                 report -> reports.put(report.getName(), report),
                                 level -> true,
-                                () -> RestoreInfo.NONE),
+                                () -> RestoreInfo.NONE,
+                                stream -> Lineage.getDefaultInstance()),
                         () -> client,
                         environment,
                         new CollectorRegistry())) {
@@ -151,7 +153,8 @@ class DeliveryEngineTest {
                                 () -> deliveries,
                                 report -> reports.put(report.getName(), report),
                                 level -> true,
-                                () -> RestoreInfo.NONE),
+                                () -> RestoreInfo.NONE,
+                                stream -> Lineage.getDefaultInstance()),
                         () -> {
                             throw new MillraceException(ErrorCode.UNAVAILABLE, "no server answers");
                         },

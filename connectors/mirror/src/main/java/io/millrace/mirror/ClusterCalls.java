@@ -1,5 +1,6 @@
 package io.millrace.mirror;
 
+import com.google.common.collect.Lists;
 import io.grpc.MethodDescriptor;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.internal.net.UnaryCalls;
@@ -8,9 +9,14 @@ import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.Retry;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
+import io.millrace.proto.api.v1.CommitOffsetsRequest;
+import io.millrace.proto.api.v1.KafkaGroupResponse;
+import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
+import io.millrace.proto.api.v1.KafkaOffset;
 import io.millrace.proto.api.v1.ListStreamsRequest;
 import io.millrace.proto.api.v1.ListStreamsResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -20,6 +26,7 @@ import java.util.function.Predicate;
 public final class ClusterCalls {
     private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(50, 2000);
     private static final int MAX_ATTEMPTS = 6;
+    private static final int MAX_OFFSETS = 500;
 
     /** Carries calls to a cluster. A simulation has its own. */
     public interface Transport {
@@ -102,6 +109,28 @@ public final class ClusterCalls {
     /** Waits on the client's clock. */
     public void pause(Duration time) {
         calls.pause(time);
+    }
+
+    /**
+     * Stores any number of a Kafka group's offsets.
+     *
+     * @throws MillraceException RESOURCE_IN_USE if the group rejects one
+     */
+    public void commit(CommitOffsetsRequest all) {
+        CommitOffsetsRequest none = all.toBuilder().clearOffsets().build();
+        for (List<KafkaOffset> offsets : Lists.partition(all.getOffsetsList(), MAX_OFFSETS)) {
+            KafkaGroupResponse response = call(
+                    KafkaGroupServiceGrpc.getCommitOffsetsMethod(),
+                    none.toBuilder().addAllOffsets(offsets).build());
+            Optional<String> rejection = response.hasError()
+                    ? Optional.of(response.getError().getMessage())
+                    : response.getResultsList().stream()
+                            .filter(result -> !result.equals("NONE"))
+                            .findFirst();
+            if (rejection.isPresent()) {
+                throw new MillraceException(ErrorCode.RESOURCE_IN_USE, rejection.get());
+            }
+        }
     }
 
     /** Returns whether the same call may succeed later, without any change by the caller. */

@@ -98,8 +98,13 @@ public final class RestoredMetadata {
      * @param shardEnds the offset of the next record of every shard in the backup, by UID
      */
     public Restored as(String provisionalId, Map<NodeId, NodeId> names, long backupMillis, Map<Long, Long> shardEnds) {
+        return as(new RestoreInfo(provisionalId, backupMillis, 0), names, shardEnds);
+    }
+
+    /** Does the same for a restore that may have a chosen gap. */
+    public Restored as(RestoreInfo restore, Map<NodeId, NodeId> names, Map<Long, Long> shardEnds) {
         List<MetadataRecord> changes = new ArrayList<>();
-        changes.add(MetadataRecords.cluster(cluster(provisionalId, backupMillis)));
+        changes.add(MetadataRecords.cluster(cluster(restore)));
         MetadataImage image = cut.image();
         // They register anew, with the addresses that they have then; groups wait until all their members have.
         image.nodes().keySet().forEach(node -> changes.add(MetadataRecords.nodeGone(node)));
@@ -136,10 +141,10 @@ public final class RestoredMetadata {
     }
 
     /** Like any new cluster, a restored one has the highest feature level. Its gaps need that. */
-    private ClusterInfo cluster(String provisionalId, long backupMillis) {
+    private ClusterInfo cluster(RestoreInfo restore) {
         ClusterInfo before = cut.image().cluster();
         // The groups may have objects of a tier that began during the backup.
-        return before.restoredAs(provisionalId, new RestoreInfo(provisionalId, backupMillis, 0))
+        return before.restoredAs(restore.provisionalId(), restore)
                 .withTier(later.cluster().tier())
                 .withBackups(RunningBackups.NONE)
                 .withBackupHistory(BackupHistory.NONE)

@@ -173,7 +173,7 @@ final class SafeFields {
             SetDeliveryEncryptionRequest name key_id
             ReportDeliveryRequest name id version status
             ReportMirrorRequest stream_name mirror_name
-            ResetGroupOffsetsRequest group_name by_timestamp dry_run
+            ResetGroupOffsetsRequest group_name by_timestamp dry_run create
             ResetGroupRequest group_name
             Resource stream_name consumer_name
             ResumeDeliveryRequest name

@@ -3,6 +3,7 @@ package io.millrace.kafkaclients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.Commands;
+import io.millrace.client.PartitionOffsets;
 import io.millrace.client.ReaderOptions;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestSettings;
@@ -80,7 +81,7 @@ class TransactionRestoreIT {
                 running.set(false);
                 load.get();
             }
-            assertThat(Commands.run("cluster", "restore", "--config", config, "--from", backups))
+            assertThat(Commands.run("cluster", "restore", "--config", config, "--from", backups, "--gap", "500"))
                     .startsWith("0:");
         }
 
@@ -96,6 +97,8 @@ class TransactionRestoreIT {
                             .get(INPUT))
                     .offset();
             assertThat(offset).isGreaterThanOrEqualTo(committedBefore);
+            assertThat(cluster.client().topics().offsets(INPUT.topic(), List.of(0)))
+                    .containsEntry(0, new PartitionOffsets(0, 500));
             assertThat(cluster.streams().texts(STATE, ReaderOptions.polling())).endsWith(Long.toString(offset));
 
             copy(copier, group(cluster), offset);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.MethodDescriptor;
 import io.millrace.common.metadata.MirrorName;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.mirror.cluster.ForcedPromotion;
@@ -153,7 +154,7 @@ class MirrorSimTest {
             kill(() -> new Rejoin(mirror(west, east)).run());
             east.settle();
             if (new ForcedPromotion(calls(east), NAME, notice -> {})
-                    .run(any -> true)
+                    .run(any -> true, MirrorStreams.GAP)
                     .isEmpty()) {
                 return;
             }
@@ -170,7 +171,8 @@ class MirrorSimTest {
             linked = random.nextInt(4) == 0;
             oneWriter = false;
             live();
-            killAndRepeat(() -> new ForcedPromotion(calls(site), NAME, notice -> {}).run(any -> true));
+            killAndRepeat(
+                    () -> new ForcedPromotion(calls(site), NAME, notice -> {}).run(any -> true, MirrorStreams.GAP));
             live();
         }
 

@@ -90,12 +90,13 @@ public final class RestoreJob {
      * Runs the restore. If that fails, the directory is emptied again.
      *
      * @param acceptsLoss whether to go on although the tier lacks objects of the backup
+     * @param gap the number of offsets that each open shard skips, or 0 for the default
      */
-    public void run(boolean acceptsLoss) throws IOException {
+    public void run(boolean acceptsLoss, long gap) throws IOException {
+        long backupMillis = Instant.parse(backup.manifest().created()).toEpochMilli();
         RestoredMetadata.Restored restored = metadata.as(
-                provisionalId(),
+                new RestoreInfo(provisionalId(gap), backupMillis, 0).withGap(gap),
                 names.renamed(),
-                Instant.parse(backup.manifest().created()).toEpochMilli(),
                 shardEnds(metadata.cut()));
         List<BackupManifest.Group> mine = mine(restored);
         check(mine);
@@ -120,7 +121,7 @@ public final class RestoreJob {
                 }
                 MissingObjects.write(dir, missing);
                 DurableFiles.syncNames(dir);
-                directory.joined(provisionalId(), self);
+                directory.joined(provisionalId(gap), self);
                 complete = true;
             } finally {
                 if (!complete) {
@@ -160,10 +161,13 @@ public final class RestoreJob {
     }
 
     /** Returns an ID that is the same on all servers that restore this backup with these names. */
-    private String provisionalId() {
+    private String provisionalId(long gap) {
         MessageDigest sha = MessageDigests.sha256();
         sha.update(backup.manifestHash().getBytes(StandardCharsets.UTF_8));
         sha.update(new TreeMap<>(names.renamed()).toString().getBytes(StandardCharsets.UTF_8));
+        if (gap > 0) {
+            sha.update(Long.toString(gap).getBytes(StandardCharsets.UTF_8));
+        }
         return RestoreInfo.PROVISIONAL_PREFIX + HexFormat.of().formatHex(sha.digest(), 0, CLUSTER_ID_BYTES);
     }
 

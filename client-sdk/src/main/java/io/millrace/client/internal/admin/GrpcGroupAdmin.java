@@ -127,11 +127,22 @@ public final class GrpcGroupAdmin extends ServiceCalls<GroupServiceStub> impleme
     @Override
     public GroupReset resetOffsets(
             String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
-        return reset(ResetGroupOffsetsRequest.newBuilder()
+        return reset(request(group, streams, clock, dryRun));
+    }
+
+    @Override
+    public GroupReset resetOrCreate(
+            String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
+        return reset(request(group, streams, clock, dryRun).setCreate(true));
+    }
+
+    private static ResetGroupOffsetsRequest.Builder request(
+            String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
+        return ResetGroupOffsetsRequest.newBuilder()
                 .setGroupName(group)
                 .addAllStreams(starts(streams))
                 .setByTimestamp(clock == GroupReset.Clock.TIMESTAMP)
-                .setDryRun(dryRun));
+                .setDryRun(dryRun);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.millrace.delivery.shard;
 
 import io.millrace.client.ConsumerRecord;
-import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
@@ -79,14 +78,9 @@ final class Range {
         count++;
     }
 
-    /**
-     * Returns whether the record must go into the next range. No range spans the gap of a restore, because the destination
-     * may know the range's name from the lost cluster, and would ignore the new records.
-     */
-    boolean isFullFor(Entry entry, long mostBytes, long mostPayloads) {
-        long jump =
-                entry.record().sequenceNumber().offset() - last.sequenceNumber().offset();
-        return jump > RestoreInfo.MIN_SKIPPED_OFFSETS
+    /** Returns whether the record must go into the next range. */
+    boolean isFullFor(Entry entry, Overlap overlap, long mostBytes, long mostPayloads) {
+        return overlap.separates(last, entry.record())
                 || length() + entry.contents().bytes() > mostBytes
                 || payloads + entry.contents().pieces().size() > mostPayloads;
     }

@@ -209,12 +209,18 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
         Target target = parts.target();
         if (growing != null
                 && growing.isFullFor(
-                        entry, target.route().size(), target.output().maxPayloads())) {
+                        entry,
+                        parts.overlap(),
+                        target.route().size(),
+                        target.output().maxPayloads())) {
             cut();
         }
         if (growing != null
                 && growing.isFullFor(
-                        entry, target.output().maxBytes(), target.output().maxPayloads())) {
+                        entry,
+                        parts.overlap(),
+                        target.output().maxBytes(),
+                        target.output().maxPayloads())) {
             return false; // The previous range is still being written.
         }
         Range range = growing == null ? new Range(target.plan(entry.record()), entry.record()) : growing;

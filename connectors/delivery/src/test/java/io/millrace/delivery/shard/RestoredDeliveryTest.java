@@ -72,6 +72,19 @@ class RestoredDeliveryTest {
     }
 
     @Test
+    void noRangeSpansAShortGap() {
+        ConsumerRecord restored = TestShard.record(4, 0, "");
+        ConsumerRecord next = TestShard.record(9, 0, "");
+        long between = restored.arrivalMillis() + 1;
+
+        assertThat(Overlap.NONE.separates(restored, next)).isFalse();
+        assertThat(Overlap.of(new RestoreInfo("id", 1, between), 1).separates(restored, next))
+                .isTrue();
+        assertThat(Overlap.NONE.withGaps(shard -> 5).separates(restored, next)).isTrue();
+        assertThat(Overlap.NONE.withGaps(shard -> 4).separates(restored, next)).isFalse();
+    }
+
+    @Test
     void aDeliveryThatIsCreatedAfterTheRestoreHasDeliveredNothing() {
         assertThat(Overlap.of(new RestoreInfo("id", 1000, 2000), 2000)).isEqualTo(Overlap.NONE);
         assertThat(Overlap.of(RestoreInfo.NONE, 2000)).isEqualTo(Overlap.NONE);

@@ -37,9 +37,10 @@ public final class ForcedPromotion {
     /**
      * Returns the names of the streams that it has promoted.
      *
+     * @param uncopied how many records a shard of the source may have that its copy lacks
      * @throws MirrorException if some streams cannot be promoted, after it has promoted the others
      */
-    public List<String> run(Predicate<String> selected) {
+    public List<String> run(Predicate<String> selected, long uncopied) {
         List<String> promoted = new ArrayList<>();
         List<String> failures = new ArrayList<>();
         for (String stream : site.streamsOf(name, selected)) {
@@ -47,7 +48,7 @@ public final class ForcedPromotion {
                 Optional<StreamLayout> copy = site.find(stream)
                         .filter(it -> MirrorName.ofOwner(it.getOwner()).equals(Optional.of(name)));
                 if (copy.isPresent()) {
-                    promote(copy.get());
+                    promote(copy.get(), uncopied);
                     promoted.add(stream);
                 } else {
                     notices.accept("Stream " + stream + " is not promoted, because the mirror has no copy of it.");
@@ -62,7 +63,7 @@ public final class ForcedPromotion {
         return promoted;
     }
 
-    private void promote(StreamLayout copy) {
+    private void promote(StreamLayout copy, long uncopied) {
         String stream = copy.getStreamName();
         site.demote(copy, name.forcedOwner(), "");
         waits.until(
@@ -70,14 +71,14 @@ public final class ForcedPromotion {
                 () -> site.state(site.layout(stream)).filter(state -> {
                     boolean done = !state.layout().getOwner().equals(name.forcedOwner());
                     if (!done) {
-                        advance(state);
+                        advance(state, uncopied);
                     }
                     return done;
                 }));
     }
 
     /** A gap is stored together with its length, so a later run adds the same gap to the other shards, and none twice. */
-    private void advance(StreamState copy) {
+    private void advance(StreamState copy, long uncopied) {
         if (copy.doubtMillis() > 0) {
             notices.accept("Stream " + copy.name()
                     + " may have missed tombstones, so it may have keys that its source has deleted.");
@@ -90,7 +91,7 @@ public final class ForcedPromotion {
         long gap = marked.getOrDefault(true, List.of()).stream()
                 .mapToLong(state -> Long.parseLong(state.getSourcePosition().substring(mark.length())))
                 .max()
-                .orElseGet(() -> Histories.gap(copy));
+                .orElseGet(() -> Histories.gap(copy, uncopied));
         List<ImportState> unmarked = marked.getOrDefault(false, List.of());
         unmarked.forEach(state -> site.append(
                 copy.layout(),

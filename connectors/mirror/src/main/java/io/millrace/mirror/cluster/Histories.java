@@ -1,6 +1,5 @@
 package io.millrace.mirror.cluster;
 
-import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.proto.api.v1.LayoutShard;
 import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.api.v1.StreamLayout;
@@ -12,8 +11,6 @@ import java.util.Map;
 
 /** Compares the histories of two copies of a stream. Pure. */
 final class Histories {
-    private static final long GAP = MirrorStreams.GAP;
-
     private static final Comparator<Lineage> AGE =
             Comparator.comparingLong(Lineage::getNewPartitionOffset).thenComparingLong(Lineage::getPromotions);
 
@@ -71,17 +68,17 @@ final class Histories {
     }
 
     /** Returns the gap for a forced promotion. It also covers the gaps of the other cluster that the copy has not reached. */
-    static long gap(StreamState copy) {
+    static long gap(StreamState copy, long uncopied) {
         Lineage lineage = copy.layout().getLineage();
         long earlier = lineage.getNewPartitionOffset();
         if (!copy.layout().getSuccessor().isEmpty()) {
             // The successor may have been promoted by force.
-            return 2 * GAP + earlier;
+            return 2 * uncopied + earlier;
         }
         boolean behind = copy.partitionEnds().values().stream().anyMatch(end -> end < earlier)
                 || lineage.getPromotedAtMap().entrySet().stream()
                         .anyMatch(at -> copy.has(at.getKey())
                                 && copy.state(at.getKey()).getEndOffset() < at.getValue() + lineage.getGap());
-        return behind ? GAP + earlier : GAP;
+        return behind ? uncopied + earlier : uncopied;
     }
 }

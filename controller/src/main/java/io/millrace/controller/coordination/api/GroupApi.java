@@ -2,6 +2,7 @@ package io.millrace.controller.coordination.api;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.auth.Callers;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
@@ -9,6 +10,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
 import io.millrace.controller.calls.AdminCalls;
+import io.millrace.controller.command.Creators;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Answer;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Refused;
@@ -214,16 +216,23 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
     }
 
     private CompletableFuture<ResetGroupOffsetsResponse> resetOffsets(ResetGroupOffsetsRequest request) {
-        Optional<KafkaGroup> kafka = kafkaGroup(request.getGroupName());
-        if (kafka.isEmpty() && backend.state().group(request.getGroupName()).isEmpty()) {
-            throw GroupRefusals.groupNotFound(request.getGroupName(), backend.state())
-                    .exception();
+        String name = request.getGroupName();
+        Optional<KafkaGroup> kafka = kafkaGroup(name);
+        boolean isNew = kafka.isEmpty() && backend.state().group(name).isEmpty();
+        if (isNew && backend.state().tables().table(name).isPresent()) {
+            throw GroupRefusals.groupNotFound(name, backend.state()).exception();
         }
-        ResetTargets targets = ResetTargets.of(request, kafka.isPresent());
+        if (isNew && !request.getCreate()) {
+            throw new MillraceException(
+                    ErrorCode.RESOURCE_NOT_FOUND,
+                    GroupRefusals.groupNotFound(name).message()
+                            + " 'millrace group reset --create' creates a Kafka group.");
+        }
+        ResetTargets targets = ResetTargets.of(request, kafka.isPresent() || isNew);
         targets.checkStreams(backend.image());
         long now = time.wallMillis();
         return kafka.map(group -> resetPartitions(group, targets))
-                .orElseGet(() -> resetShards(request.getGroupName(), targets, now))
+                .orElseGet(() -> isNew ? create(name, targets) : resetShards(name, targets, now))
                 .thenApply(
                         report -> report.addAllWarnings(targets.warnings(backend.image(), report.getChangesList(), now))
                                 .build());
@@ -235,8 +244,17 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
         return KafkaGroupApi.withMillraceErrors(() -> view(group.name()).thenCompose(view -> {
             CompletableFuture<GroupLag> lag = new CompletableFuture<>();
             backend.execute(() -> backend.lags().measure(view, lag::complete));
-            return lag.thenCompose(resets::reset).thenApply(report -> report.setKafkaProtocol(view.kafkaProtocol()));
+            return lag.thenCompose(known -> resets.reset(known.partitions(), ""))
+                    .thenApply(report -> report.setKafkaProtocol(view.kafkaProtocol()));
         }));
+    }
+
+    private CompletableFuture<ResetGroupOffsetsResponse.Builder> create(String name, ResetTargets targets) {
+        String creator = Creators.ofGroups(Callers.current(), backend.image());
+        return KafkaGroupApi.withMillraceErrors(() -> new KafkaGroupResets(
+                        backend, search, KafkaGroup.empty(KafkaGroupRequests.groupName(name)), targets)
+                .reset(List.of(), creator)
+                .thenApply(report -> report.setKafkaProtocol("classic")));
     }
 
     private CompletableFuture<GroupView> view(String group) {

@@ -78,7 +78,7 @@ final class GroupMessages {
                 : proto.setStart(start(position)).build();
     }
 
-    private static StartingPosition start(LeasePosition position) {
+    static StartingPosition start(LeasePosition position) {
         return position instanceof LeasePosition.AtTimestamp at
                 ? StartingPosition.newBuilder()
                         .setType(StartType.AT_TIMESTAMP)

@@ -69,8 +69,13 @@ final class KafkaGroupResets {
      */
     private record Before(ShardChain.Mark oldest, OptionalLong committed, long passed) {}
 
-    /** @param lag the group's present lag, which has its offsets */
-    CompletableFuture<ResetGroupOffsetsResponse.Builder> reset(GroupLag lag) {
+    /**
+     * Makes the reset.
+     *
+     * @param lag the group's present lag, which has its offsets
+     * @param creator whose quota a group that does not exist yet counts toward
+     */
+    CompletableFuture<ResetGroupOffsetsResponse.Builder> reset(List<GroupLag.PartitionLag> lag, String creator) {
         KafkaGroupHandler.requireEmpty(group);
         return marks(i -> chains.get(i).from(LeasePosition.TRIM_HORIZON))
                 .thenApply(oldest -> before(oldest, lag))
@@ -80,7 +85,7 @@ final class KafkaGroupResets {
                                 .thenApply(after -> plan(before, offsets, after))))
                 .thenCompose(plan -> targets.dryRun()
                         ? CompletableFuture.completedFuture(plan)
-                        : store(plan.getChangesList()).thenApply(done -> plan));
+                        : store(plan.getChangesList(), creator).thenApply(done -> plan));
     }
 
     private Stream<ShardChain> chains(String name) {
@@ -112,11 +117,10 @@ final class KafkaGroupResets {
                         .toList());
     }
 
-    private List<Before> before(List<ShardChain.Mark> oldest, GroupLag lag) {
+    private List<Before> before(List<ShardChain.Mark> oldest, List<GroupLag.PartitionLag> lag) {
         Map<String, GroupLag.PartitionLag> lags = new HashMap<>();
-        lag.partitions()
-                .forEach(it ->
-                        lags.put(it.partition().stream() + "/" + it.partition().number(), it));
+        lag.forEach(
+                it -> lags.put(it.partition().stream() + "/" + it.partition().number(), it));
         return each(i -> {
             ShardChain chain = chains.get(i);
             ShardChain.Mark first = oldest.get(i);
@@ -215,7 +219,7 @@ final class KafkaGroupResets {
     }
 
     /** A failure between the two commands leaves offsets that should be gone, and repeating the reset removes them. */
-    private CompletableFuture<Void> store(List<OffsetChange> changes) {
+    private CompletableFuture<Void> store(List<OffsetChange> changes, String creator) {
         KafkaOffsetCommit.Builder commit =
                 KafkaOffsetCommit.newBuilder().setGeneration(-1).setShare(group.isShare());
         KafkaOffsetDeletion.Builder deletion = KafkaOffsetDeletion.newBuilder();
@@ -232,7 +236,7 @@ final class KafkaGroupResets {
                 deletion.addOffsets(offset);
             }
         }
-        return write(KafkaGroupCommand.newBuilder().setCommit(commit))
+        return write(KafkaGroupCommand.newBuilder().setCreator(creator).setCommit(commit))
                 .thenCompose(done -> deletion.getOffsetsCount() == 0
                         ? CompletableFuture.completedFuture(done)
                         : write(KafkaGroupCommand.newBuilder().setDeleteOffsets(deletion)));

@@ -78,7 +78,8 @@ public final class MetadataRecords {
                     .setBackupMillis(cluster.restore().backupMillis())
                     .setStartedMillis(cluster.restore().startedMillis())
                     .setTierAdopted(cluster.restore().tierAdopted())
-                    .setAdoptedMillis(cluster.restore().adoptedMillis());
+                    .setAdoptedMillis(cluster.restore().adoptedMillis())
+                    .setChosenGap(cluster.restore().chosenGap());
         }
         if (cluster.tier().exists()) {
             state.setTier(cluster.tier().state());
@@ -361,7 +362,8 @@ public final class MetadataRecords {
                         state.getRestore().getBackupMillis(),
                         state.getRestore().getStartedMillis(),
                         state.getRestore().getTierAdopted(),
-                        state.getRestore().getAdoptedMillis()),
+                        state.getRestore().getAdoptedMillis(),
+                        state.getRestore().getChosenGap()),
                 TierInfo.of(state.getTier()),
                 new RunningBackups(state.getBackupsList()),
                 new BackupHistory(

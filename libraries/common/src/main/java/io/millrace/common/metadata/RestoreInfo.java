@@ -13,9 +13,15 @@ import java.time.Instant;
  * @param startedMillis when the restored cluster first started, which is after {@code backupMillis}; 0 until then
  * @param tierAdopted whether this cluster may delete the tiered objects that earlier clusters wrote
  * @param adoptedMillis when an operator last made this cluster the owner of the tier, even without a restore; 0 if that is unknown
+ * @param chosenGap the number of offsets that each open shard skips, if the operator has chosen it; otherwise 0
  */
 public record RestoreInfo(
-        String provisionalId, long backupMillis, long startedMillis, boolean tierAdopted, long adoptedMillis) {
+        String provisionalId,
+        long backupMillis,
+        long startedMillis,
+        boolean tierAdopted,
+        long adoptedMillis,
+        long chosenGap) {
 
     /** The value for a cluster that was not restored. */
     public static final RestoreInfo NONE = new RestoreInfo("", 0, 0);
@@ -23,7 +29,7 @@ public record RestoreInfo(
     /** Provisional IDs begin with this, and no other ID does. */
     public static final String PROVISIONAL_PREFIX = "restoring-";
 
-    /** A restore skips at least this many offsets. */
+    /** By default, a restore skips at least this many offsets. */
     public static final long MIN_SKIPPED_OFFSETS = 1L << 30;
 
     /** No shard or queue takes more records than this on average. */
@@ -45,12 +51,17 @@ public record RestoreInfo(
 
     /** Creates a restore that only reads the objects of earlier clusters. */
     public RestoreInfo(String provisionalId, long backupMillis, long startedMillis) {
-        this(provisionalId, backupMillis, startedMillis, false, 0);
+        this(provisionalId, backupMillis, startedMillis, false, 0, 0);
     }
 
     /** Returns the same restore after {@code millrace tier adopt}. */
     public RestoreInfo withTierAdopted() {
-        return new RestoreInfo(provisionalId, backupMillis, startedMillis, true, adoptedMillis);
+        return new RestoreInfo(provisionalId, backupMillis, startedMillis, true, adoptedMillis, chosenGap);
+    }
+
+    /** Returns the same restore with the gap that the operator has chosen, or with the default for 0. */
+    public RestoreInfo withGap(long offsets) {
+        return new RestoreInfo(provisionalId, backupMillis, startedMillis, tierAdopted, adoptedMillis, offsets);
     }
 
     /** Returns the same restore after an adoption that takes precedence over earlier ones. */
@@ -60,7 +71,8 @@ public record RestoreInfo(
                 backupMillis,
                 startedMillis,
                 true,
-                Math.max(nowMillis, Math.max(startedMillis, adoptedMillis) + 1));
+                Math.max(nowMillis, Math.max(startedMillis, adoptedMillis) + 1),
+                chosenGap);
     }
 
     /** Returns whether the cluster was restored and has not started yet. */
@@ -70,17 +82,21 @@ public record RestoreInfo(
 
     /** Returns the restore of a cluster that starts now. */
     public RestoreInfo startedAt(long wallMillis) {
-        return new RestoreInfo(provisionalId, backupMillis, Math.max(wallMillis, backupMillis + 1));
+        return new RestoreInfo(provisionalId, backupMillis, Math.max(wallMillis, backupMillis + 1)).withGap(chosenGap);
     }
 
     /** Returns the size of the gap at the end of each open shard. */
     public long skippedOffsets() {
+        return chosenGap > 0 ? chosenGap : safeGap();
+    }
+
+    private long safeGap() {
         return MIN_SKIPPED_OFFSETS + RECORDS_PER_MILLI * ageMillis();
     }
 
     /** Returns how many UIDs are skipped. Kafka's producer IDs are derived from them. */
     public long skippedUids() {
-        return skippedOffsets() / OFFSETS_PER_UID;
+        return safeGap() / OFFSETS_PER_UID;
     }
 
     /** Returns how many shard numbers each stream skips. */

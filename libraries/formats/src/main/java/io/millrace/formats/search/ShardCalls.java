@@ -9,10 +9,12 @@ import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.GetRecordsResponse;
 import io.millrace.proto.api.v1.GetShardIteratorRequest;
 import io.millrace.proto.api.v1.GetShardIteratorResponse;
+import io.millrace.proto.api.v1.OffsetRange;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 
@@ -48,6 +50,28 @@ public record ShardCalls(
                 .build());
     }
 
+    /** Returns the gap in which an offset of a shard lies, if it does. */
+    public Optional<OffsetRange> gapAt(String shardId, long offset) {
+        SequenceNumber end = SequenceNumber.parse(latest(shardId).getSequenceNumber());
+        return offset >= end.offset()
+                ? Optional.empty()
+                : page(end, offset, 1, 1).getGapsList().stream()
+                        .filter(gap -> gap.getFromOffset() <= offset && offset < gap.getToOffset())
+                        .findFirst();
+    }
+
+    /** A poll that waits does not count among the few that a shard allows each second. */
+    private GetRecordsResponse page(SequenceNumber known, long from, int maxRecords, int maxBytes) {
+        return records.apply(GetRecordsRequest.newBuilder()
+                .setStreamName(stream)
+                .setShardIterator(at(known, from).getShardIterator())
+                .setMaxBlockVersion(BlockHeader.SPARSE)
+                .setLimit(maxRecords)
+                .setMaxBytes(maxBytes)
+                .setWaitMillis(1)
+                .build());
+    }
+
     /** Returns some of a shard's newest records. If aborted or erased records have left only gaps there, it returns the oldest. */
     public List<ReadRecord> newest(String shardId, int maxRecords, int maxBytes) {
         SequenceNumber end = SequenceNumber.parse(latest(shardId).getSequenceNumber());
@@ -56,15 +80,7 @@ public record ShardCalls(
                 .distinct()
                 .toArray()) {
             if (found.isEmpty() && from < end.offset()) {
-                // A poll that waits does not count among the few that a shard allows each second.
-                GetRecordsResponse page = records.apply(GetRecordsRequest.newBuilder()
-                        .setStreamName(stream)
-                        .setShardIterator(at(end, from).getShardIterator())
-                        .setMaxBlockVersion(BlockHeader.SPARSE)
-                        .setLimit(maxRecords)
-                        .setMaxBytes(maxBytes)
-                        .setWaitMillis(1)
-                        .build());
+                GetRecordsResponse page = page(end, from, maxRecords, maxBytes);
                 page.getBlocksList().forEach(slice -> Slices.decode(page.getShard(), slice, found));
             }
         }

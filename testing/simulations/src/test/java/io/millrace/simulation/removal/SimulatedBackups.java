@@ -117,7 +117,7 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
     }
 
     void restore(Taken taken, Path tier, boolean acceptsLoss) throws IOException {
-        new RestoreJob(config(tier), taken.backup(), new TreeMap<>(), this).run(acceptsLoss);
+        new RestoreJob(config(tier), taken.backup(), new TreeMap<>(), this).run(acceptsLoss, 0);
     }
 
     private ServerConfig config(Path tier) {

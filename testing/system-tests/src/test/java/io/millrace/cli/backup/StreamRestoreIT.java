@@ -13,8 +13,10 @@ import io.millrace.backup.stream.TargetStream;
 import io.millrace.cli.Commands;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.terminal.Verbosity;
+import io.millrace.client.ConsumerGroup;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
+import io.millrace.client.StartPosition;
 import io.millrace.common.hash.HashKey;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
@@ -284,7 +286,7 @@ class StreamRestoreIT {
         ClusterCalls observed = new ClusterCalls(new ClusterCalls.Transport() {
             @Override
             public <Q, A> A idempotent(MethodDescriptor<Q, A> method, Q request) {
-                if (method.getFullMethodName().contains("/Describe")) {
+                if (method.getFullMethodName().matches(".*/(Describe|List).*")) {
                     return real.call(method, request);
                 }
                 before.accept(request);
@@ -299,7 +301,7 @@ class StreamRestoreIT {
             }
         });
         StreamRestore restore = new StreamRestore(
-                new StreamRestore.Request(stream, 0, "", Optional.empty(), Set.of()),
+                new StreamRestore.Request(stream, 0, "", Optional.empty(), 0, Set.of()),
                 new TargetStream(
                         observed, name, Await.LIMIT, cluster.environment().time(), notice -> {}),
                 new StreamRestore.Context(
@@ -350,6 +352,58 @@ class StreamRestoreIT {
             }
             assertThat(cluster.streams().texts(name)).containsExactly("entry");
         }
+    }
+
+    @Test
+    void aRestoreSkipsOnlyWhatTheOriginalHasUsedAndBringsItsOffsets() throws Exception {
+        createTopic("bills", 1, Map.of());
+        cluster.streams().put("bills", "key", "a", "b", "c");
+        String[] reset = {"group", "reset", "payers", "--topic", "bills", "--to", "earliest"};
+        assertThat(Commands.millrace(cluster, reset)).startsWith("1: ").contains("--create");
+        assertThat(Commands.millrace(
+                        cluster,
+                        Stream.concat(Stream.of(reset), Stream.of("--create")).toArray(String[]::new)))
+                .startsWith("0: ");
+        client.groups().commitOffset("payers", "bills", 0, 2);
+        try (ConsumerGroup unused = client.consumerGroup("clerks").stream("bills", StartPosition.trimHorizon())
+                .start(record -> {})) {
+            Await.until(
+                    "the checkpoint is stored",
+                    () -> client.groups().listGroups().toString().contains("clerks")
+                            && client.groups().groupLag("clerks").records() == 0);
+        }
+        String place = backUp(directory.resolve("bills").toString());
+        cluster.streams().put("bills", "key", "d", "e", "f", "g");
+
+        assertThat(restore("bills", place, "--as", "bills-chosen", "--gap", "2"))
+                .contains("add --with-offsets", "skip 2 offsets");
+        assertThat(restore("bills", place, "--as", "bills-back", "--with-offsets"))
+                .startsWith("0: ")
+                .contains("skip 4 offsets");
+
+        assertThat(Commands.millrace(cluster, "get", "bills-back", "--offset", "-2", "-o", "raw"))
+                .containsPattern("\\bb\\Rc\\R");
+        assertThat(Commands.millrace(
+                        cluster, "group", "reset", "payers", "--topic", "bills-back", "--to", "latest", "--dry-run"))
+                .containsPattern("bills-back +0 +2 +7 ");
+        assertThat(client.groups().describeGroup("clerks").streams()).containsKey("bills-back");
+        assertThat(client.groups().groupLag("clerks").records())
+                .as("the records after the backup")
+                .isEqualTo(4);
+        cluster.streams().put("bills-back", "key", "h");
+        assertThat(restore("bills", place, "--as", "bills-again")).contains("skip 5 offsets");
+
+        client.topics().grow("bills", 2);
+        client.admin().awaitActive("bills", Await.LIMIT);
+        try (KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of())) {
+            IntStream.range(0, 9).forEach(i -> {
+                var unused = producer.send(new ProducerRecord<>("bills", 1, "key", "new"));
+            });
+        }
+        assertThat(restore("bills", place, "--as", "bills-grown")).contains("skip 9 offsets");
+        client.admin().deleteStream("bills");
+        client.admin().awaitDeleted("bills", Await.LIMIT);
+        assertThat(restore("bills", place, "--as", "bills-safe")).containsPattern("skip 1[0-9,]{9,} offsets");
     }
 
     @Test

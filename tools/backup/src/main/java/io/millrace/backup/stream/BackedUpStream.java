@@ -13,6 +13,7 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
 import io.millrace.controller.api.MirrorStreamApi;
+import io.millrace.controller.coordination.api.StreamPositions;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.offline.DecidedTransactions;
 import io.millrace.proto.api.v1.StreamLayout;
@@ -35,6 +36,7 @@ record BackedUpStream(
         StreamInfo info,
         StreamLayout layout,
         DecidedTransactions transactions,
+        StreamPositions positions,
         List<StreamInfo> namesakes) {
 
     private static final int LISTED_NAMES = 10;
@@ -76,6 +78,7 @@ record BackedUpStream(
                 stream,
                 MirrorStreamApi.layout(image, stream),
                 Backup.decidedTransactions(metadata),
+                StreamPositions.of(metadata.latest().coordination(), metadata.cut(), stream),
                 named.stream().filter(other -> other.uid() != stream.uid()).toList());
     }
 

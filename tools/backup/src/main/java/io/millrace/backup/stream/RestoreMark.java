@@ -53,8 +53,8 @@ record RestoreMark(String manifestHash, long streamUid, long startedMillis, Stri
         return "backup/" + manifestHash + "/" + streamUid + "/" + startedMillis + "/" + backupName;
     }
 
-    /** Returns how many offsets each open shard skips, so that none names another record than it did in the original. */
-    long gap(Backup backup) {
+    /** Returns how many offsets each open shard skips if nobody knows how far the original has grown. */
+    long safeGap(Backup backup) {
         long backupMillis = Instant.parse(backup.manifest().created()).toEpochMilli();
         return Math.min(MirrorStreams.MAX_GAP, new RestoreInfo("", backupMillis, startedMillis).skippedOffsets());
     }

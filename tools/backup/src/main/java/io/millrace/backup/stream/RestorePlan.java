@@ -15,10 +15,12 @@ import java.util.stream.Collectors;
  * What a restore brings back and what it does not, for the operator. Pure.
  *
  * @param name the name of the restored stream
+ * @param withOffsets whether the positions of consumer groups are restored
  */
-record RestorePlan(BackedUpStream stream, List<SourceShard> shards, String name) {
+record RestorePlan(BackedUpStream stream, List<SourceShard> shards, String name, boolean withOffsets) {
 
     private static final int LISTED_SHARDS = 50;
+    private static final int LISTED_GROUPS = 10;
 
     List<String> lines() {
         List<String> lines = new ArrayList<>();
@@ -47,7 +49,15 @@ record RestorePlan(BackedUpStream stream, List<SourceShard> shards, String name)
             lines.add("Other streams in the backup had the same name: " + BackedUpStream.options(stream.namesakes())
                     + ".");
         }
-        lines.add("Consumer offsets, registered consumers, deliveries and functions are not restored.");
+        List<String> groups = stream.positions().groups();
+        if (!groups.isEmpty()) {
+            lines.add("It has the offsets of " + Human.count(groups.size(), "consumer group")
+                    + (groups.size() > LISTED_GROUPS ? ", including " : ": ")
+                    + String.join(", ", groups.subList(0, Math.min(groups.size(), LISTED_GROUPS)))
+                    + (withOffsets ? ". They are restored too." : ". To restore them too, add --with-offsets."));
+        }
+        lines.add((withOffsets ? "Share groups" : "Consumer offsets")
+                + ", registered consumers, deliveries and functions are not restored.");
         return lines;
     }
 

@@ -5,6 +5,7 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.mirror.Parallel;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
@@ -25,7 +26,7 @@ import java.util.function.LongConsumer;
  * <ol>
  *   <li>{@link #create} makes a mirror stream, which rejects producers and deletes nothing.
  *   <li>{@link #fill} imports records and repeats reshards. An import is conditional on the end of its shard, so none is stored twice.
- *   <li>{@link #finish} compares the offsets with the backup, appends a gap to each open shard, sets the final limits, and only then
+ *   <li>{@link #finish} compares the offsets with the backup, stores the consumers' positions, appends a gap to each open shard, sets the final limits, and only then
  *       makes the stream writable.
  * </ol>
  */
@@ -132,23 +133,55 @@ final class StreamImport {
         }
     }
 
-    /** Returns the writable stream. */
-    State finish(MirroredSettings settings) {
+    /**
+     * Returns the writable stream.
+     *
+     * @param chosenGap the operator's choice, or 0
+     */
+    State finish(MirroredSettings settings, long chosenGap, boolean withOffsets) {
         State filled = target.state(mark);
         if (!RestoreMark.isUnfinished(filled.layout())) {
             return filled;
         }
         requireComplete(filled);
         try {
-            makeWritable(filled, settings);
+            if (withOffsets) {
+                target.store(filled, stream.positions());
+            }
+            makeWritable(filled, settings, gap(filled, chosenGap));
         } catch (MillraceException e) {
             requireFinishedByAnotherRun(e);
         }
         return target.state(mark);
     }
 
-    private void makeWritable(State filled, MirroredSettings settings) {
-        long gap = mark.gap(stream.backup());
+    /** All shards get the same gap, so that of an interrupted run comes first. */
+    private long gap(State filled, long chosenGap) {
+        long begun = records.shards().stream()
+                .mapToLong(shard -> filled.isOpen(shard) ? filled.end(shard) - shard.end() : 0)
+                .reduce(0, Math::max);
+        if (begun > 0 && chosenGap > 0 && begun != chosenGap) {
+            throw CommandFailure.refused("An earlier run has begun to add a gap of " + begun + " offsets, so --gap "
+                    + chosenGap + " cannot apply. Leave it out.");
+        }
+        if (begun > 0 || chosenGap > 0) {
+            return Math.max(begun, chosenGap);
+        }
+        List<State> later =
+                filled.layout().getClusterId().equals(stream.backup().manifest().clusterId())
+                        ? target.successors(stream.info().uid(), filled)
+                        : List.of();
+        if (later.isEmpty() || !later.stream().allMatch(other -> NeededGap.isKnown(filled, other))) {
+            return mark.safeGap(stream.backup());
+        }
+        return Math.min(
+                MirrorStreams.MAX_GAP,
+                later.stream()
+                        .mapToLong(other -> NeededGap.between(filled, other))
+                        .reduce(0, Math::max));
+    }
+
+    private void makeWritable(State filled, MirroredSettings settings, long gap) {
         Map<Integer, Long> ends = new TreeMap<>();
         for (SourceShard shard : records.shards()) {
             if (filled.isOpen(shard)) {

@@ -44,7 +44,8 @@ public final class StreamRestore {
         DRY_RUN,
         ACCEPT_MISSING_RECORDS,
         ALLOW_EMPTY,
-        WITHOUT_POLICY
+        WITHOUT_POLICY,
+        WITH_OFFSETS
     }
 
     /**
@@ -54,8 +55,9 @@ public final class StreamRestore {
      * @param uid chooses among streams that had this name, or is 0
      * @param keyId the master key of the restored stream, or empty for that of the original
      * @param tier replaces the tier that the backup names
+     * @param gap the number of offsets that each open shard skips, or 0 to skip what is needed
      */
-    public record Request(String stream, long uid, String keyId, Optional<Place> tier, Set<Option> options) {}
+    public record Request(String stream, long uid, String keyId, Optional<Place> tier, long gap, Set<Option> options) {}
 
     /**
      * What a restore needs from the outside.
@@ -171,6 +173,12 @@ public final class StreamRestore {
             throw exists(", and has become a compacted topic since it was restored from this backup");
         }
         requireNoLoss(state);
+        if (has(Option.WITH_OFFSETS)) {
+            context.warnings()
+                    .accept(
+                            "Only the run that finishes a restore stores offsets. If that run had no --with-offsets, move the"
+                                    + " consumer groups with 'millrace group reset'.");
+        }
         narrator.result(
                 "Stream '" + target.name() + "' has already been restored from this backup, so nothing was changed."
                         + " To get records that were erased or compacted since then, choose another name with --as.");
@@ -189,7 +197,7 @@ public final class StreamRestore {
             requireRecords(stream, records);
         }
         records.requireObjects(start);
-        RestorePlan plan = new RestorePlan(stream, records.shards(), target.name());
+        RestorePlan plan = new RestorePlan(stream, records.shards(), target.name(), has(Option.WITH_OFFSETS));
         plan.lines().forEach(has(Option.DRY_RUN) ? narrator::result : narrator::say);
         plan.warnings().forEach(context.warnings());
         if (has(Option.DRY_RUN)) {
@@ -210,7 +218,7 @@ public final class StreamRestore {
                 steps.fill(context.threads(), progress);
             }
             RestoredSettings settings = plan.settings(nowMillis());
-            finished = steps.finish(settings.settings());
+            finished = steps.finish(settings.settings(), request.gap(), has(Option.WITH_OFFSETS));
             settings.notes().forEach(narrator::result);
         } catch (CommandFailure | MillraceException | ObjectStoreException | UncheckedIOException | IOException e) {
             throw CommandFailure.refused(
@@ -220,8 +228,9 @@ public final class StreamRestore {
         }
         warnOfGivenUp(records);
         requireNoLoss(finished);
-        narrator.result("Stream '" + target.name() + "' is restored and accepts writes. " + cost(records)
-                + " New records skip " + Human.count(mark.gap(stream.backup()), "offset") + ".");
+        narrator.result(
+                "Stream '" + target.name() + "' is restored and accepts writes. " + cost(records) + " New records skip "
+                        + Human.count(finished.layout().getLineage().getGap(), "offset") + ".");
     }
 
     /** The cluster would explain a name that was taken meanwhile in the terms of mirrors. */

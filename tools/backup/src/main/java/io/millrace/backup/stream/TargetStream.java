@@ -6,16 +6,25 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.MirrorStreams;
+import io.millrace.controller.coordination.api.StreamPositions;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
+import io.millrace.proto.api.v1.AdminServiceGrpc;
+import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
+import io.millrace.proto.api.v1.ImportCheckpointsRequest;
 import io.millrace.proto.api.v1.ImportState;
+import io.millrace.proto.api.v1.ListStreamsRequest;
+import io.millrace.proto.api.v1.ListStreamsResponse;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.api.v1.StreamLayout;
+import io.millrace.proto.api.v1.StreamSummary;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -43,7 +52,11 @@ public final class TargetStream {
         }
 
         ImportState of(SourceShard shard) {
-            return shards.getOrDefault(shard.number(), ImportState.getDefaultInstance());
+            return of(shard.number());
+        }
+
+        ImportState of(int shard) {
+            return shards.getOrDefault(shard, ImportState.getDefaultInstance());
         }
 
         boolean isOpen(SourceShard shard) {
@@ -66,9 +79,13 @@ public final class TargetStream {
     }
 
     Optional<StreamLayout> find() {
+        return find(name);
+    }
+
+    private Optional<StreamLayout> find(String stream) {
         return calls.find(
                 MirrorStreamServiceGrpc.getDescribeLayoutMethod(),
-                DescribeLayoutRequest.newBuilder().setStreamName(name).build());
+                DescribeLayoutRequest.newBuilder().setStreamName(stream).build());
     }
 
     /** Waits until the stream is ready, and fails unless it still is the one with this mark. */
@@ -82,6 +99,84 @@ public final class TargetStream {
                     .map(ready -> new State(ready, imports.describe(name, ready.getStreamUid())))
                     .filter(state -> state.shards().size() == layout.getShardsCount());
         });
+    }
+
+    /**
+     * Returns the streams that have continued the offsets of a backup: the original under its present name, and its earlier restores.
+     * The list is empty if the cluster no longer has the original, or if the caller may not look at them all.
+     */
+    List<State> successors(long originalUid, State restored) {
+        try {
+            List<State> found = new ArrayList<>();
+            // UIDs only grow, so older streams are neither.
+            for (StreamSummary other : streams()) {
+                if (other.getStreamUid() >= originalUid
+                        && other.getStreamUid() != restored.layout().getStreamUid()) {
+                    find(other.getStreamName())
+                            .filter(layout -> layout.getStreamUid() == originalUid
+                                    || RestoreMark.of(layout)
+                                            .filter(mark -> mark.streamUid() == originalUid
+                                                    && !RestoreMark.isUnfinished(layout))
+                                            .isPresent())
+                            .ifPresent(layout -> found.add(new State(
+                                    layout, imports.describe(layout.getStreamName(), layout.getStreamUid()))));
+                }
+            }
+            return found.stream().anyMatch(state -> state.layout().getStreamUid() == originalUid) ? found : List.of();
+        } catch (MillraceException e) {
+            if (e.code() != ErrorCode.ACCESS_DENIED) {
+                throw e;
+            }
+            notices.accept("The gap gets its safe size, because the original cannot be measured: " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    private List<StreamSummary> streams() {
+        List<StreamSummary> all = new ArrayList<>();
+        ListStreamsResponse page;
+        do {
+            ListStreamsRequest request = ListStreamsRequest.newBuilder()
+                    .setExclusiveStartStreamName(
+                            all.isEmpty() ? "" : all.get(all.size() - 1).getStreamName())
+                    .build();
+            page = patiently(() -> Optional.of(calls.call(AdminServiceGrpc.getListStreamsMethod(), request)));
+            all.addAll(page.getStreamsList());
+        } while (page.getHasMoreStreams());
+        return all;
+    }
+
+    /** Gives the stream the positions of its consumers. It must not be writable yet. */
+    void store(State state, StreamPositions positions) {
+        for (CommitOffsetsRequest offsets : positions.offsets()) {
+            CommitOffsetsRequest.Builder request = offsets.toBuilder();
+            request.getOffsetsBuilderList()
+                    .forEach(offset -> offset.setTopicName(name)
+                            .setStreamUid(state.layout().getStreamUid()));
+            storeGroup(offsets.getGroupName(), () -> calls.commit(request.build()));
+        }
+        for (ImportCheckpointsRequest checkpoints : positions.checkpoints()) {
+            ImportCheckpointsRequest.Builder request = checkpoints.toBuilder();
+            request.getStreamBuilder().setStreamName(name);
+            storeGroup(
+                    checkpoints.getGroupName(),
+                    () -> calls.call(MirrorStreamServiceGrpc.getImportCheckpointsMethod(), request.build()));
+        }
+    }
+
+    private void storeGroup(String group, Runnable call) {
+        try {
+            var unused = patiently(() -> {
+                call.run();
+                return Optional.of(group);
+            });
+        } catch (MillraceException e) {
+            throw new MillraceException(
+                    e.code(),
+                    "The offsets of group '" + group + "' were not restored: " + e.getMessage()
+                            + " Stop its consumers, or leave out --with-offsets.",
+                    e);
+        }
     }
 
     StreamLayout follow(FollowSourceRequest.Builder request) {
