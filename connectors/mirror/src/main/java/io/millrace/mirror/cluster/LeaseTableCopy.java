@@ -42,20 +42,19 @@ final class LeaseTableCopy {
 
     private record LeaseItem(StreamState copy, int shard, Attributes item) {}
 
-    private final ClusterCalls source;
     private final ClusterCalls destination;
     private final CreateTableRequest table;
     private final List<StreamState> copies;
 
     /** Creates a pass for the copies of those streams that the application reads. */
-    LeaseTableCopy(ClusterCalls source, ClusterCalls destination, CreateTableRequest table, List<StreamState> copies) {
-        this.source = source;
+    LeaseTableCopy(ClusterCalls destination, CreateTableRequest table, List<StreamState> copies) {
         this.destination = destination;
         this.table = table;
         this.copies = copies;
     }
 
-    void copy() {
+    /** @param originals the items of the source's table */
+    void copy(List<Attributes> originals) {
         if (destination
                 .find(
                         TableServiceGrpc.getDescribeTableMethod(),
@@ -65,8 +64,8 @@ final class LeaseTableCopy {
                 .isEmpty()) {
             destination.call(TableServiceGrpc.getCreateTableMethod(), table);
         }
-        Map<String, LeaseItem> stored = leases(destination);
-        Map<String, LeaseItem> wanted = leases(source);
+        Map<String, LeaseItem> stored = leases(items(destination, table));
+        Map<String, LeaseItem> wanted = leases(originals);
         wanted.values().removeIf(lease -> !lease.copy().has(lease.shard()));
         List<ItemWrite> writes = new ArrayList<>();
         wanted.forEach((key, lease) -> {
@@ -147,8 +146,28 @@ final class LeaseTableCopy {
     }
 
     /** Returns the leases of mirrored streams. A key names the stream only if the application reads several. */
-    private Map<String, LeaseItem> leases(ClusterCalls cluster) {
+    private Map<String, LeaseItem> leases(List<Attributes> items) {
         Map<String, LeaseItem> leases = new TreeMap<>();
+        for (Attributes item : items) {
+            Matcher key = KEY.matcher(
+                    item.getValuesOrDefault(table.getKeyAttribute(), ZERO).getS());
+            if (key.matches() && item.containsValues(CHECKPOINT)) {
+                copies.stream()
+                        .filter(copy -> key.group(1) == null || copy.name().equals(key.group(1)))
+                        .findFirst()
+                        .ifPresent(copy -> leases.put(
+                                key.group(),
+                                new LeaseItem(
+                                        copy,
+                                        ShardId.parse("shardId-" + key.group(2)).number(),
+                                        item)));
+            }
+        }
+        return leases;
+    }
+
+    static List<Attributes> items(ClusterCalls cluster, CreateTableRequest table) {
+        List<Attributes> items = new ArrayList<>();
         String after = "";
         do {
             ReadItemsResponse page = cluster.call(
@@ -158,24 +177,9 @@ final class LeaseTableCopy {
                             .setScan(ItemScan.getDefaultInstance())
                             .setExclusiveStartKey(after)
                             .build());
-            for (Attributes item : page.getItemsList()) {
-                Matcher key = KEY.matcher(
-                        item.getValuesOrDefault(table.getKeyAttribute(), ZERO).getS());
-                if (key.matches() && item.containsValues(CHECKPOINT)) {
-                    copies.stream()
-                            .filter(copy -> key.group(1) == null || copy.name().equals(key.group(1)))
-                            .findFirst()
-                            .ifPresent(copy -> leases.put(
-                                    key.group(),
-                                    new LeaseItem(
-                                            copy,
-                                            ShardId.parse("shardId-" + key.group(2))
-                                                    .number(),
-                                            item)));
-                }
-            }
+            items.addAll(page.getItemsList());
             after = page.getLastEvaluatedKey();
         } while (!after.isEmpty());
-        return leases;
+        return items;
     }
 }

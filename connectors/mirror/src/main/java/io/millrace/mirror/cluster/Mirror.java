@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -195,29 +194,35 @@ public final class Mirror {
         return step;
     }
 
+    /** Reads the positions of the consumers of some copies' sources. */
+    HeldPositions readPositions(List<StreamState> copies) {
+        return new HeldPositions(
+                new Positions(source, destination, settings.kclStreams(), copies),
+                context.time().monotonicNanos());
+    }
+
+    /** Stores positions that wait for no stream, and returns what has failed, by stream. */
+    Map<String, String> store(HeldPositions held, List<StreamState> copies, Consumer<String> notices) {
+        return held.positions().store(copies, groupConfigs, notices);
+    }
+
     /**
-     * Copies the schemas and the positions of consumers, and returns what has failed, by stream.
+     * Copies the schemas, and returns what has failed, as a problem of the first stream.
      *
      * @param thorough whether the texts of all schemas are compared, which finds an ID that both clusters have given out
      */
-    Map<String, String> synchronize(List<StreamState> copies, boolean thorough, Consumer<String> notices) {
-        if (copies.isEmpty()) {
+    Map<String, String> copySchemas(List<StreamState> copies, boolean thorough) {
+        if (copies.isEmpty() || !settings.schemas()) {
             return Map.of();
         }
-        Map<String, String> problems = new TreeMap<>(
-                new Positions(source, destination, settings.kclStreams(), copies).copy(groupConfigs, notices));
-        if (settings.schemas()) {
-            ClusterSource registry = new ClusterSource(source.calls());
-            List<String> subjects = thorough
-                    ? registry.subjects()
-                    : registry.subjectsThatDiffer(new ClusterSource(destination.calls()));
-            new SchemaCopy(registry, destination.calls())
-                    .copy(subjects).stream()
-                            .findFirst()
-                            .ifPresent(problem -> problems.putIfAbsent(
-                                    copies.get(0).name(), problem + " Resolve this, or add --skip-schemas."));
-        }
-        return problems;
+        ClusterSource registry = new ClusterSource(source.calls());
+        List<String> subjects =
+                thorough ? registry.subjects() : registry.subjectsThatDiffer(new ClusterSource(destination.calls()));
+        return new SchemaCopy(registry, destination.calls())
+                .copy(subjects).stream()
+                        .findFirst()
+                        .map(problem -> Map.of(copies.get(0).name(), problem + " Resolve this, or add --skip-schemas."))
+                        .orElse(Map.of());
     }
 
     /** A stream that is copied again after a rejoin keeps the key that it had in this cluster. */

@@ -1,6 +1,7 @@
 package io.millrace.mirror.cluster;
 
 import io.millrace.common.error.MillraceException;
+import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Parallel;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.ReportMirrorRequest;
@@ -13,12 +14,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Copies the streams of a mirror in rounds, and reports their lag. A stream that fails does not stop the others. One thread. */
 public final class MirrorRun {
     private static final Duration IDLE_PAUSE = Duration.ofMillis(500);
     private static final long SYNCHRONIZE_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** After this time, a transaction for which the positions wait is reported. It is the default timeout of Kafka's producers. */
+    private static final Duration MAX_HOLD = Duration.ofMinutes(1);
+
+    private static final String BEHIND_A_TRANSACTION =
+            "An open transaction keeps its later records from being copied, and the positions of all consumers wait for those."
+                    + " 'millrace transaction list' shows it at the source.";
 
     /**
      * The result of a round.
@@ -29,11 +39,18 @@ public final class MirrorRun {
      */
     public record Round(int streams, boolean caughtUp, boolean advanced, Map<String, String> problems) {}
 
-    private record Outcome(String stream, Optional<StreamCopy.Step> step, String problem) {}
+    /** @param lasting whether the problem stays until somebody acts */
+    private record Outcome(String stream, Optional<StreamCopy.Step> step, String problem, boolean lasting) {}
 
     private final Mirror mirror;
     private Map<String, String> problems = Map.of();
     private Map<String, String> positionProblems = Map.of();
+    private Map<String, String> schemaProblems = Map.of();
+    private @Nullable HeldPositions held;
+
+    /** The streams for which the held positions waited in the last round. */
+    private Set<String> awaited = Set.of();
+
     private Set<String> remarks = Set.of();
     private Set<String> followed = Set.of();
     private long synchronizedNanos;
@@ -64,11 +81,14 @@ public final class MirrorRun {
         }
     }
 
-    /** Copies until each stream has caught up or has a problem. */
+    /** Copies until each stream has caught up or has a problem, and then copies the positions. */
     public Round catchUp() {
         while (true) {
+            boolean wasHeld = held != null;
             Round round = round(true);
-            if (round.caughtUp()) {
+            if (held == null
+                    ? wasHeld || round.caughtUp()
+                    : round.problems().keySet().containsAll(awaited) && wasHeld) {
                 return round;
             }
             if (!round.advanced()) {
@@ -93,8 +113,19 @@ public final class MirrorRun {
                 .allMatch(outcome -> outcome.step()
                         .map(StreamCopy.Step::isCaughtUp)
                         .orElse(!outcome.problem().isEmpty()));
-        if (last ? caughtUp : mirror.context.time().monotonicNanos() - synchronizedNanos >= SYNCHRONIZE_NANOS) {
-            synchronize(steps);
+        // Once a source is demoted, the promotion stores the final positions, and nothing may overwrite them.
+        List<StreamState> copies = steps.stream()
+                .filter(step -> step.source().layout().getSuccessor().isEmpty())
+                .map(StreamCopy.Step::copy)
+                .toList();
+        boolean isDue = last
+                ? caughtUp && held == null
+                : mirror.context.time().monotonicNanos() - synchronizedNanos >= SYNCHRONIZE_NANOS;
+        if (held != null) {
+            release(held, outcomes, copies);
+        }
+        if (isDue) {
+            synchronize(copies);
         }
         Map<String, String> now = new TreeMap<>();
         for (Outcome outcome : outcomes) {
@@ -102,6 +133,9 @@ public final class MirrorRun {
             String problem = problem(outcome);
             if (!problem.isEmpty()) {
                 now.put(stream, problem);
+                if (last && awaited.contains(stream)) {
+                    var unused = report(outcome);
+                }
             }
             if (!followed.contains(stream) || !problem.equals(problems.getOrDefault(stream, ""))) {
                 notice("Stream " + stream + (problem.isEmpty() ? " follows its source." : " is stalled: " + problem));
@@ -125,8 +159,8 @@ public final class MirrorRun {
                     .forEach(names::add);
             return names;
         } catch (MillraceException e) {
-            known.forEach(stream ->
-                    report(new Outcome(stream, Optional.empty(), "The source cannot be read: " + e.getMessage())));
+            known.forEach(stream -> report(
+                    new Outcome(stream, Optional.empty(), "The source cannot be read: " + e.getMessage(), false)));
             throw e;
         }
     }
@@ -143,34 +177,71 @@ public final class MirrorRun {
                 throw new MirrorException("It is read-only until 'millrace mirror promote " + mirror.settings.name()
                         + "' has finished in the other cluster.");
             }
-            outcome = new Outcome(stream, mirror.step(original, copy), "");
+            outcome = new Outcome(stream, mirror.step(original, copy), "", false);
         } catch (MillraceException | MirrorException e) {
-            outcome = new Outcome(stream, Optional.empty(), String.valueOf(e.getMessage()));
+            boolean passing = e instanceof MillraceException failure && ClusterCalls.isTransient(failure);
+            outcome = new Outcome(stream, Optional.empty(), String.valueOf(e.getMessage()), !passing);
         }
         return Optional.of(report(outcome));
     }
 
-    private void synchronize(List<StreamCopy.Step> steps) {
-        // Once a source is demoted, the promotion stores the final positions, and nothing may overwrite them.
-        List<StreamState> copies = steps.stream()
-                .filter(step -> step.source().layout().getSuccessor().isEmpty())
-                .map(StreamCopy.Step::copy)
-                .toList();
-        Set<String> now = new TreeSet<>();
-        try {
-            positionProblems = mirror.synchronize(copies, false, now::add);
-        } catch (MillraceException e) {
-            positionProblems = copies.stream()
-                    .collect(Collectors.toMap(
-                            StreamState::name, any -> "Positions or schemas cannot be copied: " + e.getMessage()));
+    /** Copies the schemas, and reads the positions unless earlier ones still wait. */
+    private void synchronize(List<StreamState> copies) {
+        schemaProblems = attempt("Schemas", copies, () -> mirror.copySchemas(copies, false));
+        if (copies.isEmpty()) {
+            positionProblems = Map.of();
+        } else if (held == null) {
+            positionProblems = attempt("Positions", copies, () -> {
+                held = mirror.readPositions(copies);
+                return positionProblems;
+            });
         }
-        now.stream().filter(remark -> !remarks.contains(remark)).forEach(this::notice);
-        remarks = now;
         synchronizedNanos = mirror.context.time().monotonicNanos();
     }
 
+    /** Stores positions that were read before this round, if they wait for no stream. */
+    private void release(HeldPositions positions, List<Outcome> outcomes, List<StreamState> copies) {
+        // A stream that only an operator can continue must not stop all positions. Its status shows what it lacks.
+        awaited = outcomes.stream()
+                .filter(outcome -> !positions.positions().isEmpty()
+                        && outcome.step().map(positions::waitsFor).orElse(!outcome.lasting()))
+                .map(Outcome::stream)
+                .collect(Collectors.toSet());
+        if (awaited.isEmpty()) {
+            held = null;
+            Set<String> now = new TreeSet<>();
+            positionProblems = attempt("Positions", copies, () -> mirror.store(positions, copies, now::add));
+            now.stream().filter(remark -> !remarks.contains(remark)).forEach(this::notice);
+            remarks = now;
+        } else if (heldFor().compareTo(MAX_HOLD) >= 0) {
+            positionProblems = outcomes.stream()
+                    .filter(outcome -> awaited.contains(outcome.stream())
+                            && outcome.step()
+                                    .filter(StreamCopy.Step::isCaughtUp)
+                                    .isPresent())
+                    .collect(Collectors.toMap(Outcome::stream, any -> BEHIND_A_TRANSACTION));
+        }
+    }
+
+    private Duration heldFor() {
+        HeldPositions positions = held;
+        return Duration.ofNanos(positions == null ? 0 : mirror.context.time().monotonicNanos() - positions.readNanos());
+    }
+
+    private static Map<String, String> attempt(
+            String what, List<StreamState> copies, Supplier<Map<String, String>> copying) {
+        try {
+            return copying.get();
+        } catch (MillraceException e) {
+            return copies.stream()
+                    .collect(Collectors.toMap(StreamState::name, any -> what + " cannot be copied: " + e.getMessage()));
+        }
+    }
+
     private String problem(Outcome outcome) {
-        return outcome.problem().isEmpty() ? positionProblems.getOrDefault(outcome.stream(), "") : outcome.problem();
+        return outcome.problem().isEmpty()
+                ? positionProblems.getOrDefault(outcome.stream(), schemaProblems.getOrDefault(outcome.stream(), ""))
+                : outcome.problem();
     }
 
     /** Returns the outcome, which has a problem if the report has failed. */
@@ -180,15 +251,16 @@ public final class MirrorRun {
                 .setMirrorName(mirror.settings.name().value())
                 .setProblem(problem(outcome))
                 .setDelayedChange(mirror.delay.pendingChange(outcome.stream()));
+        long heldMillis = awaited.contains(outcome.stream()) ? heldFor().toMillis() : 0;
         outcome.step()
-                .ifPresent(step ->
-                        report.setLagMillis(Math.max(0, mirror.context.time().wallMillis() - step.completeMillis())));
+                .ifPresent(step -> report.setLagMillis(
+                        Math.max(heldMillis, mirror.context.time().wallMillis() - step.completeMillis())));
         try {
             mirror.destination.calls().call(MirrorStreamServiceGrpc.getReportMirrorMethod(), report.build());
             return outcome;
         } catch (MillraceException e) {
             return outcome.problem().isEmpty()
-                    ? new Outcome(outcome.stream(), outcome.step(), String.valueOf(e.getMessage()))
+                    ? new Outcome(outcome.stream(), outcome.step(), String.valueOf(e.getMessage()), false)
                     : outcome;
         }
     }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Moves the writer of a mirror's streams to this cluster without losing a record. The source is read-only before the copy
@@ -42,8 +42,9 @@ public final class PlannedPromotion {
         }
         // Whatever can fail is tried while the source still accepts records.
         streams.forEach(stream -> check(mirror.original(stream), mirror.destination.find(stream)));
-        List<StreamState> copies = copy(streams, "has caught up", StreamCopy.Step::isCaughtUp);
-        synchronize(copies, true, remark -> {});
+        List<StreamState> copies = copies(copy(streams, "has caught up", StreamCopy.Step::isCaughtUp));
+        require(() -> mirror.copySchemas(copies, true));
+        require(() -> tryPositions(streams, copies));
         for (StreamState copy : copies) {
             waits.demote(
                     mirror.source,
@@ -55,12 +56,13 @@ public final class PlannedPromotion {
                     .accept("Stream " + copy.name()
                             + " is read-only at the source. If this command fails, run it again.");
         }
-        copies = copy(
+        List<StreamState> complete = copies(copy(
                 streams,
                 "is complete, and its open transactions have ended",
-                step -> !step.source().layout().getSuccessor().isEmpty() && step.isEqual());
-        synchronize(copies, false, mirror.context.notices());
-        copies.forEach(copy -> mirror.destination.promote(copy.layout(), copy.ends(), 0));
+                step -> !step.source().layout().getSuccessor().isEmpty() && step.isEqual()));
+        require(() -> mirror.store(mirror.readPositions(complete), complete, mirror.context.notices()));
+        require(() -> mirror.copySchemas(complete, false));
+        complete.forEach(copy -> mirror.destination.promote(copy.layout(), copy.ends(), 0));
         streams.forEach(stream -> waits.untilReady(mirror.destination, stream));
         reportUncopied("They are not promoted, and stay writable at the source.");
         return streams;
@@ -80,7 +82,19 @@ public final class PlannedPromotion {
         }
     }
 
-    private List<StreamState> copy(List<String> streams, String goal, Predicate<StreamCopy.Step> done) {
+    /** A forced promotion may follow an interrupted run, so even these positions must not be ahead of an open transaction. */
+    private Map<String, String> tryPositions(List<String> streams, List<StreamState> copies) {
+        HeldPositions held = mirror.readPositions(copies);
+        List<StreamCopy.Step> steps =
+                held.positions().isEmpty() ? List.of() : copy(streams, "has caught up", StreamCopy.Step::isCaughtUp);
+        return steps.stream().anyMatch(held::waitsFor) ? Map.of() : mirror.store(held, copies(steps), remark -> {});
+    }
+
+    private static List<StreamState> copies(List<StreamCopy.Step> steps) {
+        return steps.stream().map(StreamCopy.Step::copy).toList();
+    }
+
+    private List<StreamCopy.Step> copy(List<String> streams, String goal, Predicate<StreamCopy.Step> done) {
         return Parallel.map(
                 streams,
                 mirror.context.streams(),
@@ -88,7 +102,7 @@ public final class PlannedPromotion {
                     Optional<StreamLayout> copy = mirror.destination.find(stream);
                     StreamLayout original = mirror.original(stream);
                     check(original, copy);
-                    return mirror.step(original, copy).filter(done).map(StreamCopy.Step::copy);
+                    return mirror.step(original, copy).filter(done);
                 }));
     }
 
@@ -102,9 +116,10 @@ public final class PlannedPromotion {
         }
     }
 
-    private void synchronize(List<StreamState> copies, boolean thorough, Consumer<String> notices) {
-        Map<String, String> problems = waits.until(
-                "the positions are copied", () -> Optional.of(mirror.synchronize(copies, thorough, notices)));
+    /** @param copying returns its problems, by stream */
+    private void require(Supplier<Map<String, String>> copying) {
+        Map<String, String> problems =
+                waits.until("the positions and schemas are copied", () -> Optional.of(copying.get()));
         if (!problems.isEmpty()) {
             throw new MirrorException(String.join(" ", new TreeSet<>(problems.values())));
         }

@@ -7,6 +7,7 @@ import io.millrace.common.function.Functions;
 import io.millrace.common.id.ShardId;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.ClusterGroupConfigs;
+import io.millrace.proto.api.v1.Attributes;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.CreateTableRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
@@ -17,7 +18,6 @@ import io.millrace.proto.api.v1.FetchOffsetsResponse;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.GroupSummary;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
-import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.KafkaOffset;
 import io.millrace.proto.api.v1.LeaseDescription;
@@ -40,83 +40,120 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Copies the positions of Kafka groups, consumer groups and KCL applications, as far as the copies have come. A group that runs
- * at the destination is left alone. An instance serves one pass, on one thread.
+ * The positions of Kafka groups, consumer groups and KCL applications, as the source had them at one time. They are stored later, when
+ * the copies have the records that precede them ({@link HeldPositions}). A group that runs at the destination is left alone. One thread.
  */
 final class Positions {
-    private static final int MAX_OFFSETS = 500;
     private static final LeasePosition END = LeasePosition.newBuilder()
             .setShardEnd(ShardEnd.getDefaultInstance())
             .build();
 
     private final ClusterCalls source;
     private final ClusterCalls destination;
-    private final Map<String, String> kclStreams;
-    private final Map<String, StreamState> copies = new TreeMap<>();
+    private final Map<String, StreamLayout> layouts = new TreeMap<>();
+    private final List<GroupSummary> originals;
+    private final List<Group> groups = new ArrayList<>();
+    private final List<String> remarks = new ArrayList<>();
 
+    /** @param store stores the group's positions in the copies of its streams */
+    private record Group(String name, List<String> streams, Consumer<List<StreamState>> store) {}
+
+    /** Reads the positions in the sources of some copies. A transient failure is thrown. */
     Positions(Site source, Site destination, Map<String, String> kclStreams, List<StreamState> copies) {
         this.source = source.calls();
         this.destination = destination.calls();
-        this.kclStreams = kclStreams;
-        copies.forEach(copy -> this.copies.put(copy.name(), copy));
+        copies.forEach(copy -> layouts.put(copy.name(), copy.layout()));
+        originals = groups(this.source);
+        for (GroupSummary group : originals) {
+            String name = group.getGroupName();
+            List<String> streams =
+                    kclStreams.containsKey(name) ? List.of(kclStreams.get(name)) : group.getStreamNamesList();
+            List<String> read = streams.stream().filter(layouts::containsKey).toList();
+            boolean kafka = !group.getKafkaProtocol().isEmpty();
+            if (streams.isEmpty() && !kafka) {
+                remarks.add("The checkpoints of KCL application " + name
+                        + " are not copied, because its stream is not known. Add --kcl-stream " + name + "=STREAM.");
+            }
+            if (!read.isEmpty()
+                    && (kafka || !(name.startsWith(Functions.GROUP_PREFIX) || name.startsWith(Deliveries.group(""))))) {
+                groups.add(new Group(name, read, read(group, read)));
+            }
+        }
+    }
+
+    boolean isEmpty() {
+        return groups.isEmpty();
+    }
+
+    /** A lasting failure is reported only when the positions are stored, because the group may then run at the destination. */
+    private Consumer<List<StreamState>> read(GroupSummary group, List<String> streams) {
+        String name = group.getGroupName();
+        try {
+            if (!group.getKafkaProtocol().isEmpty()) {
+                return readOffsets(name, group.getKafkaProtocol().equals("share"), streams);
+            }
+            Optional<CreateTableRequest> table = table(group);
+            if (table.isPresent()) {
+                List<Attributes> items = LeaseTableCopy.items(source, table.get());
+                return copies -> new LeaseTableCopy(destination, table.get(), copies).copy(items);
+            }
+            DescribeGroupResponse described = source.call(
+                    GroupServiceGrpc.getDescribeGroupMethod(),
+                    DescribeGroupRequest.newBuilder().setGroupName(name).build());
+            return copies -> storeCheckpoints(name, described, copies);
+        } catch (MillraceException e) {
+            if (ClusterCalls.isTransient(e)) {
+                throw e;
+            }
+            return copies -> {
+                throw e;
+            };
+        }
     }
 
     /** Returns why positions could not be copied, by stream. A transient failure is thrown. */
-    Map<String, String> copy(GroupConfigMirror configs, Consumer<String> notices) {
+    Map<String, String> store(List<StreamState> current, GroupConfigMirror configs, Consumer<String> notices) {
+        Map<String, StreamState> copies = current.stream()
+                .filter(copy -> layouts.containsKey(copy.name())
+                        && copy(copy.name()).getStreamUid() == copy.layout().getStreamUid())
+                .collect(Collectors.toMap(StreamState::name, copy -> copy));
+        if (copies.isEmpty()) {
+            return Map.of();
+        }
         List<GroupSummary> own = groups(destination);
-        List<GroupSummary> originals = groups(source);
         configs.copy(originals, own, copies.keySet(), notices);
         Set<String> running = own.stream()
                 .filter(group -> group.getWorkerCount() > 0 || group.getHeldLeaseCount() > 0)
                 .map(GroupSummary::getGroupName)
                 .collect(Collectors.toSet());
         Map<String, String> problems = new TreeMap<>();
-        for (GroupSummary group : originals) {
-            String name = group.getGroupName();
-            List<String> streams =
-                    kclStreams.containsKey(name) ? List.of(kclStreams.get(name)) : group.getStreamNamesList();
-            List<StreamState> read = streams.stream()
-                    .filter(copies::containsKey)
-                    .map(stream -> Objects.requireNonNull(copies.get(stream)))
+        for (Group group : groups) {
+            List<StreamState> read = group.streams().stream()
+                    .flatMap(stream -> Stream.ofNullable(copies.get(stream)))
                     .toList();
-            boolean kafka = !group.getKafkaProtocol().isEmpty();
-            if (streams.isEmpty() && !kafka) {
-                notices.accept("The checkpoints of KCL application " + name
-                        + " are not copied, because its stream is not known. Add --kcl-stream " + name + "=STREAM.");
-            }
-            if (read.isEmpty()
-                    || (!kafka && (name.startsWith(Functions.GROUP_PREFIX) || name.startsWith(Deliveries.group(""))))) {
+            if (read.isEmpty()) {
                 continue;
             }
-            if (running.contains(name)) {
-                notices.accept("The positions of group " + name + " are not copied while it runs in this cluster.");
+            if (running.contains(group.name())) {
+                remarks.add(
+                        "The positions of group " + group.name() + " are not copied while it runs in this cluster.");
                 continue;
             }
             try {
-                if (group.getKafkaProtocol().equals("share")) {
-                    ClusterGroupConfigs.store(destination, name, ClusterGroupConfigs.read(source, name));
-                    copyOffsets(name, true, read);
-                    notices.accept(
-                            "Share group " + name
-                                    + " is copied with its start offsets. After a promotion, it gets all later records, even those that it has acknowledged.");
-                } else if (kafka) {
-                    copyOffsets(name, false, read);
-                } else {
-                    table(group)
-                            .ifPresentOrElse(
-                                    table -> new LeaseTableCopy(source, destination, table, read).copy(),
-                                    () -> copyCheckpoints(name, read));
-                }
+                group.store().accept(read);
             } catch (MillraceException e) {
                 if (ClusterCalls.isTransient(e)) {
                     throw e;
                 }
                 read.forEach(copy -> problems.put(
-                        copy.name(), "The positions of group " + name + " cannot be copied: " + e.getMessage()));
+                        copy.name(),
+                        "The positions of group " + group.name() + " cannot be copied: " + e.getMessage()));
             }
         }
+        remarks.forEach(notices);
         return problems;
     }
 
@@ -152,21 +189,13 @@ final class Positions {
                 .map(TableDescription::getTable);
     }
 
-    private void copyOffsets(String group, boolean share, List<StreamState> read) {
-        Map<String, Map<Integer, Long>> ends =
-                read.stream().collect(Collectors.toMap(StreamState::name, StreamState::partitionEnds));
+    private Consumer<List<StreamState>> readOffsets(String group, boolean share, List<String> streams) {
         FetchOffsetsRequest fetch = FetchOffsetsRequest.newBuilder()
                 .setGroupName(group)
-                .addAllTopicNames(ends.keySet())
+                .addAllTopicNames(streams)
                 .setEpoch(-1)
                 .setShare(share)
                 .build();
-        Map<String, Long> stored = new HashMap<>();
-        destination
-                .call(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), fetch)
-                .getOffsetsList()
-                .forEach(offset -> stored.put(partition(offset), offset.getOffset()));
-        List<KafkaOffset> changes = new ArrayList<>();
         FetchOffsetsResponse original = source.call(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), fetch);
         if (original.getUnstableCount() > 0) {
             throw new MillraceException(
@@ -174,6 +203,26 @@ final class Positions {
                     "The leader of " + partition(original.getUnstable(0))
                             + " has not reported the progress of share group " + group + ".");
         }
+        return copies -> {
+            if (share) {
+                ClusterGroupConfigs.store(destination, group, ClusterGroupConfigs.read(source, group));
+                remarks.add(
+                        "Share group " + group
+                                + " is copied with its start offsets. After a promotion, it gets all later records, even those that it has acknowledged.");
+            }
+            storeOffsets(fetch, original, copies);
+        };
+    }
+
+    private void storeOffsets(FetchOffsetsRequest fetch, FetchOffsetsResponse original, List<StreamState> read) {
+        Map<String, Map<Integer, Long>> ends =
+                read.stream().collect(Collectors.toMap(StreamState::name, StreamState::partitionEnds));
+        Map<String, Long> stored = new HashMap<>();
+        destination
+                .call(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), fetch)
+                .getOffsetsList()
+                .forEach(offset -> stored.put(partition(offset), offset.getOffset()));
+        List<KafkaOffset> changes = new ArrayList<>();
         for (KafkaOffset offset : original.getOffsetsList()) {
             Long end = ends.getOrDefault(offset.getTopicName(), Map.of()).get(offset.getPartition());
             long present = stored.getOrDefault(partition(offset), -1L);
@@ -192,28 +241,16 @@ final class Positions {
                 .filter(this::isReplacedAtTheSource)
                 .collect(Collectors.toSet());
         changes.removeIf(offset -> replaced.contains(offset.getTopicName()));
-        for (int from = 0; from < changes.size(); from += MAX_OFFSETS) {
-            KafkaGroupResponse response = destination.call(
-                    KafkaGroupServiceGrpc.getCommitOffsetsMethod(),
-                    CommitOffsetsRequest.newBuilder()
-                            .setGroupName(group)
-                            .setGeneration(-1)
-                            .setShare(share)
-                            .addAllOffsets(changes.subList(from, Math.min(changes.size(), from + MAX_OFFSETS)))
-                            .build());
-            Optional<String> rejection = response.hasError()
-                    ? Optional.of(response.getError().getMessage())
-                    : response.getResultsList().stream()
-                            .filter(result -> !result.equals("NONE"))
-                            .findFirst();
-            if (rejection.isPresent()) {
-                throw new MillraceException(ErrorCode.RESOURCE_IN_USE, rejection.get());
-            }
-        }
+        destination.commit(CommitOffsetsRequest.newBuilder()
+                .setGroupName(fetch.getGroupName())
+                .setGeneration(-1)
+                .setShare(fetch.getShare())
+                .addAllOffsets(changes)
+                .build());
     }
 
     private StreamLayout copy(String stream) {
-        return Objects.requireNonNull(copies.get(stream)).layout();
+        return Objects.requireNonNull(layouts.get(stream));
     }
 
     /** Positions are read by name, so this is asked after they were read. The next step of the copy reports the problem. */
@@ -228,10 +265,7 @@ final class Positions {
         return offset.getTopicName() + "/" + offset.getPartition();
     }
 
-    private void copyCheckpoints(String name, List<StreamState> read) {
-        DescribeGroupResponse group = source.call(
-                GroupServiceGrpc.getDescribeGroupMethod(),
-                DescribeGroupRequest.newBuilder().setGroupName(name).build());
+    private void storeCheckpoints(String name, DescribeGroupResponse group, List<StreamState> read) {
         for (StreamState copy : read) {
             Map<Integer, LeaseDescription> leases = group.getLeasesList().stream()
                     .filter(lease -> lease.getStreamName().equals(copy.name()))

@@ -82,6 +82,14 @@ record StreamState(StreamLayout layout, Map<Integer, LayoutShard> shards, Map<In
                 .orElse(0);
     }
 
+    /** Returns whether this copy has reached the ends that its source had in an earlier state. */
+    boolean hasAllOf(StreamState source) {
+        return open().stream()
+                .filter(source::has)
+                .allMatch(shard -> !source.shard(shard).getClosed()
+                        && state(shard).getEndOffset() >= source.state(shard).getEndOffset());
+    }
+
     boolean hasReached(int shard, String sequenceNumber) {
         return SequenceNumber.parse(sequenceNumber).offset() < state(shard).getEndOffset();
     }

@@ -42,7 +42,7 @@ class PositionsTest {
 
     @Test
     void positionsAreCopiedForTheCopyThatWasRead() {
-        copyFrom("east/1");
+        copyFrom("east/1", COPY);
 
         assertThat(written).hasExactlyElementsOfTypes(CommitOffsetsRequest.class, ImportCheckpointsRequest.class);
         assertThat(((CommitOffsetsRequest) written.get(0)).getOffsets(0).getStreamUid())
@@ -51,12 +51,19 @@ class PositionsTest {
 
     @Test
     void thoseOfASourceThatWasCreatedAgainAreNot() {
-        copyFrom("east/2");
+        copyFrom("east/2", COPY);
 
         assertThat(written).isEmpty();
     }
 
-    private void copyFrom(String origin) {
+    @Test
+    void theyAreNotStoredInACopyThatWasReplacedWhileTheyWaited() {
+        copyFrom("east/1", COPY.toBuilder().setStreamUid(8).build());
+
+        assertThat(written).isEmpty();
+    }
+
+    private void copyFrom(String origin, StreamLayout later) {
         ClusterCalls source = cluster(request -> ofSource(request, origin));
         ClusterCalls destination = cluster(request -> {
             if (request instanceof CommitOffsetsRequest || request instanceof ImportCheckpointsRequest) {
@@ -66,8 +73,9 @@ class PositionsTest {
         });
         Positions positions = new Positions(
                 new Site(source), new Site(destination), Map.of(), List.of(new StreamState(COPY, Map.of(), Map.of())));
+        List<StreamState> copies = List.of(new StreamState(later, Map.of(), Map.of()));
 
-        assertThat(positions.copy(new GroupConfigMirror(source, destination), notice -> {}))
+        assertThat(positions.store(copies, new GroupConfigMirror(source, destination), notice -> {}))
                 .isEmpty();
     }
 
