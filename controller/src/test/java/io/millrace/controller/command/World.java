@@ -72,7 +72,7 @@ public final class World {
     }
 
     /** Goes on with an image, as a new leader does. */
-    World resume(MetadataImage stored) {
+    public World resume(MetadataImage stored) {
         image = stored;
         return this;
     }

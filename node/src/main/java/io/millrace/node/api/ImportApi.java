@@ -123,8 +123,9 @@ public final class ImportApi extends ImportServiceGrpc.ImportServiceImplBase {
         ShardView view = replica.shard(shard.uid())
                 .orElseThrow(() -> new MillraceException(
                         ErrorCode.UNAVAILABLE, shard.id() + " is being opened or deleted; try again."));
-        return ImportState.newBuilder()
-                .setShardNumber(view.number())
+        ImportState.Builder state = ImportState.newBuilder();
+        replica.transactions().kafkaProducersFrom(shard.uid()).ifPresent(state::setProducersFrom);
+        return state.setShardNumber(view.number())
 
                 // A mirror must not repeat a trim that only waits for a backup.
                 .setFirstOffset(Math.max(view.offsets().first(), view.deferredTrim()))

@@ -10,10 +10,12 @@ import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.KafkaSequences;
 import io.millrace.node.shard.MirrorState;
+import io.millrace.node.shard.ProducerMemory.ProducerBlock;
 import io.millrace.node.write.BatchWriter;
 import io.millrace.node.write.CheckedBatch;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.AppendBatchesResponse;
+import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.api.v1.PartitionAppend;
 import io.millrace.proto.api.v1.PartitionBatch;
 import io.millrace.proto.api.v1.PartitionError;
@@ -81,14 +83,28 @@ final class AppendRequest {
     }
 
     private static boolean continuesUnknownProducer(Attempt batch, Lookup lookup) {
-        ProducerId producer = KafkaSequences.producer(batch.sender().producerId());
         return batch.sequence() != 0
                 && lookup.found()
-                        .filter(partition -> !partition
-                                .replica()
-                                .transactions()
-                                .remembers(partition.openShard().orElseThrow().uid(), producer))
+                        .filter(partition -> lastBatch(partition, batch)
+                                .filter(last -> !isCopied(partition, last))
+                                .isEmpty())
                         .isPresent();
+    }
+
+    private static Optional<ProducerBlock> lastBatch(LedPartition partition, Attempt batch) {
+        ProducerId producer = KafkaSequences.producer(batch.sender().producerId());
+        return partition
+                .openShard()
+                .flatMap(shard -> partition.replica().transactions().kafkaProducer(shard.uid(), producer))
+                .map(memory -> memory.recent().get(memory.recent().size() - 1));
+    }
+
+    /** Returns whether a batch precedes the stream's last promotion, so that the other cluster may have later ones. */
+    private static boolean isCopied(LedPartition partition, ProducerBlock batch) {
+        Lineage lineage = partition.stream().mirror().getLineage();
+        int shard = partition.openShard().orElseThrow().id().number();
+        return partition.stream().isMirror()
+                || (lineage.getPromotions() > 0 && batch.baseOffset() < lineage.getPromotedAtOrDefault(shard, 0));
     }
 
     private static Optional<Attempt> attempt(PartitionBatch batch) {
@@ -122,7 +138,7 @@ final class AppendRequest {
                 CheckedBatch checked = checks.check(
                         partition,
                         ByteViews.of(message.getBatches(i).getData()),
-                        resumes[i] ? resumeBeforeMillis() : 0);
+                        resumes[i] ? resumeBeforeMillis(partition, attempt) : 0);
                 if (attempt.isPresent()
                         && mustRetry.contains(attempt.get().sender().producerId())) {
                     throw retryFromOldest("a partition of the request does not know this producer's earlier batches");
@@ -194,7 +210,7 @@ final class AppendRequest {
         }
         if (outcome instanceof AppendOutcome.OutOfOrder unexpected) {
             return failed(
-                    unexpected.lastArrivalMillis() < resumeBeforeMillis()
+                    unexpected.lastArrivalMillis() < resumeBeforeMillis(partition, attempt)
                             ? retryFromOldest(unexpected.message())
                             : PartitionException.of(ErrorCode.OUT_OF_ORDER_SEQUENCE, unexpected.message()));
         }
@@ -206,11 +222,16 @@ final class AppendRequest {
         return PartitionException.retry(cause + "; retry from the oldest unacknowledged batch");
     }
 
-    /** Producers may resume in a shard that does not know them, or knows them only from the backup that it was restored from. */
-    private long resumeBeforeMillis() {
+    /** Producers may resume in a shard that does not know them, or knows them only from a backup or from before a promotion. */
+    private long resumeBeforeMillis(LedPartition partition, Optional<Attempt> attempt) {
         ClusterInfo cluster = context.view().image().cluster();
+        long afterCopied = attempt.flatMap(batch -> lastBatch(partition, batch))
+                        .filter(last -> isCopied(partition, last))
+                        .map(ProducerBlock::arrivalMillis)
+                        .orElse(0L)
+                + 1;
         return cluster.allows(FeatureLevels.RESUMED_PRODUCERS)
-                ? Math.max(1, cluster.restore().startedMillis())
+                ? Math.max(afterCopied, cluster.restore().startedMillis())
                 : 0;
     }
 

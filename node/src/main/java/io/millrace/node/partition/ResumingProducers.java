@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * Decides when a Kafka producer may continue at a sequence that a shard does not expect, because the shard has forgotten it, the
- * topic was created again, or the cluster was restored.
+ * topic was created again or promoted, or the cluster was restored.
  *
  * <p>Such a batch looks like one that has overtaken a rejected or delayed batch, so its producer is first told to retry. A
  * producer retries from its oldest unacknowledged batch, and a connection keeps the order of requests. So if a connection goes

@@ -17,8 +17,11 @@ public interface ReplicaTransactions {
     /** Returns the transactions that are open in a shard, oldest first; none for an unknown shard. It never waits. */
     List<OpenTransaction> openIn(long shardUid);
 
-    /** Returns whether a shard remembers a Kafka producer. It never waits. */
-    boolean remembers(long shardUid, ProducerId producer);
+    /** Returns what a shard remembers of a Kafka producer. It never waits. */
+    Optional<ProducerMemory> kafkaProducer(long shardUid, ProducerId producer);
+
+    /** Returns the offset below which a shard disregards the batches of Kafka producers, or empty for an unknown shard. It never waits. */
+    Optional<Long> kafkaProducersFrom(long shardUid);
 
     /** Returns the producers that a shard remembers. It waits for the entry that is being applied. */
     Map<ProducerId, ProducerMemory> producers(long shardUid);

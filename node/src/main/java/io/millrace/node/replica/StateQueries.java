@@ -6,6 +6,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ProducerId;
 import io.millrace.node.queuestate.QueueStates;
 import io.millrace.node.queuestate.QueueView;
+import io.millrace.node.replica.read.PublishedShard;
 import io.millrace.node.replica.read.PublishedShards;
 import io.millrace.node.replica.state.GroupState;
 import io.millrace.node.shard.OpenTransaction;
@@ -76,11 +77,13 @@ final class StateQueries implements ReplicaQueues, ReplicaTransactions {
     }
 
     @Override
-    public boolean remembers(long shardUid, ProducerId producer) {
-        return published
-                .find(shardUid)
-                .filter(shard -> shard.remembers(producer))
-                .isPresent();
+    public Optional<ProducerMemory> kafkaProducer(long shardUid, ProducerId producer) {
+        return published.find(shardUid).flatMap(shard -> shard.kafkaProducer(producer));
+    }
+
+    @Override
+    public Optional<Long> kafkaProducersFrom(long shardUid) {
+        return published.find(shardUid).map(PublishedShard::kafkaProducersFrom);
     }
 
     @Override

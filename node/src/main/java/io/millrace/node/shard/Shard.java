@@ -424,12 +424,18 @@ public final class Shard {
     private AppendOutcome storeOnce(BlockOffer offer, long leaderMillis, long logIndex, Consumer<ProducerId> changed) {
         long arrival = arrival(leaderMillis);
         ProducerBlock block = new ProducerBlock(offer.sequence(), nextOffset, arrival, offer.count());
-        @Nullable ProducerId forgotten = producers().remember(offer.producer(), block, logIndex, offer.maxProducers());
-        changed.accept(offer.producer());
+        remember(offer.producer(), block, logIndex, offer.maxProducers(), changed);
+        return store(offer, leaderMillis);
+    }
+
+    /** Notes a producer's latest block, and forgets the oldest producer if there are too many. */
+    public void remember(
+            ProducerId producer, ProducerBlock block, long logIndex, int maxProducers, Consumer<ProducerId> changed) {
+        @Nullable ProducerId forgotten = producers().remember(producer, block, logIndex, maxProducers);
+        changed.accept(producer);
         if (forgotten != null) {
             changed.accept(forgotten);
         }
-        return store(offer, leaderMillis);
     }
 
     private AppendOutcome store(BlockOffer offer, long leaderMillis) {

@@ -7,6 +7,7 @@ import io.millrace.common.batch.RecordCursor;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.id.ProducerId;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.record.BatchBlocks;
@@ -18,6 +19,7 @@ import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
+import io.millrace.node.shard.KafkaSequences;
 import io.millrace.node.throttle.DiskGuard;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportBlocksResponse;
@@ -81,7 +83,10 @@ public final class ImportWriter {
             Append append = entry(request, shard.uid(), keys.forWriting(stream, shard.uid()));
             GroupCommand command = GroupCommand.newBuilder()
                     .setAppend(append)
-                    .setFeatureLevel(FeatureLevels.IMPORTS)
+                    .setFeatureLevel(
+                            append.getBlocksList().stream().anyMatch(block -> block.getProducerLow() != 0)
+                                    ? FeatureLevels.MIRRORED_PRODUCERS
+                                    : FeatureLevels.IMPORTS)
                     .build();
             long end = append.getImported().getToOffset();
             return replica.log()
@@ -151,6 +156,10 @@ public final class ImportWriter {
         long start = Math.max(request.getFromOffset(), request.getFirstOffset());
         long at = start;
         long expanded = 0;
+        long producersFrom =
+                request.hasProducersFrom() && context.view().image().cluster().allows(FeatureLevels.MIRRORED_PRODUCERS)
+                        ? offset(request.getProducersFrom())
+                        : Long.MAX_VALUE;
         for (ImportedBlock source : request.getBlocksList()) {
             if (offset(source.getBaseOffset()) < at) {
                 throw invalid("The block at offset " + source.getBaseOffset() + " begins before the next free offset, "
@@ -158,7 +167,7 @@ public final class ImportWriter {
             }
             BlockAppend.Builder block = entry.addBlocksBuilder().setShardUid(shardUid);
             byte[] bytes = source.getBlock().toByteArray();
-            BlockHeader header = check(bytes, source.getBaseOffset(), block);
+            BlockHeader header = check(bytes, source.getBaseOffset(), source.getBaseOffset() >= producersFrom, block);
             expanded += header.rawLength();
             if (expanded > MAX_EXPANDED_BYTES) {
                 throw invalid("The blocks of an import may have 256 MiB at most when they are uncompressed.");
@@ -178,7 +187,7 @@ public final class ImportWriter {
     }
 
     /** Validates a block, and removes the producer from its batch in place. Returns the header that it had. */
-    private static BlockHeader check(byte[] bytes, long baseOffset, BlockAppend.Builder entry) {
+    private static BlockHeader check(byte[] bytes, long baseOffset, boolean namesProducer, BlockAppend.Builder entry) {
         try {
             Block block = Block.read(bytes);
             BlockHeader header = block.header();
@@ -190,6 +199,18 @@ public final class ImportWriter {
                 return header;
             }
             RecordBatch batch = BatchBlocks.batchOf(ByteBuffer.wrap(bytes));
+            // An ID that is not random may also belong to a producer of this cluster, whose batches would pass for
+            // repeated ones.
+            if (namesProducer
+                    && !batch.isTransactional()
+                    && batch.producerId() >= RecordBatch.FIRST_RANDOM_PRODUCER_ID
+                    && batch.producerEpoch() >= 0
+                    && batch.baseSequence() >= 0) {
+                ProducerId producer = KafkaSequences.producer(batch.producerId());
+                entry.setProducerHigh(producer.high())
+                        .setProducerLow(producer.low())
+                        .setProducerSequence(KafkaSequences.sequence(batch.producerEpoch(), batch.baseSequence()));
+            }
             batch.clearProducer();
             RecordCursor records = batch.count() == batch.span()
                     ? ProducedBatches.validate(batch).records()

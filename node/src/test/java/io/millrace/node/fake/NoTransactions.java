@@ -23,8 +23,13 @@ public final class NoTransactions implements ReplicaTransactions {
     }
 
     @Override
-    public boolean remembers(long shardUid, ProducerId producer) {
-        return false;
+    public Optional<ProducerMemory> kafkaProducer(long shardUid, ProducerId producer) {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Long> kafkaProducersFrom(long shardUid) {
+        return Optional.empty();
     }
 
     @Override

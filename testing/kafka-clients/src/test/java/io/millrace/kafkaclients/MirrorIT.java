@@ -5,12 +5,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.MethodDescriptor;
 import io.millrace.client.ConsumerGroup;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StartPosition;
+import io.millrace.common.env.TimeSource;
+import io.millrace.common.metadata.MirrorName;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.ClusterGroupConfigs;
 import io.millrace.mirror.Imports;
+import io.millrace.mirror.cluster.Mirror;
+import io.millrace.mirror.cluster.MirrorRun;
+import io.millrace.proto.api.v1.ReportMirrorRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestSettings;
 import io.millrace.testkit.cluster.TestCluster;
@@ -20,13 +26,17 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -36,6 +46,13 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -57,6 +74,7 @@ class MirrorIT {
         Map<String, String> settings = TestSettings.withStableLeaders(Map.of("cleaner.interval", "200ms"));
         east = TestCluster.builder(directory.resolve("east"))
                 .unlimited()
+                .setting("retention.deleted-streams", "1h")
                 .settings(settings)
                 .start();
         west = TestCluster.builder(directory.resolve("west"))
@@ -92,15 +110,18 @@ class MirrorIT {
                     .all()
                     .get();
             producer.initTransactions();
-            for (Runnable end : List.<Runnable>of(producer::commitTransaction, producer::abortTransaction, () -> {})) {
+            Runnable write = () -> {
                 producer.beginTransaction();
                 // A batch has more records than one read returns.
                 for (int i = 0; i < 11_000; i++) {
                     producer.send(new ProducerRecord<>("topic", 0, 1000L + i, "k" + i, i == 9 ? null : "v"));
                 }
                 producer.flush();
-                end.run();
-            }
+            };
+            write.run();
+            producer.commitTransaction();
+            write.run();
+            producer.abortTransaction();
             source.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(3)))
                     .all()
                     .get();
@@ -117,6 +138,7 @@ class MirrorIT {
                                 .offset())
                         .isEqualTo(Math.min(offset, 22_000));
             }
+            write.run();
             CompletableFuture<String> promotion = CompletableFuture.supplyAsync(() -> toWest("promote", "topic"));
             Await.until(
                     "the source is demoted", LIMIT, () -> status(east).contains("topic"), () -> promotion.getNow(""));
@@ -143,6 +165,199 @@ class MirrorIT {
                 .doesNotContain("diverged");
         assertThat(toWest("run", "topic", "--once")).startsWith("0:");
         assertThat(TopicContents.read(west.bootstrap(), "topic")).hasSize(21_998);
+    }
+
+    @Test
+    void offsetsWaitForTheOutputsBehindAnOpenTransaction() throws Exception {
+        east.streams().create("held-in");
+        east.streams().create("held-out");
+        AtomicLong nanos = new AtomicLong();
+        Map<String, Long> lags = new HashMap<>();
+        MirrorRun run = new MirrorRun(mirror("held", nanos, lags));
+        try (var blocker = east.kafka()
+                        .producer(Map.of("transactional.id", "blocker", "transaction.timeout.ms", 600_000));
+                RawClient source = new RawClient(east.config(0).kafka().port());
+                Admin copy = west.kafka().admin(Map.of())) {
+            Callable<Collection<OffsetAndMetadata>> offsets = () -> copy.listConsumerGroupOffsets("processor")
+                    .partitionsToOffsetAndMetadata()
+                    .get()
+                    .values();
+            put(east, "held-in", "first");
+            source.send(Requests.commit("processor", "held-in", 0, 0, ""), 8);
+            assertThat(run.catchUp().problems()).isEmpty();
+            blocker.initTransactions();
+            blocker.beginTransaction();
+            blocker.send(new ProducerRecord<>("held-out", "open")).get();
+            put(east, "held-out", "output");
+            source.send(Requests.commit("processor", "held-in", 0, 1, ""), 8);
+
+            for (int round = 0; round < 3; round++) {
+                nanos.addAndGet(Duration.ofSeconds(20).toNanos());
+                assertThat(run.round(false).problems()).isEmpty();
+            }
+            assertThat(lags.get("held-out")).isGreaterThanOrEqualTo(40_000);
+            nanos.addAndGet(Duration.ofSeconds(20).toNanos());
+            assertThat(run.catchUp().problems()).containsOnlyKeys("held-out");
+            assertThat(status(west)).contains("An open transaction");
+            assertThat(offsets.call()).extracting(OffsetAndMetadata::offset).containsExactly(0L);
+
+            // A planned promotion that is interrupted must not leave the offset ahead either.
+            CompletableFuture<String> promotion = CompletableFuture.supplyAsync(() -> millrace(
+                    west,
+                    "mirror",
+                    "promote",
+                    "held",
+                    "--streams",
+                    "held-.*",
+                    "--from",
+                    east.endpoint(),
+                    "--timeout",
+                    "2m"));
+            Await.until(
+                    "the source is demoted",
+                    LIMIT,
+                    () -> status(east).contains("held-out"),
+                    () -> promotion.getNow(""));
+            assertThat(offsets.call()).extracting(OffsetAndMetadata::offset).containsExactly(0L);
+            blocker.abortTransaction();
+            assertThat(promotion.get()).startsWith("0:");
+            assertThat(offsets.call()).extracting(OffsetAndMetadata::offset).containsExactly(1L);
+        }
+    }
+
+    /** Returns a mirror of the streams with a prefix, whose durations the test controls, and which notes the lags that it reports. */
+    private Mirror mirror(String prefix, AtomicLong nanos, Map<String, Long> lags) {
+        ClusterCalls real = ClusterCalls.of(west.client());
+        ClusterCalls.Transport observed = new ClusterCalls.Transport() {
+            @Override
+            public <Q, A> A idempotent(MethodDescriptor<Q, A> method, Q request) {
+                if (request instanceof ReportMirrorRequest report) {
+                    lags.put(report.getStreamName(), report.getLagMillis());
+                }
+                return real.call(method, request);
+            }
+
+            @Override
+            public void pause(Duration time) {
+                real.pause(time);
+            }
+        };
+        TimeSource time = new TimeSource() {
+            @Override
+            public long wallMillis() {
+                return west.environment().time().wallMillis();
+            }
+
+            @Override
+            public long monotonicNanos() {
+                return nanos.get();
+            }
+        };
+        return new Mirror(
+                ClusterCalls.of(east.client()),
+                new ClusterCalls(observed),
+                new Mirror.Settings(
+                        new MirrorName(prefix),
+                        name -> name.startsWith(prefix),
+                        any -> false,
+                        "",
+                        Map.of(),
+                        false,
+                        Duration.ZERO),
+                new Mirror.Context(time, Runnable::run, Runnable::run, notice -> {}));
+    }
+
+    @Test
+    void aProducerThatOutlivesPromotionsStoresEachBatchOnce() {
+        east.streams().create("retried");
+        long id = producerId(east, null);
+        assertThat(produce(east, "retried", id, 0, 1)).containsExactly(0L, 1L);
+        assertThat(toWest("run", "retried", "--once")).startsWith("0:");
+        assertThat(toWest("promote", "retried")).startsWith("0:");
+
+        assertThat(produce(west, "retried", id, 1, 2)).containsExactly(1L, 2L);
+        assertThat(toEast("run", "retried", "--once")).startsWith("0:");
+        assertThat(produce(west, "retried", id, 3)).containsExactly(3L);
+        assertThat(millrace(east, "mirror", "promote", "retried", "--force", "--gap", "10"))
+                .startsWith("0:");
+
+        assertThat(produce(east, "retried", id, 2, 4)).containsExactly(2L, 13L);
+        assertThat(east.streams().texts("retried", ReaderOptions.polling())).containsExactly("0", "1", "2", "4");
+        assertThatThrownBy(() -> produce(east, "retried", id, 9)).hasMessageContaining("OUT_OF_ORDER");
+        assertThat(millrace(east, "get", "retried", "--offset", "-2", "-o", "raw"))
+                .containsPattern("\\b2\\R4\\R");
+
+        assertThat(toWest("rejoin", "retried")).startsWith("0:");
+        assertThat(millrace(west, "mirror", "promote", "retried", "--force", "--streams", "retried"))
+                .startsWith("0:");
+        assertThat(west.streams().texts("retried.diverged-2", ReaderOptions.polling()))
+                .containsExactly("3");
+    }
+
+    @Test
+    void aProducerIdThatBothClustersMayHaveGivenOutIsNotCopied() {
+        east.streams().create("namesakes");
+        assertThat(produce(east, "namesakes", 7000, 0)).containsExactly(0L);
+        assertThat(toWest("run", "namesakes", "--once")).startsWith("0:");
+        assertThat(toWest("promote", "namesakes")).startsWith("0:");
+
+        assertThat(produce(west, "namesakes", 7000, 0)).containsExactly(1L);
+    }
+
+    @Test
+    void aProducerBeginsAgainInTheCopyOfATopicThatHasGotAnotherName() {
+        east.streams().create("former");
+        long id = producerId(east, null);
+        assertThat(produce(east, "former", id, 0)).containsExactly(0L);
+        east.client().admin().deleteStream("former");
+        east.client().admin().awaitDeleted("former", LIMIT);
+        assertThat(millrace(east, "stream", "undelete", "former", "--as", "renamed"))
+                .startsWith("0:");
+        east.client().admin().awaitActive("renamed", LIMIT);
+        assertThat(toWest("run", "renamed", "--once")).startsWith("0:");
+        assertThat(toWest("promote", "renamed")).startsWith("0:");
+
+        assertThat(produce(west, "renamed", id, 0)).containsExactly(1L);
+    }
+
+    @Test
+    void theTransactionalProducersOfTwoClustersAreFarApart() {
+        assertThat(Math.abs(producerId(east, "first") - producerId(west, "first")))
+                .isGreaterThan(1L << 32);
+    }
+
+    private static long producerId(TestCluster cluster, @Nullable String transactionalId) {
+        try (RawClient client = new RawClient(cluster.config(0).kafka().port())) {
+            InitProducerIdResponseData response =
+                    client.call(Requests.initProducerId(transactionalId), 4, InitProducerIdResponseData.class);
+            assertThat(response.errorCode()).isZero();
+            return response.producerId();
+        }
+    }
+
+    /** Sends batches of one record, each again while the server asks for that, and returns their offsets. */
+    private static List<Long> produce(TestCluster cluster, String topic, long producerId, int... sequences) {
+        List<Long> offsets = new ArrayList<>();
+        try (RawClient client = new RawClient(cluster.config(0).kafka().port())) {
+            for (int sequence : sequences) {
+                Await.until("the batch is stored", () -> {
+                    MemoryRecords batch = MemoryRecords.withIdempotentRecords(
+                            Compression.NONE, producerId, (short) 0, sequence, Requests.record(1, "k", "" + sequence));
+                    var result = client.call(Requests.produce(topic, 0, batch), 9, ProduceResponseData.class)
+                            .responses()
+                            .iterator()
+                            .next()
+                            .partitionResponses()
+                            .get(0);
+                    Errors error = Errors.forCode(result.errorCode());
+                    if (error != Errors.NONE && !(error.exception() instanceof RetriableException)) {
+                        throw new AssertionError(error.name());
+                    }
+                    return error == Errors.NONE && offsets.add(result.baseOffset());
+                });
+            }
+        }
+        return offsets;
     }
 
     @Test

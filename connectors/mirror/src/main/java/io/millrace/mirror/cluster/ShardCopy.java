@@ -195,12 +195,16 @@ final class ShardCopy {
                 : (doubtMillis == 0 ? "" : DOUBT + doubtMillis + " ")
                         + SINCE
                         + (complete ? observedMillis : sinceMillis());
+        ImportBlocksRequest.Builder request = ImportBlocksRequest.newBuilder();
+        // Producers count their records by the topic's name.
+        if (original.hasProducersFrom() && copy.name().equals(source.name())) {
+            request.setProducersFrom(original.getProducersFrom());
+        }
         boolean stored = route.to()
                 .append(
                         copy.layout(),
                         number,
-                        ImportBlocksRequest.newBuilder()
-                                .setFromOffset(state.getEndOffset())
+                        request.setFromOffset(state.getEndOffset())
                                 .setFirstOffset(Math.min(first, page.start()))
                                 .addAllBlocks(page.blocks())
                                 .setToOffset(page.end())

@@ -146,6 +146,11 @@ public final class TransactionHandler {
                 .clearOffsetsPosition());
         if (!continues) {
             next.clearPreviousProducerId().clearPreviousEpoch();
+            // Other clusters have given out the IDs of earlier feature levels too.
+            if (next.getProducerId() < 2 * TransactionLimits.FIRST_PRODUCER_ID
+                    && image.cluster().allows(FeatureLevels.MIRRORED_PRODUCERS)) {
+                next.setProducerId(newProducerId()).setEpoch(0);
+            }
         }
         store(next);
     }
@@ -367,7 +372,7 @@ public final class TransactionHandler {
     }
 
     private long newProducerId() {
-        return TransactionLimits.FIRST_PRODUCER_ID + takeNumber();
+        return TransactionLimits.firstProducerId(image.cluster()) + takeNumber();
     }
 
     private long takeNumber() {

@@ -12,6 +12,9 @@ public final class RecordBatch {
     /** The bytes before the records. */
     public static final int HEADER_BYTES = 61;
 
+    /** Producer IDs from here on are random, so no two clusters give out the same one. */
+    public static final long FIRST_RANDOM_PRODUCER_ID = 1L << 62;
+
     /** The most bytes of a batch's records uncompressed. With a block's framing, they fit any reader's messages. */
     public static final int MAX_RECORDS_BYTES = 12 << 20;
 

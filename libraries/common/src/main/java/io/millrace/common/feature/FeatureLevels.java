@@ -284,6 +284,9 @@ public final class FeatureLevels {
     /** A mirror stream repeats the reshards of its source in the order of their shard numbers. */
     public static final int ORDERED_COPIES = 10;
 
+    /** A copy remembers the idempotent Kafka producers of its source, and transactional producer IDs differ between clusters. */
+    public static final int MIRRORED_PRODUCERS = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 

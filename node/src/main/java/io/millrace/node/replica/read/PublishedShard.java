@@ -3,6 +3,7 @@ package io.millrace.node.replica.read;
 import io.millrace.common.id.ProducerId;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.CleanState;
+import io.millrace.node.shard.ProducerMemory;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardLayout;
 import io.millrace.node.shard.ShardTransactions;
@@ -109,8 +110,12 @@ public final class PublishedShard {
         return view.sealed() ? Optional.of(shard) : Optional.empty();
     }
 
-    public boolean remembers(ProducerId producer) {
-        return shard.kafkaProducer(producer).isPresent();
+    public Optional<ProducerMemory> kafkaProducer(ProducerId producer) {
+        return shard.kafkaProducer(producer);
+    }
+
+    public long kafkaProducersFrom() {
+        return shard.kafkaProducersFrom().orElse(0);
     }
 
     /** The shard was dropped, or its replica has got another store: what a reader misses here is not lost. */

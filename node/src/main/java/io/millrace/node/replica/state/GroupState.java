@@ -139,7 +139,7 @@ public final class GroupState {
         return switch (command.getCommandCase()) {
             case APPEND ->
                 command.getAppend().hasImported()
-                        ? imported(command.getAppend(), changes)
+                        ? imported(command.getAppend(), logIndex, changes)
                         : append(command.getAppend(), command.getFeatureLevel(), logIndex, changes);
             case OPEN_SHARDS -> reshard(List.of(), command.getOpenShards().getShardsList(), changes);
             case RESHARD -> reshard(command.getReshard(), changes);
@@ -239,13 +239,13 @@ public final class GroupState {
         return outcome;
     }
 
-    private GroupResult imported(Append append, Changes changes) {
+    private GroupResult imported(Append append, long logIndex, Changes changes) {
         long uid = append.getImported().getShardUid();
         if (moves.isElsewhere(uid)) {
             return MOVING;
         }
         Shard shard = shards.get(uid);
-        return shard == null ? unknown(uid) : ImportEntry.apply(append, shard, removals, changes);
+        return shard == null ? unknown(uid) : ImportEntry.apply(append, logIndex, shard, removals, changes);
     }
 
     private GroupResult reshard(Reshard command, Changes changes) {

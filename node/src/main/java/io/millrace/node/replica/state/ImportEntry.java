@@ -2,7 +2,12 @@ package io.millrace.node.replica.state;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.id.ProducerId;
 import io.millrace.common.record.BlockHeader;
+import io.millrace.node.shard.KafkaSequences;
+import io.millrace.node.shard.ProducerMemory.ProducerBlock;
+import io.millrace.node.shard.ProducerRetention;
 import io.millrace.node.shard.Shard;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
@@ -12,10 +17,12 @@ import java.util.List;
 
 /** Applies the log entry of an import, as a whole or not at all. Apply thread. */
 final class ImportEntry {
+    private static final int MAX_PRODUCERS = ProducerRetention.maxPerShard(FeatureLevels.MIRRORED_PRODUCERS);
+
     private ImportEntry() {}
 
     /** The result is OUT_OF_ORDER_SEQUENCE if the shard does not end where the import begins. */
-    static GroupResult apply(Append entry, Shard shard, GroupRemovals removals, Changes changes) {
+    static GroupResult apply(Append entry, long logIndex, Shard shard, GroupRemovals removals, Changes changes) {
         Import imported = entry.getImported();
         String name = "Shard " + shard.spec().number();
         if (!shard.mirror().importsOnly()) {
@@ -47,7 +54,7 @@ final class ImportEntry {
                     name + " can skip to offset " + imported.getFirstOffset()
                             + " only after the running backup or move; try again.");
         }
-        store(entry, headers, shard, changes);
+        store(entry, logIndex, headers, shard, changes);
         return new GroupResult.Done();
     }
 
@@ -65,7 +72,7 @@ final class ImportEntry {
         return at <= imported.getToOffset();
     }
 
-    private static void store(Append entry, List<BlockHeader> headers, Shard shard, Changes changes) {
+    private static void store(Append entry, long logIndex, List<BlockHeader> headers, Shard shard, Changes changes) {
         Import imported = entry.getImported();
 
         for (int i = 0; i < headers.size(); i++) {
@@ -74,6 +81,15 @@ final class ImportEntry {
             long wanted = Math.min(place.getArrivalMillis(), entry.getArrivalMillis());
             skipTo(place.getBaseOffset(), wanted, shard, changes);
             long arrival = shard.appendImported(headers.get(i).span(), wanted);
+            ProducerId producer = new ProducerId(block.getProducerHigh(), block.getProducerLow());
+            if (KafkaSequences.isKafka(producer)) {
+                ProducerBlock stored = new ProducerBlock(
+                        block.getProducerSequence(),
+                        place.getBaseOffset(),
+                        arrival,
+                        headers.get(i).span());
+                shard.remember(producer, stored, logIndex, MAX_PRODUCERS, id -> changes.producer(shard, id));
+            }
             changes.block(shard, place.getBaseOffset(), new NewBlock.Source(block.getBlock(), i, arrival));
             long timestamp = block.hasMaxTimestampMillis() ? block.getMaxTimestampMillis() : arrival;
             shard.indexTime(headers.get(i), timestamp, span -> changes.timeSpan(shard, span));
