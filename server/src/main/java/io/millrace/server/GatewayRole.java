@@ -129,7 +129,7 @@ final class GatewayRole implements AutoCloseable {
                 gateway.followRegion(),
                 authenticator,
                 gateway.origins(),
-                GatewaySettings.Limits.DEFAULT);
+                GatewaySettings.Limits.DEFAULT.withIdleTimeout(gateway.idleTimeout()));
     }
 
     private static Optional<String> secret(CallerGuard guard, String id, String sessionToken) {

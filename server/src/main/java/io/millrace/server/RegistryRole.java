@@ -43,6 +43,7 @@ final class RegistryRole implements AutoCloseable {
             port = new RegistryPort(
                     address,
                     tls.flatMap(TlsFiles::keys),
+                    config.gateway().idleTimeout(),
                     endpoint.channel(),
                     guard.registryCallers(),
                     context.environment(),

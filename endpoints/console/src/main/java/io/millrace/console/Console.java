@@ -55,7 +55,7 @@ public final class Console implements AutoCloseable {
                     settings.address(),
                     settings.keys(),
                     site::answer,
-                    WebServer.Limits.DEFAULT);
+                    WebServer.Limits.DEFAULT.withIdleTimeout(settings.idleTimeout()));
             return new Console(web, samples, executor);
         } catch (IOException e) {
             samples.close();

@@ -1,6 +1,7 @@
 package io.millrace.console;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.X509ExtendedKeyManager;
 
@@ -15,6 +16,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
  * @param region in ARNs
  * @param accountId in ARNs
  * @param version of the software
+ * @param idleTimeout after which a connection without a request is closed
  */
 public record ConsoleSettings(
         InetSocketAddress address,
@@ -25,4 +27,5 @@ public record ConsoleSettings(
         String endpoint,
         String region,
         String accountId,
-        String version) {}
+        String version,
+        Duration idleTimeout) {}

@@ -88,5 +88,16 @@ public record GatewaySettings(
                 throw new IllegalArgumentException("max connections is " + maxConnections + "; it must be at least 1");
             }
         }
+
+        public Limits withIdleTimeout(Duration timeout) {
+            return new Limits(
+                    maxRequestBytes,
+                    maxBytesInFlight,
+                    maxConnections,
+                    requestTimeout,
+                    streamTimeout,
+                    timeout,
+                    closeTimeout);
+        }
     }
 }

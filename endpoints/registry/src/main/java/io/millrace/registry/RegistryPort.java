@@ -56,12 +56,14 @@ public final class RegistryPort implements AutoCloseable {
      * Opens the port.
      *
      * @param keys the certificate and its key; empty for plain HTTP
+     * @param idleTimeout how long a connection without a request stays open; values below five minutes are raised to that
      * @param services the public API, which trusts the caller that a call names and applies the policies
      * @throws IOException if the port cannot be opened
      */
     public RegistryPort(
             InetSocketAddress address,
             Optional<X509ExtendedKeyManager> keys,
+            Duration idleTimeout,
             Channel services,
             Authenticator authenticator,
             Environment environment,
@@ -75,7 +77,9 @@ public final class RegistryPort implements AutoCloseable {
                         "Requests to the schema registry's port, by operation and HTTP status.")
                 .labelNames("operation", "status")
                 .register(metrics);
-        web = WebServer.start("millrace-registry-http", address, keys, this::accept, LIMITS);
+        WebServer.Limits limits =
+                idleTimeout.compareTo(LIMITS.idleTimeout()) > 0 ? LIMITS.withIdleTimeout(idleTimeout) : LIMITS;
+        web = WebServer.start("millrace-registry-http", address, keys, this::accept, limits);
     }
 
     private static ThreadPoolExecutor pool(String name) {

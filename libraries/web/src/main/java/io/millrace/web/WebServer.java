@@ -81,6 +81,10 @@ public final class WebServer implements AutoCloseable {
 
         /** For some dozens of people who look at a site. */
         public static final Limits DEFAULT = new Limits(2 << 20, 256, Duration.ofMinutes(1), Duration.ofSeconds(40));
+
+        public Limits withIdleTimeout(Duration timeout) {
+            return new Limits(maxRequestBytes, maxConnections, timeout, requestTimeout);
+        }
     }
 
     /**

@@ -73,7 +73,14 @@ public record GatewayConfig(
                         + " `https://app.example.com` or `http://localhost:*`. `*` allows all origins. An empty list"
                         + " allows all origins with `authentication: required`, because a page then needs an access"
                         + " key, and none otherwise.")
-        List<String> allowedOrigins) {
+        List<String> allowedOrigins,
+
+        @Setting(
+                doc = "How long an HTTP connection stays open without a request, from 1s to 2h. Behind a load balancer,"
+                        + " make it longer than the balancer's idle timeout. It also applies to the console, and to the"
+                        + " schema registry if it exceeds 5m.",
+                fallback = "1m")
+        Duration idleTimeout) {
 
     public GatewayConfig {
         Check.between(0, 65_535, "port", port);
@@ -85,6 +92,7 @@ public record GatewayConfig(
         Check.that(accountId.matches("\\d{12}"), "account-id", "'" + accountId + "' is not twelve digits");
         Check.that(region.matches("[a-z0-9-]{1,64}"), "region", "'" + region + "' is not a region like us-east-1");
         Check.between(Duration.ofSeconds(1), Duration.ofMinutes(5), "subscription-life", subscriptionLife);
+        Check.between(Duration.ofSeconds(1), Duration.ofHours(2), "idle-timeout", idleTimeout);
         accessKeys.forEach(GatewayConfig::check);
         try {
             var unused = new AllowedOrigins(allowedOrigins);

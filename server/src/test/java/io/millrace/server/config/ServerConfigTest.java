@@ -52,7 +52,8 @@ class ServerConfigTest {
                         false,
                         false,
                         Duration.ofMinutes(5),
-                        List.of()));
+                        List.of(),
+                        Duration.ofMinutes(1)));
         assertThat(config.console()).isEqualTo(new ConsoleConfig(0, ""));
         assertThat(config.registry().isEnabled()).isFalse();
         assertThat(config.delivery())
@@ -137,6 +138,7 @@ class ServerConfigTest {
               strict: true
               subscription-life: 1m
               allowed-origins: [https://app.example.com]
+              idle-timeout: 75s
             registry:
               port: 17
             console:
