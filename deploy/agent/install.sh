@@ -8,6 +8,7 @@
 #   millrace-agent.service                               not started, not restarted
 #   DESTDIR   install under this directory instead, without making the user
 set -eu
+umask 022
 
 here=$(cd "$(dirname "$0")" && pwd)
 root=${DESTDIR:-}
@@ -31,6 +32,8 @@ for part in build reference; do
     install -d "$root/usr/share/doc/millrace-agent/$part"
     install -m 0644 "$here/docs/$part/"*.md "$root/usr/share/doc/millrace-agent/$part/"
 done
+# The service has a user of its own, and the archive may have been unpacked under a stricter mask.
+chmod -R u=rwX,go=rX "$root/usr/share/millrace-agent" "$root/usr/share/doc/millrace-agent"
 install -m 0644 "$here/LICENSE" "$here/NOTICE" "$here/THIRD-PARTY.txt" "$root/usr/share/doc/millrace-agent/"
 install -m 0644 "$here/systemd/millrace-agent.service" "$root/lib/systemd/system/millrace-agent.service"
 [ -e "$root/etc/millrace-agent/agent.json" ] || install -m 0640 "$here/etc/agent.json" "$root/etc/millrace-agent/agent.json"

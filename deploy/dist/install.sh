@@ -6,6 +6,7 @@
 #   millrace.service, millrace-backup.timer                           not started, not restarted
 #   DESTDIR   install under this directory instead, without making the user
 set -eu
+umask 022
 
 here=$(cd "$(dirname "$0")" && pwd)
 root=${DESTDIR:-}
@@ -25,6 +26,8 @@ install -m 0755 "$here/bin/millrace" "$root/usr/bin/millrace"
 # Earlier versions had all pages in this directory, where they would go out of date.
 rm -f "$root/usr/share/doc/millrace/"*.md
 cp -R "$here/docs/." "$root/usr/share/doc/millrace/"
+# The service has a user of its own, and the archive may have been unpacked under a stricter mask.
+chmod -R u=rwX,go=rX "$root/usr/share/millrace" "$root/usr/share/doc/millrace"
 install -m 0644 "$here/LICENSE" "$here/NOTICE" "$here/THIRD-PARTY.txt" "$root/usr/share/doc/millrace/"
 install -m 0644 "$here/systemd/"* "$root/lib/systemd/system/"
 [ -e "$root/etc/millrace/millrace.yaml" ] || install -m 0640 "$here/etc/millrace.yaml" "$root/etc/millrace/millrace.yaml"

@@ -64,6 +64,13 @@ case ${1:-} in
     *) # short commands: a quick start; the options are those of the server
         flags="$flags -XX:TieredStopAtLevel=1 -XX:-UsePerfData"
         options=
+        # Except for those about trust stores and proxies, without which a backup cannot reach its bucket.
+        set -f
+        for option in ${MILLRACE_JAVA_OPTS:-}; do
+            case $option in
+                -Djavax.net.* | -Djava.net.* | -Djava.security.* | -Djdk.tls.* | -Dhttp.* | -Dhttps.*) options="$options $option" ;;
+            esac
+        done
         ;;
 esac
 # The JVM refuses to start with two collectors.

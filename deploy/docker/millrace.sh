@@ -1,6 +1,23 @@
 #!/bin/sh
 # The command line inside of a container: docker exec NAME millrace cluster status
-# What the container says of the JVM is meant for the server.
+# What the container says of the JVM is meant for the server, except for trust stores and proxies, which a restore needs too.
+set -- @/opt/millrace/app/classes.options io.millrace.server.MillraceMain "$@"
+rest=" ${JDK_JAVA_OPTIONS:-}" option='' quote=''
 unset JDK_JAVA_OPTIONS
-exec java @/opt/millrace/app/jvm.options -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData \
-    @/opt/millrace/app/classes.options io.millrace.server.MillraceMain "$@"
+# Splits at white space outside quotes, as Java does. It reads from the end, so that the options keep their order.
+while [ -n "$rest" ]; do
+    character=${rest#"${rest%?}"}
+    rest=${rest%?}
+    case $quote$character in
+        \" | \') quote=$character ;;
+        \"\" | \'\') quote= ;;
+        [[:space:]])
+            case $option in
+                -Djavax.net.* | -Djava.net.* | -Djava.security.* | -Djdk.tls.* | -Dhttp.* | -Dhttps.*) set -- "$option" "$@" ;;
+            esac
+            option=
+            ;;
+        *) option=$character$option ;;
+    esac
+done
+exec java @/opt/millrace/app/jvm.options -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData "$@"

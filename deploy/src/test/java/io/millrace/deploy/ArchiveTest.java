@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,10 +139,17 @@ class ArchiveTest {
         Files.createDirectories(unpacked.resolve("lib"));
         Path root = directory.toRealPath().resolve("root");
         Files.createDirectories(root.resolve("usr/lib"));
+        // A hardened machine has this mask when it unpacks and when it installs.
         String installed = Command.run(
                 Map.of("DESTDIR", root.toString()),
-                List.of("sh", unpacked.resolve("install.sh").toString()));
+                List.of("sh", "-c", "umask 027 && chmod -R o= \"$0\" && sh \"$0/install.sh\"", unpacked.toString()));
         assertThat(installed).isEmpty();
+        try (Stream<Path> shared = Files.walk(root.resolve("usr/share"))) {
+            assertThat(shared)
+                    .allSatisfy(file -> assertThat(Files.getPosixFilePermissions(file))
+                            .as(file.toString())
+                            .contains(PosixFilePermission.OTHERS_READ));
+        }
         assertThat(root.resolve("usr/share/doc")).isDirectoryRecursivelyContaining("glob:**/" + THIRD_PARTY);
 
         if (archive == Archive.SERVER) {
@@ -158,9 +166,36 @@ class ArchiveTest {
                 """);
         assertThat(java.toFile().setExecutable(true)).isTrue();
         String called = Command.run(
-                Map.of("JAVA_HOME", directory.resolve("jdk").toString(), "MILLRACE_CLASS_ARCHIVE", "off"),
+                Map.of(
+                        "JAVA_HOME",
+                        directory.resolve("jdk").toString(),
+                        "MILLRACE_CLASS_ARCHIVE",
+                        "off",
+                        "MILLRACE_JAVA_OPTS",
+                        "-Xmx9g -Djavax.net.ssl.trustStore=/ca.p12"),
                 List.of(root.resolve("usr").resolve(archive.program).toString(), "status"));
         assertThat(called).contains("-cp " + root.resolve("usr/bin/../share")).endsWith(" status\n");
+        assertThat(called).contains(" -Djavax.net.ssl.trustStore=/ca.p12 ");
+        assertThat(called.contains("-Xmx9g")).as("has the service's heap").isEqualTo(archive == Archive.AGENT);
+    }
+
+    @Test
+    void theImagesCommandLineKeepsTheTrustStoreButNotTheHeap(@TempDir Path directory) throws IOException {
+        Path java = Files.writeString(directory.resolve("java"), "#!/bin/sh\nprintf '[%s]' \"$@\" $JDK_JAVA_OPTIONS\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+
+        String called = Command.run(
+                Map.of(
+                        "PATH",
+                        directory.toString(),
+                        "JDK_JAVA_OPTIONS",
+                        "-Djavax.net.ssl.trustStore=\"/my ca.p12\" -Xmx9g\n-Dhttp.nonProxyHosts='*.\"a'"),
+                List.of("/bin/sh", "docker/millrace.sh", "cluster", "restore"));
+
+        assertThat(called)
+                .contains("[-Djavax.net.ssl.trustStore=/my ca.p12][-Dhttp.nonProxyHosts=*.\"a][@")
+                .endsWith("MillraceMain][cluster][restore]")
+                .doesNotContain("-Xmx9g");
     }
 
     /** Who wants to install it waits for no tests. */
