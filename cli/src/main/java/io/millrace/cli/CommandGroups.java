@@ -24,7 +24,8 @@ final class CommandGroups {
             new Group(
                     "Control access and encryption",
                     List.of("access-key", "user", "policy", "acl", "quota", "encryption")),
-            new Group("Run a cluster", List.of("server", "config", "health", "cluster", "node", "tier", "limits")),
+            new Group(
+                    "Run a cluster", List.of("server", "config", "run", "health", "cluster", "node", "tier", "limits")),
             new Group("Plan capacity", List.of("plan", "bench")));
 
     private static final String OTHERS = "Other commands";

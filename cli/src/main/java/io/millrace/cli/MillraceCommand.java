@@ -14,22 +14,21 @@ import io.millrace.cli.demo.DemoCommand;
 import io.millrace.cli.live.BundleCommand;
 import io.millrace.cli.live.LogLevelCommand;
 import io.millrace.cli.live.ReloadCommand;
+import io.millrace.cli.run.LineParser;
+import io.millrace.cli.run.RunCommand;
 import io.millrace.cli.server.ConfigCommand;
 import io.millrace.cli.server.DevCommand;
 import io.millrace.cli.server.ServerCommand;
-import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.file.ClusterContext;
 import io.millrace.examples.ExampleCommand;
 import io.millrace.server.Version;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.OptionSpec;
 
 /** The root command, which registers all subcommands of {@code millrace}. */
 @Command(
@@ -83,33 +82,18 @@ public final class MillraceCommand {
                 .addSubcommand(new ReloadCommand(context));
     }
 
-    /** Runs a client command in this process, with another default endpoint. */
-    private static int runClient(CommandContext context, String endpoint, List<String> words) {
-        if (!ClientCommands.contains(words.get(0))) {
-            context.terminal()
-                    .err()
-                    .println("millrace: '" + words.get(0) + "' is not a client command; see 'millrace --help'");
-            return ExitCode.USAGE;
-        }
-        String[] args = words.toArray(String[]::new);
-        return commandLine(context.without(ClusterContext.VARIABLE), args)
-                .setDefaultValueProvider(argument -> argument instanceof OptionSpec option
-                                && option.longestName().equals("--endpoint")
-                        ? endpoint
-                        : null)
-                .execute(args);
-    }
-
     private static Map<String, Supplier<Object>> commands(CommandContext context, String... args) {
         Map<String, Supplier<Object>> commands = new TreeMap<>(ClientCommands.commands(context, args));
         commands.computeIfPresent(
                 "cluster", (name, cluster) -> () -> withServerCommands((CommandLine) cluster.get(), context, args));
         commands.computeIfPresent(
                 "tier", (name, tier) -> () -> ((CommandLine) tier.get()).addSubcommand(new TierCheckCommand(context)));
+        LineParser lines = new LineParser(MillraceCommand::commandLine);
         commands.put("agent", AgentCommand::new);
         commands.put("bench", BenchCommand::new);
         commands.put("demo", () -> new DemoCommand(context));
-        commands.put("dev", () -> new DevCommand((endpoint, words) -> runClient(context, endpoint, words)));
+        commands.put("dev", () -> new DevCommand(context.without(ClusterContext.VARIABLE), lines));
+        commands.put("run", () -> new RunCommand(context, lines));
         commands.put("example", ExampleCommand::new);
         commands.put("server", ServerCommand::new);
         commands.put("sql", SqlCommand::new);

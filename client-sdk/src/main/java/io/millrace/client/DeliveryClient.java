@@ -38,6 +38,17 @@ public interface DeliveryClient {
     DeliveryDescription describe(String name);
 
     /**
+     * Describes the remote system of a delivery. Its access key is given as {@code ***}.
+     *
+     * @param name the name of the delivery
+     * @return the settings, or empty if the delivery has no {@link RemoteDestination}
+     * @throws MillraceException with RESOURCE_NOT_FOUND if no delivery has that name
+     */
+    default Optional<RemoteDestination> describeRemote(String name) {
+        throw new MillraceException(ErrorCode.UNSUPPORTED, getClass().getName() + " does not implement describeRemote");
+    }
+
+    /**
      * Changes where and how a delivery writes. The change takes effect with the next object.
      *
      * @param name the name of the delivery

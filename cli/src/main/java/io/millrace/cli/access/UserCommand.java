@@ -5,6 +5,8 @@ import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.policy.PolicyType;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.DocumentFile;
+import io.millrace.cli.option.Differences;
+import io.millrace.cli.option.IfNotExists;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Json;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,16 +76,30 @@ public final class UserCommand {
                             names = "--trust-policy",
                             paramLabel = "FILE",
                             description = "For a role: who may assume it, in AWS IAM format, or - for standard input.")
-                    Optional<String> trustFile)
+                    Optional<String> trustFile,
+            @Mixin IfNotExists ifNotExists)
             throws IOException {
         Optional<String> trust = trustPolicy(trustFile, connection);
         return connection.run(cluster -> {
             String full = full(name);
-            if (find(cluster.access(), full).isPresent()) {
-                throw CommandFailure.refused(
-                        full + " already exists; use `millrace user attach` to add policies to it");
-            }
             IdentityDescription made = new IdentityDescription(full, orNone(policies), orNone(groups));
+            Optional<IdentityDescription> existing = find(cluster.access(), full);
+            if (existing.isPresent()) {
+                if (!ifNotExists.isWanted()) {
+                    throw CommandFailure.refused(
+                            full + " already exists; use `millrace user attach` to add policies to it");
+                }
+                Differences differences = ifNotExists
+                        .differences()
+                        .of("--policy", made, existing.get(), it -> new TreeSet<>(it.policies()))
+                        .of("--group", made, existing.get(), it -> new TreeSet<>(it.groups()));
+                trust.ifPresent(document -> differences.ofHidden(
+                        "--trust-policy",
+                        document.strip(),
+                        cluster.access().trustPolicies().getOrDefault(full, "").strip()));
+                differences.report(connection, full, "user");
+                return show(output, existing.get());
+            }
             trust.ifPresentOrElse(
                     document -> cluster.access().putRole(made, document),
                     () -> cluster.access().putIdentity(made));

@@ -4,6 +4,7 @@ import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.input.Start;
+import io.millrace.cli.option.IfNotExists;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.WaitOptions;
 import io.millrace.cli.terminal.CommandFailure;
@@ -211,14 +212,29 @@ public final class DeliveryCommand {
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
             @Mixin WaitOptions wait,
-            @Mixin Wanted wanted)
+            @Mixin Wanted wanted,
+            @Mixin IfNotExists ifNotExists)
             throws IOException {
         StartPosition from = wanted.start.from(
                 Instant.ofEpochMilli(connection.context().environment().time().wallMillis()));
         NewDelivery delivery = wanted.delivery(from, connection.terminal().in());
         return connection.run(cluster -> {
-            DeliveryDescription made = create(cluster, delivery, wanted.decoding.isGiven());
-            return settled(connection, output, wait, cluster, made);
+            IfNotExists.Outcome<DeliveryDescription> outcome = ifNotExists.create(
+                    () -> create(cluster, delivery, wanted.decoding.isGiven()),
+                    () -> cluster.deliveries().describe(delivery.name()));
+            DeliveryDescription made = outcome.resource();
+            if (outcome.existed()) {
+                DeliveryDifferences.of(
+                                ifNotExists.differences(),
+                                delivery,
+                                made,
+                                cluster.deliveries().describeRemote(made.name()))
+                        .report(connection, "Delivery '" + made.name() + "'", "delivery update");
+            }
+            // One that somebody has paused is no failure, but one that has failed still is.
+            return made.status() == Status.PAUSED
+                    ? output.print(json(made), () -> List.of(line(made)))
+                    : settled(connection, output, wait, cluster, made);
         });
     }
 

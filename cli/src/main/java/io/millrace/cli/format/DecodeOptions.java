@@ -1,5 +1,6 @@
 package io.millrace.cli.format;
 
+import io.millrace.cli.option.Differences;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.RecordDecoding;
 import java.io.IOException;
@@ -23,6 +24,14 @@ public final class DecodeOptions {
 
     public boolean isGiven() {
         return decode.isPresent() || registry.isGiven();
+    }
+
+    /** Compares the settings that the options ask for with those of a delivery or function that exists. */
+    public static void compare(Differences all, Optional<RecordDecoding> wanted, Optional<RecordDecoding> present) {
+        all.of("--decode", wanted.isPresent(), present.isPresent())
+                .ofHidden(
+                        "--registry", wanted.map(RecordDecoding::registryUrl), present.map(RecordDecoding::registryUrl))
+                .of("--registry-user", wanted.map(RecordDecoding::user), present.map(RecordDecoding::user));
     }
 
     /** Returns a function that applies the given options to the present settings. */

@@ -3,6 +3,7 @@ package io.millrace.cli.function;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.Start;
+import io.millrace.cli.option.IfNotExists;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.WaitOptions;
 import io.millrace.cli.terminal.CommandFailure;
@@ -91,7 +92,8 @@ public final class FunctionCommand {
             @Mixin WaitOptions wait,
             @Mixin Named named,
             @Mixin Source source,
-            @Mixin FunctionOptions options)
+            @Mixin FunctionOptions options,
+            @Mixin IfNotExists ifNotExists)
             throws IOException {
         FunctionSettings.Builder builder = source.settings(
                 Instant.ofEpochMilli(connection.context().environment().time().wallMillis()));
@@ -101,8 +103,20 @@ public final class FunctionCommand {
         }
         FunctionSettings settings =
                 options.change(connection.terminal().in()).apply(builder).build();
-        return connection.run(cluster ->
-                settled(connection, output, wait, cluster, cluster.functions().create(named.name, settings)));
+        return connection.run(cluster -> {
+            IfNotExists.Outcome<FunctionDescription> outcome = ifNotExists.create(
+                    () -> cluster.functions().create(named.name, settings),
+                    () -> cluster.functions().describe(named.name));
+            FunctionDescription function = outcome.resource();
+            if (function.status() == Status.DELETING) {
+                throw CommandFailure.refused("function " + named.name + " is being deleted; create it when it is gone");
+            }
+            if (outcome.existed()) {
+                FunctionDifferences.of(ifNotExists.differences(), settings, function.settings())
+                        .report(connection, "Function '" + named.name + "'", "function update");
+            }
+            return settled(connection, output, wait, cluster, function);
+        });
     }
 
     @Command(

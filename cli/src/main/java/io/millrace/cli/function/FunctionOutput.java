@@ -101,7 +101,7 @@ final class FunctionOutput {
         return duration.toSeconds() + "s";
     }
 
-    private static Optional<String> onFailure(FunctionSettings settings) {
+    static Optional<String> onFailure(FunctionSettings settings) {
         return settings.onFailure().map(it -> it.kind().name().toLowerCase(Locale.ROOT) + ":" + it.name());
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.cli.group;
 
 import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.option.IfNotExists;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.StreamArgument;
 import io.millrace.cli.terminal.Json;
@@ -24,11 +25,21 @@ public final class ConsumerCommand {
             name = "register",
             description = "Register a consumer.",
             footer = {"", "Examples:", "  millrace consumer register orders billing"})
-    int register(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin ConsumerArguments consumer)
+    int register(
+            @Mixin ConnectionOptions connection,
+            @Mixin OutputOption output,
+            @Mixin ConsumerArguments consumer,
+            @Mixin IfNotExists ifNotExists)
             throws IOException {
-        return connection.runOn(
-                consumer.stream(),
-                cluster -> show(output, cluster.admin().registerConsumer(consumer.stream(), consumer.name())));
+        return connection.runOn(consumer.stream(), cluster -> {
+            IfNotExists.Outcome<ConsumerDescription> outcome = ifNotExists.create(
+                    () -> cluster.admin().registerConsumer(consumer.stream(), consumer.name()),
+                    () -> cluster.admin().describeConsumer(consumer.stream(), consumer.name()));
+            if (outcome.existed()) {
+                ifNotExists.differences().report(connection, "Consumer '" + consumer.name() + "'", "consumer");
+            }
+            return show(output, outcome.resource());
+        });
     }
 
     @Command(

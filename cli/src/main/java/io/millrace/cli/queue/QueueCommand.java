@@ -5,6 +5,8 @@ import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.Confirmation;
 import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.input.Start;
+import io.millrace.cli.option.Differences;
+import io.millrace.cli.option.IfNotExists;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
@@ -22,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -77,7 +80,8 @@ public final class QueueCommand {
             @Mixin OutputOption output,
             @Mixin QueueArgument queue,
             @Mixin Kind kind,
-            @Mixin QueueOptions options)
+            @Mixin QueueOptions options,
+            @Mixin IfNotExists ifNotExists)
             throws IOException {
         if (kind.stream.isEmpty() && kind.start.isPresent()) {
             throw CommandFailure.usage("--from needs --stream");
@@ -96,15 +100,48 @@ public final class QueueCommand {
                 ? SqsDefaults.settings(queue.name(), kind.ordered, options)
                 : options.settings().withOrdered(kind.ordered);
         return connection.run(cluster -> {
-            QueueDescription created = kind.stream.isEmpty()
-                    ? cluster.queues().create(queue.name(), settings)
-                    : cluster.queues().createOverStream(queue.name(), kind.stream, start, settings);
+            IfNotExists.Outcome<QueueDescription> outcome = ifNotExists.create(
+                    () -> kind.stream.isEmpty()
+                            ? cluster.queues().create(queue.name(), settings)
+                            : cluster.queues().createOverStream(queue.name(), kind.stream, start, settings),
+                    () -> cluster.queues().describe(queue.name()));
+            QueueDescription created = outcome.resource();
+            if (outcome.existed()) {
+                compare(ifNotExists.differences(), kind, settings, created)
+                        .report(connection, "Queue '" + queue.name() + "'", "queue update");
+                return output.print(QueueViews.json(created), List::of);
+            }
             if (!kind.sqs && kind.stream.isEmpty()) {
                 SqsDefaults.differences(queue.name(), kind.ordered, options)
                         .forEach(connection.terminal().err()::println);
             }
             return output.print(QueueViews.json(created), () -> List.of("queue '" + queue.name() + "' is created"));
         });
+    }
+
+    private static Differences compare(Differences all, Kind kind, QueueSettings wanted, QueueDescription queue) {
+        QueueSettings present = queue.settings();
+        Function<QueueSettings, Object> sqsDefaults = it -> (it.ordered() ? "ordered" : "unordered")
+                + " with --max-receives " + it.maxReceiveCount().orElse(0);
+        return all.ignoring("--from")
+                .of("--stream", kind.stream, queue.stream().orElse(""))
+                .of("--sqs", wanted, present, sqsDefaults)
+                .of("--ordered", wanted.ordered(), present.ordered())
+                .of("--visibility-timeout", wanted.visibilityTimeout(), present.visibilityTimeout())
+                .of("--max-receives", wanted.maxReceiveCount(), present.maxReceiveCount())
+                .of(
+                        "--dead-letter-queue",
+                        wanted,
+                        present,
+                        it -> it.deadLetterQueue().orElse(""))
+                .of("--receive-wait", wanted.receiveWait(), present.receiveWait())
+                .of("--delay", wanted.delay(), present.delay())
+                .of("--retention", wanted.retention(), present.retention())
+                .of(
+                        "--content-deduplication",
+                        wanted,
+                        present,
+                        it -> it.contentBasedDeduplication().orElse(false));
     }
 
     @Command(

@@ -1,8 +1,11 @@
 package io.millrace.cli.server;
 
+import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.dev.DevCluster;
 import io.millrace.cli.dev.DevDirectory;
 import io.millrace.cli.dev.DevSettings;
+import io.millrace.cli.run.CommandFiles;
+import io.millrace.cli.run.LineParser;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.env.SystemEnvironment;
@@ -29,7 +32,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.ToIntBiFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -168,11 +170,13 @@ public final class DevCommand implements Callable<Integer> {
     @Mixin
     private final DevOptions options = new DevOptions();
 
-    private final ToIntBiFunction<String, List<String>> client;
+    private final CommandContext context;
+    private final LineParser parser;
 
-    /** @param client runs the words of a client command against an endpoint, and returns its exit code */
-    public DevCommand(ToIntBiFunction<String, List<String>> client) {
-        this.client = client;
+    /** @param context that of the commands of {@code --init} */
+    public DevCommand(CommandContext context, LineParser parser) {
+        this.context = context;
+        this.parser = parser;
     }
 
     /** Three servers begin at once, and Ratis warns of each timer that is late and of each leader that another one outran. */
@@ -206,7 +210,11 @@ public final class DevCommand implements Callable<Integer> {
         Map<String, String> overrides = overrides();
         overrides.putAll(options.settings(directory.path(), environment));
         overrides.putIfAbsent("gateway.follow-region", String.valueOf(mayFollowRegion(overrides)));
-        List<InitCommands.Line> commands = init == null ? List.of() : InitCommands.read(init);
+        List<CommandFiles.Line> commands = init == null ? List.of() : CommandFiles.read(init);
+        for (CommandFiles.Line command : commands) {
+            // A mistake is reported before anything starts.
+            var unused = parser.parse(command, context, "127.0.0.1:" + port);
+        }
         AtomicBoolean stopping = new AtomicBoolean();
         FatalHandler halting = new HaltingFatalHandler();
         DevCluster cluster = new DevCluster(
@@ -242,12 +250,12 @@ public final class DevCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void initialize(List<InitCommands.Line> commands, String endpoint, Path done) {
+    private void initialize(List<CommandFiles.Line> commands, String endpoint, Path done) {
         if (commands.isEmpty() || Files.exists(done)) {
             return;
         }
-        for (InitCommands.Line command : commands) {
-            if (client.applyAsInt(endpoint, command.words()) != ExitCode.OK) {
+        for (CommandFiles.Line command : commands) {
+            if (parser.parse(command, context, endpoint).execute() != ExitCode.OK) {
                 throw CommandFailure.refused("the command at " + command.place() + " failed");
             }
         }

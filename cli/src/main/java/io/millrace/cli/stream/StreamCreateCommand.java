@@ -4,19 +4,24 @@ import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.DurationConverter;
+import io.millrace.cli.option.IfNotExists;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.WaitOptions;
 import io.millrace.cli.option.Waiting;
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.topic.TopicSettings;
 import io.millrace.client.NewStream;
 import io.millrace.client.StreamDescription;
+import io.millrace.client.TopicDescription;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.StreamMode;
+import io.millrace.common.metadata.TopicConfigs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,6 +53,9 @@ final class StreamCreateCommand implements Callable<Integer> {
 
     @Mixin
     private final WaitOptions wait;
+
+    @Mixin
+    private final IfNotExists ifNotExists = new IfNotExists();
 
     @Parameters(paramLabel = "STREAM", description = "Name of the stream: 1 to 128 letters, digits, '_', '.' or '-'.")
     private String stream = "";
@@ -102,17 +110,61 @@ final class StreamCreateCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         NewStream wanted = wanted();
         return connection.run(cluster -> {
-            cluster.admin().createStream(wanted);
-            if (compact) {
+            Optional<StreamDescription> existing = ifNotExists.createOrFind(
+                    () -> cluster.admin().createStream(wanted),
+                    () -> cluster.admin().describeStream(stream));
+            if (compact && existing.isEmpty()) {
                 compact(cluster);
             }
+            boolean compacted = compact && (existing.isEmpty() || finishCompaction(cluster));
+            existing.ifPresent(present -> report(cluster, wanted, present, compacted));
             StreamDescription made = wait.isWanted()
                     ? wait.waiting(connection).until("creating '" + stream + "'", Waiting.active(cluster, stream))
                     : cluster.admin().describeStream(stream);
             return output.print(
                     StreamViews.json(made),
-                    () -> List.of(StreamViews.line(made) + (compact ? ", and is compacted" : "")));
+                    () -> List.of(StreamViews.line(made) + (compacted ? ", and is compacted" : "")));
         });
+    }
+
+    private void report(Cluster cluster, NewStream wanted, StreamDescription present, boolean compacted) {
+        // In on-demand mode, the number of shards follows the load.
+        boolean scalesItself = present.mode() == StreamMode.ON_DEMAND;
+        ifNotExists
+                .differences()
+                .of("--shards", wanted.shards(), scalesItself ? wanted.shards() : present.openShards())
+                .of("--mode", wanted.mode(), present.mode())
+                .of("--retention", wanted.retention(), present.retention())
+                .of("--max-record", wanted.maxRecordKib(), present.maxRecordKib())
+                .of("--compact", compact, compacted)
+                .ofEntries(
+                        "--tag", tags, tags.isEmpty() ? tags : cluster.admin().listTags(stream))
+                .report(connection, "Stream '" + stream + "'", "stream");
+    }
+
+    /**
+     * Completes a creation that was interrupted between its two requests. Compaction deletes records, so a stream that has ever
+     * had one is left alone.
+     *
+     * @return whether the stream is compacted
+     */
+    private boolean finishCompaction(Cluster cluster) {
+        var unused = wait.waiting(connection).until("creating '" + stream + "'", Waiting.active(cluster, stream));
+        TopicDescription topic = cluster.topics().describe(stream);
+        if (new TopicSettings(topic).isCompacted()) {
+            return true;
+        }
+        List<Integer> partitions = topic.partitions().stream()
+                .map(TopicDescription.Partition::number)
+                .toList();
+        if (topic.configs().containsKey(TopicConfigs.CLEANUP_POLICY)
+                || cluster.topics().offsets(stream, partitions).values().stream()
+                        .anyMatch(offsets -> offsets.end() > 0)) {
+            return false;
+        }
+        connection.remark("Turning compaction on, because stream '" + stream + "' has never had a record.");
+        compact(cluster);
+        return true;
     }
 
     private void compact(Cluster cluster) {

@@ -4,6 +4,7 @@ import io.millrace.cli.backup.RestoreStreamCommand;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.Confirmation;
+import io.millrace.cli.option.IfNotExists;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.WaitOptions;
 import io.millrace.cli.option.Waiting;
@@ -11,7 +12,6 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.PartitionOffsets;
 import io.millrace.client.ShardDescription;
 import io.millrace.client.TopicDescription;
-import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.TopicConfigs;
 import java.io.IOException;
@@ -65,22 +65,30 @@ public final class TopicCommand {
                             paramLabel = "NAME=VALUE",
                             description = CONFIG)
                     @Nullable Map<String, String> configs,
-            @Option(names = "--if-not-exists", description = "If the topic exists, leave it unchanged and succeed.")
-                    boolean ifNotExists)
+            @Mixin IfNotExists ifNotExists)
             throws IOException {
+        Map<String, String> wanted = Objects.requireNonNullElse(configs, Map.of());
         return connection.run(cluster -> {
-            try {
-                cluster.topics().create(name, partitions, Objects.requireNonNullElse(configs, Map.of()));
-            } catch (MillraceException e) {
-                if (!ifNotExists
-                        || e.code() != ErrorCode.RESOURCE_IN_USE
-                        || TopicSettings.ifAvailable(cluster, name).isEmpty()) {
-                    throw e;
-                }
-                connection.remark("Topic '" + name + "' already exists and was not changed.");
-            }
+            ifNotExists
+                    .createOrFind(
+                            () -> cluster.topics().create(name, partitions, wanted),
+                            () -> cluster.topics().describe(name))
+                    .ifPresent(present -> ifNotExists
+                            .differences()
+                            .of("--partitions", partitions, present.partitions().size())
+                            .ofEntries("--config", normalized(wanted), new TopicSettings(present).values())
+                            .report(connection, "Topic '" + name + "'", "topic"));
             return finish(cluster, connection, output, wait, "creating", name);
         });
+    }
+
+    /** Returns configs as the servers store them. Invalid ones cannot be those of a topic, and show as differences. */
+    private static Map<String, String> normalized(Map<String, String> configs) {
+        try {
+            return TopicConfigs.checked(configs);
+        } catch (MillraceException invalid) {
+            return configs;
+        }
     }
 
     @Command(
@@ -274,7 +282,11 @@ public final class TopicCommand {
                     int total)
             throws IOException {
         return connection.runOn(name, cluster -> {
-            cluster.topics().grow(name, total);
+            if (TopicSettings.ifAvailable(cluster, name)
+                    .filter(topic -> topic.isFixedAt(total))
+                    .isEmpty()) {
+                cluster.topics().grow(name, total);
+            }
             return finish(cluster, connection, output, wait, "adding partitions to", name);
         });
     }

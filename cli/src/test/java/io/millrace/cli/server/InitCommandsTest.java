@@ -3,6 +3,7 @@ package io.millrace.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.cli.run.CommandFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,8 +27,8 @@ class InitCommandsTest {
                 StandardCharsets.UTF_16);
         Files.writeString(directory.resolve("1.millrace"), "put a --data='{\"x\": 1}' \"é \\\"|\" ''");
         Files.writeString(directory.resolve("rows.csv"), "not a command");
-        assertThat(InitCommands.read(directory))
-                .extracting(InitCommands.Line::words)
+        assertThat(CommandFiles.read(directory))
+                .extracting(CommandFiles.Line::words)
                 .containsExactly(
                         List.of("put", "a", "--data={\"x\": 1}", "é \"|", ""),
                         List.of(
@@ -41,7 +42,7 @@ class InitCommandsTest {
     @ValueSource(strings = {"echo x | millrace put a", "put a 'open", "stream create $NAME"})
     void whatNeedsAShellIsRejectedWithItsLine(String line) throws IOException {
         Files.writeString(directory.resolve("a.millrace"), "\n" + line);
-        assertThatThrownBy(() -> InitCommands.read(directory)).hasMessageContaining("a.millrace:2 has a");
+        assertThatThrownBy(() -> CommandFiles.read(directory)).hasMessageContaining("a.millrace:2 has a");
     }
 
     @Test

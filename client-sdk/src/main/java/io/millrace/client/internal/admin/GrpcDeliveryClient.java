@@ -79,6 +79,13 @@ public final class GrpcDeliveryClient extends ServiceCalls<DeliveryServiceStub> 
     }
 
     @Override
+    public Optional<RemoteDestination> describeRemote(String name) {
+        Delivery present =
+                call(DescribeDeliveryRequest.newBuilder().setName(name).build(), DeliveryServiceStub::describeDelivery);
+        return RemoteMessages.of(present.getSpec().getHttp());
+    }
+
+    @Override
     public DeliveryDescription update(String name, UnaryOperator<ObjectDestination> change) {
         Delivery present =
                 call(DescribeDeliveryRequest.newBuilder().setName(name).build(), DeliveryServiceStub::describeDelivery);

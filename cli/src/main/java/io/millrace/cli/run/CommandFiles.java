@@ -1,4 +1,4 @@
-package io.millrace.cli.server;
+package io.millrace.cli.run;
 
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.file.TextFile;
@@ -11,26 +11,31 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** Reads the files of {@code millrace dev --init}. Their lines are split into words as a shell would, without expansions. */
-final class InitCommands {
+/** Reads the files of {@code run} and {@code dev --init}. Their lines are split into words as a shell would, without expansions. */
+public final class CommandFiles {
     private static final String SUFFIX = ".millrace";
 
     /** @param place the file and line, for messages */
-    record Line(String place, List<String> words) {}
+    public record Line(String place, List<String> words) {
 
-    private InitCommands() {}
+        CommandFailure mistake(String message) {
+            return CommandFailure.usage(place + ": " + message);
+        }
+    }
+
+    private CommandFiles() {}
 
     /** Returns the commands of a directory, in the order of the file names. */
-    static List<Line> read(Path directory) throws IOException {
+    public static List<Line> read(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            throw CommandFailure.usage("--init " + directory + " is not a directory");
+            throw CommandFailure.usage(directory + " is not a directory");
         }
         List<Path> files;
         try (Stream<Path> all = Files.list(directory)) {
-            files = all.filter(InitCommands::hasCommands).sorted().toList();
+            files = all.filter(CommandFiles::hasCommands).sorted().toList();
         }
         if (files.isEmpty()) {
-            throw CommandFailure.usage("--init " + directory + " has no file whose name ends in " + SUFFIX);
+            throw CommandFailure.usage(directory + " has no file whose name ends in " + SUFFIX);
         }
         List<Line> commands = new ArrayList<>();
         for (Path file : files) {

@@ -1,0 +1,80 @@
+package io.millrace.cli.option;
+
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The option that lets a creation be repeated. */
+public final class IfNotExists {
+
+    public static final String NAME = "--if-not-exists";
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // by picocli
+    private CommandSpec command;
+
+    @Option(
+            names = NAME,
+            description = "If it exists, leave it unchanged, warn about each given option that differs, and succeed.")
+    private boolean wanted;
+
+    /** A resource, and whether it was there before the command. */
+    public record Outcome<T>(T resource, boolean existed) {}
+
+    public boolean isWanted() {
+        return wanted;
+    }
+
+    /**
+     * Creates a resource, unless it exists and the option is given. It looks first, because a creation can exceed a quota or a
+     * rate limit before the server notices that the name is taken.
+     *
+     * @param describe fails with RESOURCE_NOT_FOUND if there is no such resource
+     * @return the resource that existed, or empty if it was created
+     */
+    public <T> Optional<T> createOrFind(Runnable create, Supplier<T> describe) {
+        Optional<T> existing = find(describe);
+        if (existing.isPresent()) {
+            return existing;
+        }
+        try {
+            create.run();
+            return Optional.empty();
+        } catch (MillraceException e) {
+            // Another caller may have been faster.
+            Optional<T> other = e.code() == ErrorCode.RESOURCE_IN_USE ? find(describe) : Optional.empty();
+            return Optional.of(other.orElseThrow(() -> e));
+        }
+    }
+
+    /** Like {@link #createOrFind}, for a creation that returns the resource. */
+    public <T> Outcome<T> create(Supplier<T> create, Supplier<T> describe) {
+        List<T> created = new ArrayList<>();
+        return createOrFind(() -> created.add(create.get()), describe)
+                .map(existing -> new Outcome<>(existing, true))
+                .orElseGet(() -> new Outcome<>(created.get(0), false));
+    }
+
+    private <T> Optional<T> find(Supplier<T> describe) {
+        try {
+            return wanted ? Optional.of(describe.get()) : Optional.empty();
+        } catch (MillraceException e) {
+            // A caller may be allowed to create what it cannot describe.
+            return switch (e.code()) {
+                case RESOURCE_NOT_FOUND, RESOURCE_IN_USE, ACCESS_DENIED -> Optional.empty();
+                default -> throw e;
+            };
+        }
+    }
+
+    /** Starts a comparison of the command's options with a resource that exists. */
+    public Differences differences() {
+        return new Differences(command);
+    }
+}
