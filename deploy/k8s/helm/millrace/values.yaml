@@ -20,7 +20,7 @@ resources:
 # Kubernetes does not allow changing these after the installation.
 storage:
   size: 200Gi
-  # Empty selects the default storage class.
+  # Empty selects the default storage class. New EKS clusters have none.
   className: ""
 
 zones:
@@ -29,6 +29,9 @@ zones:
   source: machine
   # On machines without zones, use kubernetes.io/hostname.
   label: topology.kubernetes.io/zone
+
+# The user and group ID of the servers and jobs. On OpenShift, set it to "platform", which leaves the choice to the platform.
+runAsUser: 10001
 
 nodeSelector: {}
 tolerations: []
@@ -118,7 +121,14 @@ tier:
   # How long records stay on the servers' volumes. Empty means 24h.
   localRetention: ""
 
-# A job sets these quotas (docs/operate/quotas.md) after each installation and upgrade. It removes none; use "millrace quota remove".
+# After each installation and upgrade, a job creates streams, users and other resources with "millrace run" (docs/operate/provisioning.md).
+provisioning:
+  # Contents by file name. Files whose names end in .millrace have commands, which can refer to the others as ./NAME.
+  files: {}
+  # Names of secrets, whose keys the commands can read as ./secrets/NAME/KEY.
+  secrets: []
+
+# The same job sets these quotas (docs/operate/quotas.md). It removes none; use "millrace quota remove".
 quotas:
   # The limits are write, read, connections, streams and groups, for example {write: 50MiB/s, connections: 200}.
   default: {}
@@ -147,7 +157,7 @@ extraVolumes: []
 extraVolumeMounts: []
 
 serviceAccount:
-  # For example, the IAM role that deliveries and backups use.
+  # For example, the IAM role of the servers. Backups use it too, unless backup.serviceAccount.enabled is true.
   annotations: {}
 
 monitoring:
@@ -178,6 +188,11 @@ backup:
   maxAge: ""
   # A job that runs for longer is stopped, because no other one starts until then.
   deadlineSeconds: 82800
+  # Runs backups with the service account millrace-backup, so that the servers need no access to them.
+  serviceAccount:
+    enabled: false
+    # For example, an IAM role.
+    annotations: {}
 
 # Fills the new volumes from a backup during helm install.
 restore:

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the chart in the cluster of cluster.sh, which sets WORK. .ci/kubelet builds the images and sets IMAGE.
-#   scenario.sh [STEP...]    The default is all steps but mirror. Later steps use what earlier ones have created.
+#   scenario.sh [STEP...]    The default is all steps but mirror and provision. Later steps use what earlier ones have created.
 set -eEuo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../../.."
 
@@ -103,6 +103,112 @@ EOF
     expect "the quotas of reports" "$(millrace quota list | grep -c reports)" 1
     expect "the tier's marker" "$(find "$WORK/tier" -type f -printf found -quit)" found
     kube exec millrace-0 -c millrace -- sh -c '[ -r /etc/vault/token ]'
+    uninstall
+    namespace=millrace
+}
+
+# Prints the IDs and settings of what step_provision creates.
+resources() {
+    local command
+    for command in "stream list" "queue list" "user list" "acl list" "quota list" "delivery describe archive"; do
+        # shellcheck disable=SC2086
+        millrace $command -o json | grep -v oldestAge
+    done
+}
+
+# Waits until the pod of the chart's job has logged a text, and prints its name.
+await_provisioning() {
+    local end=$((SECONDS + 600)) pod
+    while [ $SECONDS -lt $end ]; do
+        for pod in $(kube get pods -l job-name=millrace-provisioning --field-selector status.phase=Running -o name); do
+            ! grep -q "$1" <<<"$(kube logs "$pod" 2>/dev/null)" || { echo "$pod" && return; }
+        done
+        sleep 1
+    done
+    false
+}
+
+# One installation without --wait gives a secured cluster with its resources. The pods have an ID such as OpenShift assigns.
+step_provision() {
+    local password=secret-$RANDOM$RANDOM before helm pod i
+    local upgrade=(helm upgrade millrace "$CHART" -n provisioned --timeout 15m --reuse-values --hide-notes)
+    create_namespace provisioned
+    create_claim delivered
+    chown 1000680000 "$WORK/delivered"
+    kube create secret generic shop --from-literal="password=$password"
+    cat >"$WORK/values.yaml" <<'EOF'
+runAsUser: 1000680000
+settings: {delivery.places: /mnt/delivered}
+extraVolumes: [{name: delivered, persistentVolumeClaim: {claimName: delivered}}]
+extraVolumeMounts: [{name: delivered, mountPath: /mnt/delivered}]
+quotas: {users: {shop: {write: 5MiB/s}}}
+provisioning:
+  secrets: [shop]
+  files:
+    shop.millrace: |
+      topic create orders --partitions 3
+      user create shop
+      user password set shop ./secrets/shop/password
+      acl create --principal shop --operation Read,Write --topic orders
+      queue create billing --stream orders --from oldest
+      delivery create archive --stream orders --bucket archive --from oldest --freshness 1s
+EOF
+    local install=(helm install millrace "$CHART" -n "$namespace" --timeout 15m "${SMALL[@]}" -f "$WORK/values.yaml" --hide-notes)
+    kubectl annotate storageclass local storageclass.kubernetes.io/is-default-class-
+    expect "the message without a default storage class" \
+        "$("${install[@]}" 2>&1 | grep -o 'set storage.className.*')" "set storage.className to one of: local"
+    kubectl annotate storageclass local storageclass.kubernetes.io/is-default-class=true
+    "${install[@]}"
+
+    echo "-- a client uses the resources (after $SECONDS s)"
+    kube create -f - <<EOF
+apiVersion: v1
+kind: Pod
+metadata: {name: client, labels: {millrace.io/client: "true"}}
+spec:
+  restartPolicy: Never
+  securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+  containers:
+    - name: client
+      image: $IMAGE:tools
+      command: [java, -Xmx256m, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -cp, "/load:/opt/millrace/app/*:/opt/millrace/lib/*",
+        io.millrace.deploy.ProvisionedClient, "millrace.$namespace.svc:9092", /tls/ca.crt, shop, orders]
+      env: [{name: PASSWORD, valueFrom: {secretKeyRef: {name: shop, key: password}}}]
+      securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+      volumeMounts: [{name: tls, mountPath: /tls}]
+  volumes: [{name: tls, secret: {secretName: millrace-tls, items: [{key: ca.crt, path: ca.crt}]}}]
+EOF
+    kube wait --for='jsonpath={.status.containerStatuses[0].state.terminated}' pod/client --timeout=5m
+    expect "the client's record" "$(kube logs client | grep '^client:')" 'client: read {"id": 7}'
+    expect "the queue's message" "$(millrace queue receive billing --delete | grep -o '{.*}')" '{"id": 7}'
+    local end=$((SECONDS + 120))
+    until grep -rqF '{"id": 7}' "$WORK/delivered/archive"; do
+        [ $SECONDS -lt $end ]
+        sleep 2
+    done
+
+    echo "-- a second run changes nothing (after $SECONDS s)"
+    before=$(resources)
+    "${upgrade[@]}"
+    expect "the resources" "$(resources)" "$before"
+
+    echo "-- a mistake fails the release before any change (after $SECONDS s)"
+    printf 'topic create first\nuser password set shop %s\n' "$password" >"$WORK/more"
+    "${upgrade[@]}" --set-file "provisioning.files.more\.millrace=$WORK/more" >"$WORK/logs/mistake.log" 2>&1 && false
+    expect "the mistakes that Helm shows" "$(grep -o 'more.millrace:[0-9]*' "$WORK/logs/mistake.log")" more.millrace:2
+    expect "the resources" "$(resources)" "$before"
+
+    echo "-- an interrupted run completes (after $SECONDS s)"
+    for i in {1..30}; do echo "queue create more-$i --sqs"; done >"$WORK/more"
+    "${upgrade[@]}" --set-file "provisioning.files.more\.millrace=$WORK/more" &
+    helm=$!
+    pod=$(await_provisioning 'more.millrace:2:')
+    kube logs --follow "$pod" >"$WORK/logs/interrupted.log" &
+    kube delete "$pod" --grace-period=1
+    wait $! $helm
+    expect "the end of the interrupted run" "$(grep -o 'more.millrace:1:\|^Ran .*' "$WORK/logs/interrupted.log")" more.millrace:1:
+    expect "the new queues" "$(millrace queue list | grep -c '^more-')" 30
+    expect "logs with the password" "$(grep -rl "$password" "$WORK/logs" "$WORK"/machine-*/log)" ""
     uninstall
     namespace=millrace
 }

@@ -55,16 +55,19 @@ millrace.{{ .Release.Namespace }}.svc.{{ include "millrace.clusterDomain" . }}
 {{- if contains "://" . }}{{ . }}{{ else }}{{ printf "/mnt/backups/%s" . | clean }}{{ end }}
 {{- end }}
 
-{{/* The fields that the servers and all jobs have in common. */}}
+{{/* The fields that the servers and all jobs have in common. The argument has "Values", and may name an "account". */}}
 {{- define "millrace.pod" -}}
-serviceAccountName: millrace
+serviceAccountName: {{ .account | default "millrace" }}
 automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
   runAsNonRoot: true
-  runAsUser: 10001
-  runAsGroup: 10001
-  fsGroup: 10001
+  {{- $user := include "millrace.text" (.Values.runAsUser | default 10001) }}
+  {{- if ne $user "platform" }}
+  runAsUser: {{ $user }}
+  runAsGroup: {{ $user }}
+  fsGroup: {{ $user }}
+  {{- end }}
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile:
     type: RuntimeDefault

@@ -1,4 +1,18 @@
 {{- if .Values.backup.schedule }}
+{{- $account := "millrace" }}
+{{- if (.Values.backup.serviceAccount).enabled }}
+{{- $account = "millrace-backup" }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $account }}
+  {{- include "millrace.metadata" . | nindent 2 }}
+  {{- with .Values.backup.serviceAccount.annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
+automountServiceAccountToken: false
+---
+{{- end }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -28,7 +42,7 @@ spec:
           annotations: {{ toJson . }}
           {{- end }}
         spec:
-          {{- include "millrace.pod" . | nindent 10 }}
+          {{- include "millrace.pod" (dict "Values" .Values "account" $account) | nindent 10 }}
           restartPolicy: Never
           containers:
             - name: backup

@@ -56,6 +56,9 @@
 {{- if and $v.backup.withTier (not (or ($v.tier).place ($v.tier).existingClaim (hasKey $v.settings "tier.place"))) }}
 {{-   fail "backup.withTier has no effect without tier.place or tier.existingClaim" }}
 {{- end }}
+{{- if and ($v.backup.serviceAccount).annotations (not $v.backup.serviceAccount.enabled) }}
+{{-   fail "backup.serviceAccount.annotations has no effect without backup.serviceAccount.enabled=true" }}
+{{- end }}
 {{- range $key, $_ := $v.podLabels }}
 {{- if has $key (list "app.kubernetes.io/name" "app.kubernetes.io/component" "millrace.io/client") }}
 {{-   fail (printf "podLabels: the chart controls '%s'; remove it" $key) }}
@@ -65,7 +68,7 @@
 {{- $section := splitList "." $key | first }}
 {{- $options := get $v $section }}
 {{- if not $place }}
-{{- if or $options.existingClaim $options.envSecret $options.nodeMap $options.acceptMissingRecords $options.keep $options.incremental $options.withTier }}
+{{- if or $options.existingClaim $options.envSecret $options.nodeMap $options.acceptMissingRecords $options.keep $options.incremental $options.withTier ($options.serviceAccount).enabled }}
 {{- fail (printf "the values in '%s' have no effect without %s" $section $key) }}
 {{- end }}
 {{- else if eq (contains "://" $place) (not (empty $options.existingClaim)) }}
@@ -84,6 +87,24 @@
 {{- end }}
 {{- if and $live (ne . (dig "metadata" "annotations" "millrace.io/restored-from" "" $live)) }}
 {{- fail "restore.from works only with helm install; install a new release in another namespace" }}
+{{- end }}
+{{- end }}
+{{- /* The claims would wait forever. With zones.source=pod, the installer may lack the permission to look. */}}
+{{- if and (not $live) (not $v.storage.className) (eq $v.zones.source "machine") }}
+{{- $classes := list }}
+{{- $binds := lookup "v1" "PersistentVolumeClaim" .Release.Namespace "data-millrace-0" }}
+{{- range (lookup "storage.k8s.io/v1" "StorageClass" "" "").items }}
+{{- $classes = append $classes .metadata.name }}
+{{- $marks := .metadata.annotations | default dict }}
+{{- $binds = or $binds (has "true" (values (pick $marks "storageclass.kubernetes.io/is-default-class" "storageclass.beta.kubernetes.io/is-default-class"))) }}
+{{- end }}
+{{- if and $classes (not $binds) }}
+{{- range (lookup "v1" "PersistentVolume" "" "").items }}
+{{- $binds = or $binds (and (not .spec.storageClassName) (eq (dig "status" "phase" "" .) "Available")) }}
+{{- end }}
+{{- if not $binds }}
+{{- fail (printf "this Kubernetes cluster has no default storage class; set storage.className to one of: %s" (join ", " $classes)) }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- if $live }}

@@ -7,10 +7,12 @@ import io.millrace.server.config.ServerConfig;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Tool;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -202,12 +204,47 @@ class HelmChartTest {
                 .containsEntry("MILLRACE_TIER_PLACE", "/mnt/tier")
                 .containsEntry("MILLRACE_TIER_LOCAL_RETENTION", "6h");
         assertThat(servers.content().toString()).contains("claimName=shared", "mountPath=/mnt/tier");
-        Manifest quotas = Manifest.find(chart, "Job", "millrace-quotas");
-        assertThat(quotas.content().toString())
-                .contains("quota set '--default' --write 50MiB/s", "quota set 'reports' --streams 2000000");
+        assertThat(Manifest.find(chart, "ConfigMap", "millrace-provisioning").at("data", "values-quotas.millrace"))
+                .isEqualTo("quota set '--default' --write 50MiB/s\nquota set 'reports' --streams 2000000");
         Manifest mirror = Manifest.find(chart, "Deployment", "millrace-mirror-dr");
         assertThat(mirror.content().toString())
                 .contains("mirror, run, dr, --from=a.test:7400,b.test:7400, --from-tls, --tls,", "--skip-schemas");
+    }
+
+    @Test
+    @Needs(Tool.HELM)
+    void filesReachTheJobUnchangedAndThePlatformCanChooseTheUser() throws IOException {
+        String commands = "\ufeff# {{ é }}\r\nuser password set shop ./secrets/shop/password\r\n";
+        Path utf8 = Files.writeString(directory.resolve("a"), commands);
+        Path utf16 = Files.writeString(directory.resolve("b"), commands, StandardCharsets.UTF_16LE);
+        List<Manifest> chart = Helm.render(
+                directory,
+                "shop",
+                OWN_SECRETS,
+                "--set-file=provisioning.files.a\\.millrace=" + utf8 + ",provisioning.files.b\\.millrace=" + utf16,
+                "--set=provisioning.secrets={shop},runAsUser=platform,serviceAccount.annotations.role=servers",
+                "--set=backup.schedule=@daily,backup.to=s3://b",
+                "--set=backup.serviceAccount.enabled=true,backup.serviceAccount.annotations.role=backups");
+
+        assertThat(chart).allSatisfy(object -> assertThat(object.error()).isEmpty());
+        Manifest files = Manifest.find(chart, "ConfigMap", "millrace-provisioning");
+        assertThat(files.at("data", "a.millrace")).isEqualTo(commands);
+        assertThat(files.at("binaryData", "b.millrace"))
+                .isEqualTo(Base64.getEncoder().encodeToString(Files.readAllBytes(utf16)));
+        assertThat(Manifest.find(chart, "Job", "millrace-provisioning")
+                        .content()
+                        .toString())
+                .contains(
+                        "run, /etc/millrace/provisioning,",
+                        "/etc/millrace/provisioning/secrets/shop",
+                        "secretName=shop");
+        assertThat(fields(chart))
+                .noneMatch(field -> field.matches(".*\\.(runAsUser|runAsGroup|fsGroup)=.*"))
+                .contains(
+                        "ServiceAccount/millrace.metadata.annotations.role=servers",
+                        "ServiceAccount/millrace-backup.metadata.annotations.role=backups",
+                        "StatefulSet/millrace.spec.template.spec.serviceAccountName=millrace",
+                        "CronJob/millrace-backup.spec.jobTemplate.spec.template.spec.serviceAccountName=millrace-backup");
     }
 
     private static void assertEqual(List<Manifest> overlay, List<Manifest> chart) {
@@ -300,6 +337,9 @@ class HelmChartTest {
                 "tier.place=/a,tier.existingClaim=b                | set only one",
                 "tier.localRetention=1h                            | no effect",
                 "quotas.default.write=fast                         | fast",
+                "provisioning.files.streams=x                      | ends in .millrace",
+                "runAsUser=0                                       | runAsUser",
+                "backup.serviceAccount.annotations.a=b             | without backup.serviceAccount.enabled",
                 "mirrors.dr.tls=false                              | from",
                 "storage.sise=1Gi                                  | sise",
                 "storage.size=200GB                                | 200GB",
