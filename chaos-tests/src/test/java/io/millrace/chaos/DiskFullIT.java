@@ -23,7 +23,7 @@ class DiskFullIT {
 
     @Test
     void fullDisksLoseNothing() throws IOException {
-        LocalCluster local = ClusterUnderTest.builder("disk-full")
+        LocalCluster local = SmallDisk.cluster("disk-full")
                 // As if something else filled the disks: the watermarks would keep writers from doing it.
                 .setting("data.slow-at-percent", "99")
                 .setting("data.refuse-at-percent", "100")

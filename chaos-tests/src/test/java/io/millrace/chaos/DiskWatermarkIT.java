@@ -29,7 +29,7 @@ class DiskWatermarkIT {
 
     @Test
     void writersAreRefusedBeforeADiskIsFull() throws IOException {
-        LocalCluster local = ClusterUnderTest.builder("disk-watermark")
+        LocalCluster local = SmallDisk.cluster("disk-watermark")
                 .setting("memory.group-write-buffer", "4MiB")
                 .setting("raft.segment-size", "1MiB")
                 .prepare();
@@ -75,7 +75,7 @@ class DiskWatermarkIT {
 
     @Test
     void oneFullDiskCountsOnlyWhileItIsNeeded() throws IOException {
-        try (OperatedCluster cluster = new OperatedCluster(ClusterUnderTest.builder("one-full-disk"));
+        try (OperatedCluster cluster = new OperatedCluster(SmallDisk.cluster("one-full-disk"));
                 SmallDisk small = SmallDisk.mount(cluster.server(0).dataDir(), MEBIBYTES)) {
             cluster.start(0, 1, 2);
             cluster.write(100);
@@ -103,7 +103,7 @@ class DiskWatermarkIT {
     @Test
     void deletingOneOfSixStreamsFreesItsShareOfFullDisks() throws IOException {
         List<String> streams = List.of("a", "b", "c", "d", "e", "f");
-        try (OperatedCluster cluster = new OperatedCluster(ClusterUnderTest.builder("delete-on-full-disks")
+        try (OperatedCluster cluster = new OperatedCluster(SmallDisk.cluster("delete-on-full-disks")
                         .groups(1)
                         .setting("raft.segment-size", "1MiB")
                         .setting("raft.keep-log", "1MiB")

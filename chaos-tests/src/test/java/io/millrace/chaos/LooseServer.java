@@ -49,6 +49,7 @@ final class LooseServer implements AutoCloseable {
         set("listen.grpc-port", String.valueOf(grpcPort));
         set("listen.raft-port", String.valueOf(raftPort));
         set("listen.admin-port", String.valueOf(TestPorts.next()));
+        set("data.shared-disk", "true");
         disk("first");
     }
 

@@ -2,6 +2,7 @@ package io.millrace.chaos;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.millrace.local.LocalClusterBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,11 @@ public final class SmallDisk implements AutoCloseable {
         Files.createDirectories(mountPoint);
         run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", mountPoint.toString());
         return new SmallDisk(mountPoint);
+    }
+
+    /** Returns a builder of servers that count their whole disks, as in production. */
+    static LocalClusterBuilder cluster(String name) {
+        return ClusterUnderTest.builder(name).setting("data.shared-disk", "false");
     }
 
     /** Returns the share of the space that is in use. */

@@ -117,7 +117,7 @@ class SmallDisksTierIT {
 
     /** The sizes of logs, buffers and objects are scaled down with the disks. */
     private static LocalCluster servers(SeaweedFs store) {
-        LocalClusterBuilder builder = ClusterUnderTest.builder("small-disks-tier")
+        LocalClusterBuilder builder = SmallDisk.cluster("small-disks-tier")
                 .kafka()
                 .setting("roles", "[controller, node, gateway]")
                 .setting("gateway.authentication", "none")

@@ -122,6 +122,7 @@ final class LocalPods implements AutoCloseable {
         Map<String, String> paths = mount(pod, container);
         Map<String, String> variables = new LinkedHashMap<>();
         variables.put("MILLRACE_DATA_DIR", "/var/lib/millrace/data");
+        variables.put("MILLRACE_DATA_SHARED_DISK", "true");
         // This is the default on any address but loopback.
         variables.put("MILLRACE_SECURITY_AUTHENTICATION", "required");
         variables.putAll(pod.environment(

@@ -27,6 +27,7 @@ import io.millrace.node.store.reclaim.Reclaiming;
 import io.millrace.raft.RaftHost;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
+import io.millrace.server.data.DataDisk;
 import io.millrace.server.data.DiskMetrics;
 import io.millrace.server.data.DiskSampler;
 import io.millrace.server.grpc.ServerChannels;
@@ -73,6 +74,7 @@ final class NodeRole implements AutoCloseable {
             LiveSettings live,
             MasterKeys masterKeys,
             DataDirectory directory,
+            DataDisk dataDisk,
             RaftHost raft,
             ServerChannels channels,
             NodeCluster cluster,
@@ -98,7 +100,7 @@ final class NodeRole implements AutoCloseable {
         follower = new ImageFollower(
                 config.node().id(), controllers.controllers(), channels, environment, cluster::imageChanged);
         controllers.onLeader(follower::prefer);
-        disk = new DiskSampler(directory.path(), storage::packBytes);
+        disk = new DiskSampler(directory.path(), dataDisk, storage::packBytes);
         context.metrics().register(new DiskMetrics(disk));
         tier = new NodeTier(live, cluster, directory.path(), environment);
         dataPlane = new DataPlane(

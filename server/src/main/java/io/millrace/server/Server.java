@@ -18,6 +18,7 @@ import io.millrace.server.config.ControllerAddress;
 import io.millrace.server.config.Role;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
+import io.millrace.server.data.DataDisk;
 import io.millrace.server.encryption.KeyServices;
 import io.millrace.server.grpc.GrpcEndpoint;
 import io.millrace.server.grpc.GrpcExecutor;
@@ -168,15 +169,15 @@ public final class Server implements AutoCloseable {
                 new ServerChannels(config, certificates.ofServers(), executor, endpoint -> List.of(calls.to(endpoint)));
         closing.push(channels::close);
         ClientPorts ports = new ClientPorts(context.fatal());
+        DataDisk disk = new DataDisk(
+                () -> SpaceBudget.Disk.of(directory.path()), config.data().sharedDisk());
         RaftHost raft = new RaftHost(
                 new ComponentSettings(config).raftHost(directory.path().resolve("raft"), certificates.ofServers()),
                 context.environment(),
                 channels,
                 cluster::endpoint,
                 context.metrics(),
-                new SpaceBudget(
-                        () -> SpaceBudget.Disk.of(directory.path()),
-                        () -> live.watermarks().slowAt()),
+                new SpaceBudget(disk, () -> live.watermarks().slowAt()),
                 ports);
         raft.useAddresses(ControllerRole.members(config));
         raft.checkPeers(
@@ -187,7 +188,7 @@ public final class Server implements AutoCloseable {
         obstacle = watch::obstacle;
         ControllerCalls controllers = new ControllerCalls(controllerEndpoints(), channels, context.environment());
         progress.begin("opening its stores");
-        Roles roles = roles(directory, raft, channels, cluster, controllers, watch, certificates);
+        Roles roles = roles(directory, disk, raft, channels, cluster, controllers, watch, certificates);
         AdminHttp admin = new AdminHttp(
                 config.listen(), context.metrics(), config.metrics().maxSeries(), this::reportedReadiness);
         closing.push(ports.add(admin::close));
@@ -294,6 +295,7 @@ public final class Server implements AutoCloseable {
 
     private Roles roles(
             DataDirectory directory,
+            DataDisk disk,
             RaftHost raft,
             ServerChannels channels,
             NodeCluster cluster,
@@ -318,6 +320,7 @@ public final class Server implements AutoCloseable {
                         live,
                         keys.masterKeys(),
                         directory,
+                        disk,
                         raft,
                         channels,
                         cluster,

@@ -164,6 +164,7 @@ final class GrowthRun {
                             "NODE_ID=n" + number,
                             "NODE_ZONE=zone-" + number % 3,
                             "DATA_DIR=" + directory.resolve("n" + number),
+                            "DATA_SHARED_DISK=true",
                             "ROLES=node,gateway" + (number <= 3 ? ",controller" : ""),
                             "CLUSTER_CONTROLLERS=" + controllers,
                             "CLUSTER_SECRET=" + ContainerCluster.SECRET,

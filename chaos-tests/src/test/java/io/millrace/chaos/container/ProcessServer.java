@@ -1,6 +1,7 @@
 package io.millrace.chaos.container;
 
 import io.millrace.chaos.ServerProbe;
+import io.millrace.common.file.SpaceBudget;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestPorts;
@@ -84,6 +85,12 @@ public final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
         Map<String, String> settings = new TreeMap<>(live);
         settings.put("node", "{id: %s, zone: zone-%d}".formatted(id(), index + 1));
         settings.put("data.dir", "'" + dataDir() + "'");
+        // Released versions do not know data.shared-disk.
+        SpaceBudget.Disk disk = SpaceBudget.Disk.of(directory);
+        if (disk.freeBytes() < disk.sizeBytes() / 4) {
+            settings.putIfAbsent("data.slow-at-percent", "98");
+            settings.putIfAbsent("data.refuse-at-percent", "99");
+        }
         settings.put("cluster.secret", ContainerCluster.SECRET);
         settings.put("cluster.controllers", "['" + controllers.replace(",", "', '") + "']");
         try {

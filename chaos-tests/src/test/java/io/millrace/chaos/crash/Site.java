@@ -84,6 +84,7 @@ final class Site {
         own.put("node.id", id(server));
         own.put("node.zone", "zone-" + server);
         own.put("data.dir", "'" + data + "'");
+        own.put("data.shared-disk", true);
         own.put("listen.grpc-port", port(server));
         own.put("listen.raft-port", port(server) + 1);
         own.put("listen.admin-port", port(server) + 2);

@@ -121,7 +121,9 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     private Scratch scratch(DataConfig data) {
-        return scratch == null ? Scratch.beside(data.dir(), data.slowAtPercent()) : Scratch.chosen(scratch);
+        // The share of a shared disk that other programs use says nothing about the server's writers.
+        int fullAtPercent = data.sharedDisk() ? Scratch.WHOLE_DISK : data.slowAtPercent();
+        return scratch == null ? Scratch.beside(data.dir(), fullAtPercent) : Scratch.chosen(scratch);
     }
 
     @Override

@@ -38,7 +38,13 @@ public record DataConfig(
                         + " space is reserved for the log, flushes and the removal of expired records.",
                 fallback = "92",
                 live = true)
-        int refuseAtPercent) {
+        int refuseAtPercent,
+
+        @Setting(
+                doc = "Whether disk usage leaves out the files of other programs, as suits a laptop. The disk then"
+                        + " counts as this server's files plus the free space. `millrace dev` sets it.",
+                fallback = "false")
+        boolean sharedDisk) {
 
     public DataConfig {
         Check.between(16, 1 << 20, "open-files-per-group", openFilesPerGroup);

@@ -20,11 +20,12 @@ public final class DiskSampler implements Supplier<DiskSpace> {
 
     private final Path directory;
     private final LongSupplier packBytes;
-    private volatile long usedBytes;
+    private final DataDisk dataDisk;
     private volatile DiskSpace last = new DiskSpace(0, 0, 0);
 
     /** @param packBytes the size of all packs, which are not listed */
-    public DiskSampler(Path directory, LongSupplier packBytes) {
+    public DiskSampler(Path directory, DataDisk dataDisk, LongSupplier packBytes) {
+        this.dataDisk = dataDisk;
         this.packBytes = packBytes;
         this.directory = directory;
     }
@@ -38,7 +39,7 @@ public final class DiskSampler implements Supplier<DiskSpace> {
     /** Measures; walks the whole directory. */
     public void sample() {
         try {
-            usedBytes = used();
+            dataDisk.setUsedBytes(used());
             sampleFileSystem();
         } catch (IOException e) {
             // The directory is being changed under us or is gone: the last figures stand until the next turn.
@@ -47,10 +48,9 @@ public final class DiskSampler implements Supplier<DiskSpace> {
 
     /** Measures the file system alone: quick, so that a disk that fills is noticed before it is full. */
     public void sampleFileSystem() {
-
-        SpaceBudget.Disk disk = SpaceBudget.Disk.of(directory);
+        SpaceBudget.Disk disk = dataDisk.get();
         if (disk.sizeBytes() > 0) {
-            last = new DiskSpace(usedBytes, disk.freeBytes(), disk.sizeBytes());
+            last = new DiskSpace(dataDisk.usedBytes(), disk.freeBytes(), disk.sizeBytes());
         }
     }
 

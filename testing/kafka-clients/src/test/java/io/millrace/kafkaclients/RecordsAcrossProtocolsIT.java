@@ -394,6 +394,7 @@ class RecordsAcrossProtocolsIT {
                                 + cluster.config(0).listen().raftPort() + "\"]",
                         "listen.grpc-port: " + cluster.config(0).listen().grpcPort(),
                         "listen.raft-port: " + cluster.config(0).listen().raftPort(),
+                        "data.shared-disk: true",
                         "data.dir: " + restored.resolve("dev-1")));
         millrace("cluster", "backup", "--config", config.toString(), "--to", backups.toString());
         millrace("cluster", "restore", "--config", config.toString(), "--from", backups.toString());

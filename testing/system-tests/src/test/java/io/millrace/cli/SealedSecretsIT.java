@@ -155,6 +155,7 @@ class SealedSecretsIT {
                         cluster.controllers: [%s@%s:%d]
                         node.id: %3$s
                         data.dir: %s
+                        data.shared-disk: true
                         """.formatted(
                                 server.cluster().name(),
                                 secret,

@@ -190,6 +190,7 @@ public final class LocalClusterBuilder {
             all.put("kafka.port", String.valueOf(own.kafka()));
         }
         all.put("data.dir", quoted(home.resolve("data").toString()));
+        all.put("data.shared-disk", "true");
         all.putAll(settings);
         return new ServerSpec(id, home, own, all, command(), readyTimeout);
     }

@@ -228,7 +228,7 @@ public final class TestCluster implements AutoCloseable {
                 .collect(Collectors.joining(", "));
         String settings = """
                 node: {id: dev-%d}
-                data: {dir: '%s'}
+                data: {dir: '%s', shared-disk: true}
                 cluster: {name: dev, secret: '%s', replication-factor: %d, controllers: [%s]}
                 """.formatted(
                         number,

@@ -178,8 +178,9 @@ public final class TestClusterBuilder {
             millrace.accept(
                     List.of("cluster", "backup", "--config", lost.serverSettings(file, 1, directory), "--to", backups));
         }
-        TestCluster restored =
-                settings(DiskThrottle.settings(directory, DiskThrottle.SLIGHT)).prepare();
+        TestCluster restored = setting("data.shared-disk", "false")
+                .settings(DiskThrottle.settings(directory, DiskThrottle.SLIGHT))
+                .prepare();
         try {
             for (int server = 0; server < servers; server++) {
                 FileTree.delete(restored.config(server).data().dir());

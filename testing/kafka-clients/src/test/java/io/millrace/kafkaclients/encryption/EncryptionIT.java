@@ -310,7 +310,7 @@ class EncryptionIT {
         for (int server = 1; server <= 3; server++) {
             String settings = Files.writeString(
                             directory.resolve("restore.yaml"),
-                            "{node: {id: dev-%d}, data: {dir: %s}, cluster: {name: dev, secret: %s, controllers: [%s]}}"
+                            "{node: {id: dev-%d}, data: {shared-disk: true, dir: %s}, cluster: {name: dev, secret: %s, controllers: [%s]}}"
                                     .formatted(
                                             server, directory.resolve("restored/dev-" + server), SECRET, controllers))
                     .toString();

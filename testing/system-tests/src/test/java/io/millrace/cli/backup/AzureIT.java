@@ -110,7 +110,7 @@ class AzureIT {
     private String settings(TestCluster cluster, String tier) throws IOException {
         return Files.writeString(
                         directory.resolve("millrace.yaml"),
-                        "{node: {id: dev-1}, data: {dir: %s}, tier: {place: '%s'}, cluster: {name: dev, replication-factor: 1, controllers: [%s]}}"
+                        "{node: {id: dev-1}, data: {shared-disk: true, dir: %s}, tier: {place: '%s'}, cluster: {name: dev, replication-factor: 1, controllers: [%s]}}"
                                 .formatted(
                                         cluster.config(0).data().dir(),
                                         tier,

@@ -180,7 +180,7 @@ class TierRestoreIT {
                 .prepare();
         String settings = Files.writeString(
                         directory.resolve(name + ".yaml"),
-                        "{node: {id: dev-1}, data: {dir: %s}, tier: {place: '%s'}, cluster: {name: dev, replication-factor: 1, controllers: [%s]}}"
+                        "{node: {id: dev-1}, data: {shared-disk: true, dir: %s}, tier: {place: '%s'}, cluster: {name: dev, replication-factor: 1, controllers: [%s]}}"
                                 .formatted(
                                         cluster.config(0).data().dir(),
                                         tier,

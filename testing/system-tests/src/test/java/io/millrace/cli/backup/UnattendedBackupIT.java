@@ -90,7 +90,7 @@ class UnattendedBackupIT {
     private String settings(String name, TestCluster of) throws IOException {
         return Files.writeString(
                         directory.resolve(name + ".yaml"),
-                        "{node: {id: dev-1}, data: {dir: %s}, tier: {place: %s}, cluster: {name: dev, replication-factor: 1, controllers: [%s]}}"
+                        "{node: {id: dev-1}, data: {shared-disk: true, dir: %s}, tier: {place: %s}, cluster: {name: dev, replication-factor: 1, controllers: [%s]}}"
                                 .formatted(
                                         of.config(0).data().dir(),
                                         directory.resolve(name + "-tier"),

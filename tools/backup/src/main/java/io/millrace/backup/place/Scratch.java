@@ -15,7 +15,8 @@ import java.nio.file.Path;
  */
 public record Scratch(Path directory, int fullAtPercent) {
 
-    private static final int WHOLE_DISK = 100;
+    /** The limit with which files may use all free space. */
+    public static final int WHOLE_DISK = 100;
 
     /** A directory that somebody has chosen for it. */
     public static Scratch chosen(Path directory) {

@@ -59,6 +59,7 @@ public record DevSettings(
             Map.entry("memory.write-buffers", "24MiB"),
             Map.entry("memory.group-write-buffer", "8MiB"),
             Map.entry("memory.tail-cache", "16MiB"),
+            Map.entry("data.shared-disk", "true"),
             Map.entry("data.open-files-per-group", "128"),
             Map.entry("data.background-threads", "1"),
             Map.entry("raft.segment-size", "4MiB"),
