@@ -103,9 +103,7 @@ final class Balancing {
                 && !image.balance().state().getPaused()
                 && image.node(from).filter(NodeInfo::serves).isPresent()
                 && !deadNodes.dead().contains(from)
-                && heard.report(from)
-                        .filter(report -> report.diskFill() > Usage.HIGH_FILL)
-                        .isEmpty();
+                && !HeardUsage.of(image, heard, nowNanos).isShortOfSpace(from);
     }
 
     /** Returns the transfers of leadership to request from the nodes. */

@@ -78,7 +78,7 @@ class MoveSpaceTest {
         return new ShardBalancer(
                         world.image(),
                         new AllWell(),
-                        new Usage(disks, Map.of(BUSY, 2400L), Map.of(BUSY, 4e6), Map.of(), Set.of()),
+                        new Usage(disks, Map.of(BUSY, 2400L), Map.of(BUSY, 4e6), Map.of(), Set.of(), Usage.DEFAULT_SLOW_AT),
                         (group, uid) -> sizes.containsKey(uid) ? OptionalLong.of(sizes.get(uid)) : OptionalLong.empty(),
                         shard -> 1e6,
                         world.nowMillis())

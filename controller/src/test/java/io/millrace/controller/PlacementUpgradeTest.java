@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class PlacementUpgradeTest {
 
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);
-    private final NodeLiveness liveness = new NodeLiveness(env.time(), Duration.ofSeconds(5));
+    private final NodeLiveness liveness = new NodeLiveness(env.time(), Duration.ofSeconds(5), () -> 0.85);
     private final World world = World.withGroups();
 
     @Test

@@ -25,7 +25,7 @@ class TimeKeeperTest {
     private static final long DAY = Duration.ofDays(1).toMillis();
 
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);
-    private final NodeLiveness liveness = new NodeLiveness(env.time(), Duration.ofSeconds(5));
+    private final NodeLiveness liveness = new NodeLiveness(env.time(), Duration.ofSeconds(5), () -> 0.85);
     private final ClusterClock clock = new ClusterClock(env.time());
     private final World world = World.withGroups();
     private final TimeKeeper keeper =

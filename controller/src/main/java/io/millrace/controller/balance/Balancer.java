@@ -16,6 +16,7 @@ import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.placement.MoveObstacles;
 import io.millrace.controller.placement.MoveSpace;
 import io.millrace.controller.placement.PlacementSettings;
+import io.millrace.controller.placement.Usage;
 import io.millrace.proto.internal.v1.MoveStepRequest;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.PartitionMove;
@@ -38,8 +39,8 @@ public final class Balancer {
     private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
     private static final Duration DELETION_INTERVAL = Duration.ofSeconds(5);
 
-    /** With the default watermarks, a copy stalls at this fill. */
-    private static final double MAX_FILL = 0.83;
+    /** A copy pauses this far below the fill at which writers are throttled. */
+    private static final double COPY_MARGIN = 0.02;
 
     private final MovePorts ports;
     private final Supplier<Liveness> liveness;
@@ -108,13 +109,12 @@ public final class Balancer {
         Set<GroupId> sources = new HashSet<>(Set.of(partition.group()));
         image.balance().moves().values().forEach(move -> sources.add(new GroupId(move.getFromGroup())));
         return measure(sources).thenAccept(sizes -> {
-            MoveSpace space = new MoveSpace(
-                    image,
-                    HeardUsage.of(image, liveness.get(), ports.env().time().monotonicNanos()),
-                    sizes);
+            Usage usage = HeardUsage.of(image, liveness.get(), ports.env().time().monotonicNanos());
+            MoveSpace space = new MoveSpace(image, usage, sizes);
+            double maxFill = usage.slowAt() - COPY_MARGIN;
             long bytes = space.bytes(stream, partition);
             double fill = space.fill(target, bytes);
-            if (bytes > 0 && fill > MAX_FILL) {
+            if (bytes > 0 && fill > maxFill) {
                 throw new MillraceException(
                         ErrorCode.INVALID_ARGUMENT,
                         String.format(
@@ -126,7 +126,7 @@ public final class Balancer {
                                 bytes / 1_000_000,
                                 wanted.getToGroup(),
                                 100 * fill,
-                                100 * MAX_FILL));
+                                100 * maxFill));
             }
         });
     }

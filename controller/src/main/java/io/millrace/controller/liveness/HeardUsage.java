@@ -49,6 +49,6 @@ public final class HeardUsage {
                 }
             }
         }
-        return new Usage(disks, withDisks ? sizes : Map.of(), rates, leaders, unmeasured);
+        return new Usage(disks, withDisks ? sizes : Map.of(), rates, leaders, unmeasured, heard.slowAt());
     }
 }

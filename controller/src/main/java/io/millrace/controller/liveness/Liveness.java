@@ -9,6 +9,7 @@ import io.millrace.controller.autoscale.ShardLoad;
 import io.millrace.controller.liveness.NodeReport.Intent;
 import io.millrace.controller.liveness.NodeReport.Replica;
 import io.millrace.controller.liveness.NodeReport.Role;
+import io.millrace.controller.placement.Usage;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Optional;
@@ -25,13 +26,15 @@ import org.pcollections.PMap;
  * @param nodes last report of each node
  * @param leaders leader of each group by the highest term heard
  * @param loads load of the shards that each node leads, as it reported last
+ * @param slowAt the fill of a disk at which writers are throttled, as this controller is configured
  */
 public record Liveness(
         long sinceNanos,
         long timeoutNanos,
         PMap<NodeId, Heard> nodes,
         PMap<GroupId, LeaderClaim> leaders,
-        PMap<NodeId, NodeLoad> loads) {
+        PMap<NodeId, NodeLoad> loads,
+        double slowAt) {
 
     /** A report and when it came. */
     public record Heard(NodeReport report, long atNanos) {}
@@ -41,7 +44,7 @@ public record Liveness(
 
     /** Nothing heard yet. */
     public static Liveness startingAt(long nowNanos, long timeoutNanos) {
-        return new Liveness(nowNanos, timeoutNanos, HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty());
+        return new Liveness(nowNanos, timeoutNanos, HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), Usage.DEFAULT_SLOW_AT);
     }
 
     /** With one more report. */
@@ -54,12 +57,16 @@ public record Liveness(
             claims = withClaim(claims, report.node(), replica);
         }
         return new Liveness(
-                sinceNanos, timeoutNanos, nodes.plus(report.node(), new Heard(report, nowNanos)), claims, loads);
+                sinceNanos, timeoutNanos, nodes.plus(report.node(), new Heard(report, nowNanos)), claims, loads, slowAt);
     }
 
     /** With a node's latest word on the shards that it leads. */
     public Liveness loaded(NodeId node, NodeLoad load) {
-        return new Liveness(sinceNanos, timeoutNanos, nodes, leaders, loads.plus(node, load));
+        return new Liveness(sinceNanos, timeoutNanos, nodes, leaders, loads.plus(node, load), slowAt);
+    }
+
+    Liveness withSlowAt(double fill) {
+        return new Liveness(sinceNanos, timeoutNanos, nodes, leaders, loads, fill);
     }
 
     /** Load of a shard as the leader of its group measured it; empty when that is not known. */

@@ -6,20 +6,24 @@ import io.millrace.controller.autoscale.NodeLoad;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.DoubleSupplier;
 
 /** Holds the current {@link Liveness} of a controller. Thread-safe. */
 public final class NodeLiveness {
 
     private final TimeSource time;
     private final long timeoutNanos;
+    private final DoubleSupplier slowAt;
     private final AtomicReference<Liveness> current;
 
     /**
      * Creates an instance that has received no heartbeats.
      *
      * @param timeout a node is alive if it sent a heartbeat within this time
+     * @param slowAt returns the fill of a disk at which writers are throttled, which a reload can change
      */
-    public NodeLiveness(TimeSource time, Duration timeout) {
+    public NodeLiveness(TimeSource time, Duration timeout, DoubleSupplier slowAt) {
+        this.slowAt = slowAt;
         this.time = time;
         timeoutNanos = timeout.toNanos();
         current = new AtomicReference<>(Liveness.startingAt(time.monotonicNanos(), timeoutNanos));
@@ -31,7 +35,7 @@ public final class NodeLiveness {
 
     public void heard(NodeReport report) {
         long now = time.monotonicNanos();
-        current.updateAndGet(liveness -> liveness.heard(report, now));
+        current.updateAndGet(liveness -> liveness.heard(report, now).withSlowAt(slowAt.getAsDouble()));
     }
 
     public void loaded(NodeId node, NodeLoad load) {

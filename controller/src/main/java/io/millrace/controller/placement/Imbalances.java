@@ -106,7 +106,7 @@ public final class Imbalances {
             return Stream.empty();
         }
         return serving.stream()
-                .filter(node -> usage.fill(node.id(), 0) > Usage.HIGH_FILL)
+                .filter(node -> usage.isShortOfSpace(node.id()))
                 .filter(node -> layout.count(node.id()) > 0
                         && image.relocations().noneMatch(move -> move.from().equals(node.id())))
                 .map(node -> "The disk of node " + node.id() + " is " + Math.round(100 * usage.fill(node.id(), 0))

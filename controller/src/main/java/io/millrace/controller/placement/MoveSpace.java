@@ -74,6 +74,11 @@ public final class MoveSpace {
                 .orElse(0);
     }
 
+    /** Returns whether a group's disks have room for a partition that need not move. */
+    boolean hasAmpleRoom(GroupInfo target, long moreBytes) {
+        return fill(target, moreBytes) <= usage.highFill();
+    }
+
     void add(GroupInfo target, long bytes) {
         target.replicas().forEach(node -> arriving.merge(node, bytes, Long::sum));
     }

@@ -17,9 +17,6 @@ import java.util.stream.Stream;
 /** Decides which replicas may move now, and to which nodes. Pure. */
 final class RelocationRules {
 
-    /** By default, writers are slowed down when a disk is fuller than this. */
-    private static final double MAX_FILL = 0.85;
-
     /** Nodes that share a file system report slightly different figures for it. */
     private static final double FILL_TOLERANCE = 0.01;
 
@@ -81,12 +78,12 @@ final class RelocationRules {
 
     /** Returns whether the target has room for a replica that need not move. */
     boolean hasAmpleRoom(Relocation move) {
-        return staysBelow(move, Usage.HIGH_FILL);
+        return staysBelow(move, usage.highFill());
     }
 
     /** Returns whether the target has room for a replica that must leave its node. */
     boolean hasRoom(Relocation move) {
-        return staysBelow(move, MAX_FILL);
+        return staysBelow(move, usage.slowAt());
     }
 
     Set<String> zonesOfOthers(GroupInfo group, NodeId without) {

@@ -208,7 +208,7 @@ public final class ShardBalancer {
     }
 
     private boolean hasSpace(Load target, Candidate candidate) {
-        boolean fits = space.fill(target.group, candidate.bytes()) <= Usage.HIGH_FILL;
+        boolean fits = space.hasAmpleRoom(target.group, candidate.bytes());
         if (!fits) {
             obstacles.add(
                     "A disk of group " + target.group.id().value()

@@ -15,19 +15,23 @@ import java.util.TreeMap;
  * @param writeRates the bytes per second that each group accepts; a missing group is idle
  * @param leaders the leader of each group, as far as it is known
  * @param unmeasured the nodes that have reported their disk, but not yet the sizes of their replicas
+ * @param slowAt the used fraction of a disk at which writers are throttled, from which the limits of placement follow
  */
 public record Usage(
         Map<NodeId, Disk> disks,
         Map<GroupId, Long> storedBytes,
         Map<GroupId, Double> writeRates,
         Map<GroupId, NodeId> leaders,
-        Set<NodeId> unmeasured) {
+        Set<NodeId> unmeasured,
+        double slowAt) {
+
+    /** The default of {@code data.slow-at-percent}. */
+    public static final double DEFAULT_SLOW_AT = 0.85;
 
     /** With this, all disks and all replicas count as equal. */
-    public static final Usage UNKNOWN = new Usage(Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
+    public static final Usage UNKNOWN = new Usage(Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), DEFAULT_SLOW_AT);
 
-    /** A disk that is fuller than this gets no new shards and, if there is a choice, no replicas. */
-    public static final double HIGH_FILL = 0.75;
+    private static final double HIGH_FILL_MARGIN = 0.10;
 
     /**
      * The disk of a node.
@@ -52,12 +56,22 @@ public record Usage(
     public Usage withWriteRates(Map<GroupId, Double> others) {
         Map<GroupId, Double> rates = new TreeMap<>(writeRates);
         rates.putAll(others);
-        return new Usage(disks, storedBytes, rates, leaders, unmeasured);
+        return new Usage(disks, storedBytes, rates, leaders, unmeasured, slowAt);
     }
 
-    /** Returns whether a group has a replica on a disk that is fuller than {@link #HIGH_FILL}. */
+    /** Returns the fill beyond which a disk gets no new shards and, if there is a choice, no replicas. */
+    public double highFill() {
+        return slowAt - HIGH_FILL_MARGIN;
+    }
+
+    /** Returns whether a node's disk is fuller than {@link #highFill}. An unknown disk is not. */
+    public boolean isShortOfSpace(NodeId node) {
+        return disks.containsKey(node) && fill(node, 0) > highFill();
+    }
+
+    /** Returns whether a group has a replica on a disk that is fuller than {@link #highFill}. */
     public boolean isShortOfSpace(GroupInfo group) {
-        return group.replicas().stream().anyMatch(node -> fill(node, 0) > HIGH_FILL);
+        return group.replicas().stream().anyMatch(this::isShortOfSpace);
     }
 
     /** Returns the used fraction of a disk after it has received more bytes, or 0 if the disk is unknown. */

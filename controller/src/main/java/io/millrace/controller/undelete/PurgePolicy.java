@@ -8,6 +8,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.placement.MoveSpace;
+import io.millrace.controller.placement.Usage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  */
 public record PurgePolicy(Optional<Duration> configured, DoubleSupplier slowAt) {
     /** Keeps nothing. */
-    public static final PurgePolicy AT_ONCE = new PurgePolicy(Optional.of(Duration.ZERO), () -> 1);
+    public static final PurgePolicy AT_ONCE = new PurgePolicy(Optional.of(Duration.ZERO), () -> Usage.DEFAULT_SLOW_AT);
 
     private static final Duration DEFAULT = Duration.ofHours(24);
 

@@ -48,7 +48,7 @@ class ImbalancesTest {
         return new Imbalances(
                         image,
                         HeardHealth.of(heard, 0),
-                        new Usage(disks, Map.of(), rates, Map.of(), Set.of()),
+                        new Usage(disks, Map.of(), rates, Map.of(), Set.of(), Usage.DEFAULT_SLOW_AT),
                         settings)
                 .describe(dead);
     }

@@ -44,7 +44,7 @@ class RelocationPlannerTest {
     private final Map<NodeId, Usage.Disk> disks = new HashMap<>();
     private final Map<GroupId, Long> sizes = new HashMap<>();
     private final Map<GroupId, NodeId> leaders = new HashMap<>();
-    private final Usage usage = new Usage(disks, sizes, Map.of(), leaders, Set.of());
+    private Usage usage = new Usage(disks, sizes, Map.of(), leaders, Set.of(), Usage.DEFAULT_SLOW_AT);
 
     private final ReplicaHealth health = new ReplicaHealth() {
         @Override
@@ -168,6 +168,8 @@ class RelocationPlannerTest {
         assertThat(objections("a1")).as("but not for a drain").isEmpty();
         disk("a2", 0, 220);
         assertThat(objections("a1")).first().asString().contains("no node that may take it has enough free disk space");
+        usage = new Usage(disks, sizes, Map.of(), leaders, Set.of(), 0.95);
+        assertThat(objections("a1")).as("91% is below a raised threshold").isEmpty();
     }
 
     /** Every node holds two replicas or more, but a1, b1 and c1 hold the same two. */

@@ -139,7 +139,7 @@ final class ClockWorld implements AutoCloseable {
         private final NodeId id;
         final MachineClock machine = new MachineClock(env.time());
         private ClusterClock clock = new ClusterClock(machine);
-        private NodeLiveness liveness = new NodeLiveness(machine, Duration.ofSeconds(5));
+        private NodeLiveness liveness = new NodeLiveness(machine, Duration.ofSeconds(5), () -> 0.85);
         private TimeKeeper keeper = keeper();
         private RetentionTask retention = retention();
 
@@ -150,7 +150,7 @@ final class ClockWorld implements AutoCloseable {
         /** A new process knows nothing. */
         void restart() {
             clock = new ClusterClock(machine);
-            liveness = new NodeLiveness(machine, Duration.ofSeconds(5));
+            liveness = new NodeLiveness(machine, Duration.ofSeconds(5), () -> 0.85);
             keeper = keeper();
             retention = retention();
         }
