@@ -1018,6 +1018,37 @@ tests:
             exp_annotations:
               summary: "delivery archive has made no progress for 12m 0s (destination)"
               runbook: docs/operate/alerts.md#millracedeliverystalled
+  - name: MillraceDeliveryFailsRecords
+    interval: 1m
+    input_series:
+      - series: 'millrace_delivery_failed_records_total{delivery="archive",stream="orders",instance="a"}'
+        values: '0x20 3x60'
+      - series: 'millrace_delivery_failed_records_total{delivery="new",stream="orders",instance="a"}'
+        values: '_x50 7x30'
+    alert_rule_test:
+      - eval_time: 19m
+        alertname: MillraceDeliveryFailsRecords
+        exp_alerts: []
+      - eval_time: 24m
+        alertname: MillraceDeliveryFailsRecords
+        exp_alerts:
+          - exp_labels: {severity: ticket, delivery: archive}
+            exp_annotations:
+              summary: "delivery archive has written records to its error output in the last 15 minutes"
+              runbook: docs/operate/alerts.md#millracedeliveryfailsrecords
+      - eval_time: 45m
+        alertname: MillraceDeliveryFailsRecords
+        exp_alerts: []
+      - eval_time: 54m
+        alertname: MillraceDeliveryFailsRecords
+        exp_alerts:
+          - exp_labels: {severity: ticket, delivery: new}
+            exp_annotations:
+              summary: "delivery new has written records to its error output in the last 15 minutes"
+              runbook: docs/operate/alerts.md#millracedeliveryfailsrecords
+      - eval_time: 75m
+        alertname: MillraceDeliveryFailsRecords
+        exp_alerts: []
   - name: MillraceQueryDown
     interval: 15s
     input_series:

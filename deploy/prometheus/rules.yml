@@ -246,6 +246,16 @@ groups:
         annotations:
           summary: "delivery {{ $labels.delivery }} has made no progress for {{ $value | humanizeDuration }} ({{ $labels.cause }})"
           runbook: docs/operate/alerts.md#millracedeliverystalled
+      # The second part covers a counter that appears with its first failures, which increase() would miss.
+      - alert: MillraceDeliveryFailsRecords
+        expr: >-
+          sum by (delivery) (increase(millrace_delivery_failed_records_total[15m])) > 0
+          or sum by (delivery) (millrace_delivery_failed_records_total unless millrace_delivery_failed_records_total offset 15m) > 0
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "delivery {{ $labels.delivery }} has written records to its error output in the last 15 minutes"
+          runbook: docs/operate/alerts.md#millracedeliveryfailsrecords
       - alert: MillraceQueueBehind
         expr: max by (queue) (millrace_queue_oldest_message_age_seconds / millrace_queue_retention_seconds) > 0.5
         for: 5m

@@ -63,6 +63,9 @@ class AlertCausesIT {
     /** Ten real minutes without progress: {@code DeliveryStreamsIT} has the cause and reads the metric. */
     private static final String DELIVERY_STALLED = "MillraceDeliveryStalled";
 
+    /** The containers run no delivery, so only the test of the rules covers it. */
+    private static final String DELIVERY_FAILS_RECORDS = "MillraceDeliveryFailsRecords";
+
     /** It needs ten minutes without progress: {@code FunctionIT} has the cause and reads the metric. */
     private static final String FUNCTION_STALLED = "MillraceFunctionStalled";
 
@@ -129,6 +132,7 @@ class AlertCausesIT {
         caused.add(CLOCK_FOLLOWED);
         caused.add(GROUP_FAILING);
         caused.add(DELIVERY_STALLED);
+        caused.add(DELIVERY_FAILS_RECORDS);
         caused.add(FUNCTION_STALLED);
         caused.add(WORKER_STALLED);
         caused.add(DATA_KEY_UNAVAILABLE);
