@@ -3,6 +3,7 @@ package io.millrace.cli.delivery;
 import io.millrace.cli.input.DocumentFile;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.DeliveryFormat;
+import io.millrace.client.EndpointDestination;
 import io.millrace.client.IcebergDestination;
 import io.millrace.client.KeyFormat;
 import io.millrace.client.PostgresDestination;
@@ -231,6 +232,10 @@ final class RemoteOptions {
                         splunkEndpoint.orElse(it.endpoint()),
                         key,
                         splunkAcks.orElse(it.acknowledgments()));
+            }
+            if (present instanceof EndpointDestination it) {
+                requireOnly("an HTTP endpoint");
+                return new EndpointDestination(it.url(), key);
             }
             SearchDestination it = (SearchDestination) present;
             requireOnly("a search index", "--opensearch", "--index", "--rotation", "--user");

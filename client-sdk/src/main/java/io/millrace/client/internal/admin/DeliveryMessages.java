@@ -152,7 +152,7 @@ final class DeliveryMessages {
                         () -> new MillraceException(
                                 ErrorCode.INVALID_ARGUMENT,
                                 "Delivery " + present.getName()
-                                        + " goes to a bucket or an HTTP endpoint, and that cannot be changed. Create another delivery."));
+                                        + " goes to a bucket, and that cannot be changed. Create another delivery."));
         UpdateDeliveryRequest.Builder update = update(present, change).toBuilder();
         RemoteMessages.put(remoteChange.apply(before), update.getSpecBuilder().getHttpBuilder());
         return update.build();

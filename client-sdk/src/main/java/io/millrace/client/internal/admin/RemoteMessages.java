@@ -1,5 +1,6 @@
 package io.millrace.client.internal.admin;
 
+import io.millrace.client.EndpointDestination;
 import io.millrace.client.IcebergDestination;
 import io.millrace.client.KeyFormat;
 import io.millrace.client.PostgresDestination;
@@ -60,7 +61,7 @@ final class RemoteMessages {
         }
     }
 
-    /** Returns empty for a bucket or a plain HTTP endpoint. */
+    /** Returns empty for a bucket. */
     static Optional<RemoteDestination> of(HttpDestination http) {
         if (http.hasIceberg()) {
             IcebergTable table = http.getIceberg();
@@ -101,7 +102,12 @@ final class RemoteMessages {
                     http.getSplunk().getAcksOptional() ? Acknowledgments.OPTIONAL : Acknowledgments.REQUIRED;
             return Optional.of(new SplunkDestination(http.getUrl(), endpoint, http.getAccessKey(), acks));
         }
-        return http.hasIndex() ? Optional.of(SearchMessages.of(http)) : Optional.empty();
+        if (http.hasIndex()) {
+            return Optional.of(SearchMessages.of(http));
+        }
+        return http.getUrl().isEmpty()
+                ? Optional.empty()
+                : Optional.of(new EndpointDestination(http.getUrl(), http.getAccessKey()));
     }
 
     private static KeyFormat keyFormat(PostgresTable table) {

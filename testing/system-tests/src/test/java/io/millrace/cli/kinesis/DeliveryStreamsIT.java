@@ -4,9 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.cli.Commands;
 import io.millrace.client.DeliveryDescription;
+import io.millrace.client.DeliveryFormat;
+import io.millrace.client.EndpointDestination;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
+import io.millrace.client.NewDelivery;
+import io.millrace.client.ObjectCompression;
+import io.millrace.client.ObjectDestination;
+import io.millrace.client.StartPosition;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
@@ -19,8 +26,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -235,7 +245,9 @@ class DeliveryStreamsIT {
     @Test
     void anEndpointsTokensAreShownOnlyToWhoMayChangeThem() throws IOException {
         HttpServer endpoint = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        List<String> requests = new CopyOnWriteArrayList<>();
         endpoint.createContext("/", exchange -> {
+            requests.add(exchange.getRequestURI() + " " + exchange.getRequestHeaders().getFirst("X-Amz-Firehose-Access-Key"));
             byte[] body = ("Cannot POST " + exchange.getRequestURI() + " "
                             + exchange.getRequestHeaders().values())
                     .getBytes(StandardCharsets.UTF_8);
@@ -281,6 +293,25 @@ class DeliveryStreamsIT {
                     .contains("Cannot POST")
                     .doesNotContain("SECRET");
             assertThat(metrics()).doesNotContain("SECRET");
+
+            Path key = Files.writeString(delivered.resolveSibling("key.txt"), "SECRET-new\r\n");
+            assertThat(Commands.millrace(cluster, "delivery", "update", "hooks", "--access-key-file", key.toString()))
+                    .startsWith("0: ")
+                    .doesNotContain("SECRET-new");
+            Await.until("a request has the new key", () -> {
+                assertThat(put("hooks", List.of("two"))).isZero();
+                awaitNoLag("hooks");
+                return requests.contains("/hooks/SECRET-path?key=SECRET-query SECRET-new");
+            });
+            assertThat(Commands.millrace(cluster, "delivery", "update", "hooks", "--user", "ann"))
+                    .contains("--user does not apply to a delivery to an HTTP endpoint");
+
+            client.deliveries()
+                    .create(new NewDelivery("second", "firehose.hooks", StartPosition.trimHorizon(), DeliveryFormat.BYTES, "",
+                            new ObjectDestination("second", "", "", ObjectCompression.NONE, Duration.ofSeconds(1)),
+                            Optional.of(new EndpointDestination(host + "/second", "other")), Map.of()));
+            Await.until("a delivery from the SDK reaches the endpoint", () -> requests.contains("/second other"));
+            client.deliveries().delete("second");
         } finally {
             endpoint.stop(0);
         }
