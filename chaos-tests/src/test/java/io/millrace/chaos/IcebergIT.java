@@ -23,7 +23,9 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.Tool;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,6 +37,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableMetadataParser;
+import org.apache.iceberg.expressions.Literal;
+import org.apache.iceberg.types.Types;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -222,6 +229,52 @@ class IcebergIT {
             steps.done("a filter reads " + files.get(1) + " of " + files.get(0) + " files");
         }
         assertThat(lines(spark, "latest ")).containsExactly(KEYS + " " + (expected.size() - KEYS));
+    }
+
+    @Test
+    @Tag("external-tools")
+    @Needs({Tool.POSTGRESQL, Tool.PYICEBERG})
+    void pyicebergFindsEachOrderOnceBeforeAndAfterAnUpgradeToVersion3() throws Exception {
+        changeSchema();
+        write();
+        awaitDelivery(STREAM);
+        String before = run(List.of("python3", source("read.py")));
+        assertRows(before);
+        assertThat(lines(before, "version ")).containsExactly("2");
+
+        write();
+        Await.until("the table is upgraded between two commits", this::upgrade);
+        writeUntilCommit();
+        cluster.server(2).kill();
+        write();
+        awaitDelivery(STREAM);
+        String after = run(List.of("python3", source("read.py")));
+        assertRows(after);
+        assertThat(lines(after, "version ")).containsExactly("3");
+        assertThat(lines(after, "channel ").filter("web"::equals).count()).isBetween(2L * ORDERS_PER_ROUND, 3L * ORDERS_PER_ROUND);
+    }
+
+    /** Also adds a column with a default, as another engine would. Returns false if a commit came first. */
+    private boolean upgrade() {
+        String location = metadata();
+        Path file = Path.of(URI.create(location));
+        try {
+            TableMetadata base = TableMetadataParser.fromJson(Files.readString(file)).upgradeToFormatVersion(3);
+            List<Types.NestedField> columns = new ArrayList<>(base.schema().columns());
+            columns.add(Types.NestedField.optional("channel")
+                    .withId(base.lastColumnId() + 1)
+                    .ofType(Types.StringType.get())
+                    .withWriteDefault(Literal.of("web"))
+                    .build());
+            Path next = Files.writeString(
+                    file.resolveSibling("09000-upgraded.metadata.json"),
+                    TableMetadataParser.toJson(base.updateSchema(new Schema(columns))));
+            return postgres.sql("UPDATE iceberg_tables SET metadata_location = 'file://" + next
+                            + "' WHERE metadata_location = '" + location + "' RETURNING table_name")
+                    .contains(STREAM);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void split() {

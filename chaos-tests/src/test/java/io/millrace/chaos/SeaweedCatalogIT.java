@@ -2,6 +2,7 @@ package io.millrace.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.DeliveryDescription;
 import io.millrace.client.DeliveryFormat;
 import io.millrace.client.IcebergDestination;
 import io.millrace.client.MillraceClient;
@@ -21,6 +22,7 @@ import io.millrace.testkit.S3Proxy;
 import io.millrace.testkit.Tool;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A delivery with the defaults writes to SeaweedFS's REST catalog, whose store accepts only Iceberg's usual file names.
+ * A delivery with the defaults writes to SeaweedFS's REST catalog, which verifies signatures, and whose store accepts only Iceberg's usual file names.
  *
  * <p>PyIceberg reads the table after a schema change and a retry of errors. Its regular counterpart is
  * {@code IcebergDeliveryTest}.
@@ -48,25 +50,12 @@ class SeaweedCatalogIT {
 
     @Test
     void pyicebergReadsEachRowOnceAfterASchemaChangeAndARetry() throws IOException {
-        try (SeaweedFs store = new SeaweedFs(directory);
-                ClusterUnderTest cluster = start(store)) {
-            store.createTableBucket("warehouse");
+        try (SeaweedFs store = secured();
+                ClusterUnderTest cluster = start(store, Map.of())) {
             MillraceClient client = cluster.client();
             cluster.createStream(NAME, 3);
             register(client, "{'name':'id','type':'int'}");
-            client.deliveries()
-                    .create(new NewDelivery(
-                                    NAME,
-                                    NAME,
-                                    StartPosition.trimHorizon(),
-                                    DeliveryFormat.JSON,
-                                    NAME,
-                                    new ObjectDestination(
-                                            "records", "", "", ObjectCompression.NONE, Duration.ofSeconds(1)),
-                                    Optional.of(new IcebergDestination(
-                                            IcebergDestination.Catalog.DEFAULT, "shop.orders", List.of(), "")),
-                                    Map.of())
-                            .withDecoding(RecordDecoding.BUILT_IN));
+            client.deliveries().create(delivery().withDecoding(RecordDecoding.BUILT_IN));
             deliver(
                     client,
                     Stream.concat(
@@ -84,12 +73,64 @@ class SeaweedCatalogIT {
         }
     }
 
-    private static ClusterUnderTest start(SeaweedFs store) {
+    @Test
+    void aWrongSecretFailsTheDeliveryAndNamesTheFix() throws IOException {
+        Files.writeString(
+                directory.resolve("credentials"),
+                "[lake]\naws_access_key_id=" + S3Proxy.CREDENTIALS.get("aws.accessKeyId") + "\naws_secret_access_key=wrong-secret\n");
+        try (SeaweedFs store = secured();
+                ClusterUnderTest cluster = start(store, Map.of("delivery.iceberg.profile", "lake"))) {
+            MillraceClient client = cluster.client();
+            cluster.createStream(NAME, 1);
+            client.schemas().put(NAME, "id int");
+            client.deliveries().create(delivery());
+            Await.until(
+                    "the delivery has failed",
+                    () -> client.deliveries().describe(NAME).status() == DeliveryDescription.Status.FAILED,
+                    () -> client.deliveries().describe(NAME).toString());
+            assertThat(client.deliveries().describe(NAME).reason())
+                    .contains("rejected the server's signature", "delivery.iceberg.profile")
+                    .doesNotContain("wrong-secret");
+        }
+    }
+
+    private static NewDelivery delivery() {
+        return new NewDelivery(
+                                    NAME,
+                                    NAME,
+                                    StartPosition.trimHorizon(),
+                                    DeliveryFormat.JSON,
+                                    NAME,
+                                    new ObjectDestination(
+                                            "records", "", "", ObjectCompression.NONE, Duration.ofSeconds(1)),
+                                    Optional.of(new IcebergDestination(
+                                            IcebergDestination.Catalog.DEFAULT, "shop.orders", List.of(), "")),
+                                    Map.of());
+    }
+
+    private SeaweedFs secured() throws IOException {
+        SeaweedFs store = new SeaweedFs(directory);
+        try {
+            store.createTableBucket("warehouse");
+            store.requireSignatures();
+            return store;
+        } catch (IOException | RuntimeException | AssertionError e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    private ClusterUnderTest start(SeaweedFs store, Map<String, String> settings) {
         var builder = ClusterUnderTest.builder("seaweed-catalog")
+                .servers(1)
                 .setting("roles", "[controller, node, delivery]")
                 .setting("delivery.allowed-hosts", "['http://127.0.0.1:*']")
                 .setting("delivery.places", "['" + store.place() + "', 'warehouse=" + store.url() + "']")
-                .setting("delivery.iceberg.catalog", store.catalogUrl());
+                .setting("delivery.iceberg.catalog", store.catalogUrl())
+                .setting("delivery.iceberg.signing-name", "s3tables")
+                .setting("delivery.iceberg.region", "us-east-1")
+                .jvmOptions("-Daws.disableEc2Metadata=true", "-Daws.sharedCredentialsFile=" + directory.resolve("credentials"));
+        settings.forEach(builder::setting);
         S3Proxy.CREDENTIALS.forEach((name, value) -> builder.jvmOptions("-D" + name + "=" + value));
         return ClusterUnderTest.of(builder.start());
     }

@@ -35,10 +35,25 @@ final class SeaweedFs implements AutoCloseable {
         Files.writeString(directory.resolve("s3.json"), """
                 {"identities": [
                   {"name": "anonymous", "actions": ["Admin"]},
-                  {"name": "tier", "actions": ["Read", "List", "Write"], "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
-                """.formatted(
-                        S3Proxy.CREDENTIALS.get("aws.accessKeyId"), S3Proxy.CREDENTIALS.get("aws.secretAccessKey")));
+                  {"name": "tier", "actions": ["Read", "List", "Write"], "credentials": %s}]}
+                """.formatted(credentials()));
         start();
+    }
+
+    private static String credentials() {
+        return "[{\"accessKey\": \"%s\", \"secretKey\": \"%s\"}]"
+                .formatted(S3Proxy.CREDENTIALS.get("aws.accessKeyId"), S3Proxy.CREDENTIALS.get("aws.secretAccessKey"));
+    }
+
+    /** Restarts the server without its anonymous identity. The other methods of this class no longer have access then. */
+    void requireSignatures() throws IOException {
+        kill();
+        Files.writeString(directory.resolve("s3.json"), """
+                {"identities": [{"name": "admin", "actions": ["Admin"], "credentials": %s}]}
+                """.formatted(credentials()));
+        // With its default, the catalog serves a request even if the signature is wrong.
+        Files.writeString(directory.resolve("iam.json"), "{\"policy\": {\"defaultEffect\": \"Deny\"}}");
+        start(Set.of(403), "-s3.iam.config=iam.json");
     }
 
     /** Returns the value for {@code tier.place}. */
@@ -69,6 +84,10 @@ final class SeaweedFs implements AutoCloseable {
     }
 
     void start() {
+        start(Set.of(200, 409));
+    }
+
+    private void start(Set<Integer> readyStatuses, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 "weed",
                 "server",
@@ -81,6 +100,7 @@ final class SeaweedFs implements AutoCloseable {
                 "-s3",
                 "-s3.config=s3.json",
                 "-s3.port.iceberg=" + (port + 8)));
+        command.addAll(List.of(options));
         int next = port;
         for (String service : List.of("s3", "master", "volume", "filer")) {
             command.add("-" + service + ".port=" + next++);
@@ -90,7 +110,7 @@ final class SeaweedFs implements AutoCloseable {
         Await.until(
                 "SeaweedFS has its bucket",
                 Duration.ofMinutes(3),
-                () -> Set.of(200, 409).contains(call("PUT", "").statusCode()),
+                () -> readyStatuses.contains(call("PUT", "").statusCode()),
                 program::logTail);
     }
 

@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
  * the URL of an S3 store, {@code amazon:REGION} or {@code azure:ACCOUNT}.
  *
  * @param written the whole text
- * @param bucket name of the bucket; {@code *} at its end stands for anything, and alone for all
+ * @param bucket name of the bucket; {@code *} at its beginning or its end stands for anything, and alone for all
  * @param target which kind of place it is
  */
 public record Place(String written, String bucket, Target target) {
 
     private static final Pattern FORM =
-            Pattern.compile("(?:([a-z0-9][a-z0-9.-]*\\*?|\\*)=)?((?:/|~|https?://|amazon:|azure:).*)");
+            Pattern.compile("(?:([a-z0-9][a-z0-9.-]*\\*?|\\*[a-z0-9.-]*)=)?((?:/|~|https?://|amazon:|azure:).*)");
     private static final Pattern CREDENTIALS = Pattern.compile("://.*@");
     private static final Map<String, String> OPTIONS =
             Map.of("region", ".+", "path-style", "true|false", "profile", ".+");
@@ -129,6 +129,9 @@ public record Place(String written, String bucket, Target target) {
 
     /** Whether objects of the bucket go here. */
     public boolean has(String name) {
+        if (bucket.startsWith("*")) {
+            return name.endsWith(bucket.substring(1));
+        }
         return bucket.endsWith("*") ? name.startsWith(bucket.substring(0, bucket.length() - 1)) : name.equals(bucket);
     }
 

@@ -65,7 +65,7 @@ public final class S3Connection implements StoreConnection {
     synchronized S3Client client() {
         if (client == null) {
             S3ClientBuilder builder = builder()
-                    .credentialsProvider(credentials())
+                    .credentialsProvider(credentials(settings.profile(), settings.useRole()))
                     // Older stores reject the checksums that newer clients add by default. S3Upload sends its own.
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -104,12 +104,12 @@ public final class S3Connection implements StoreConnection {
         }
     }
 
-    private AwsCredentialsProvider credentials() {
+    static AwsCredentialsProvider credentials(Optional<String> profile, boolean useRole) {
         // The default chain would prefer the environment's key to a profile that is named.
-        if (settings.profile().isPresent()) {
-            return ProfileCredentialsProvider.create(settings.profile().get());
+        if (profile.isPresent()) {
+            return ProfileCredentialsProvider.create(profile.get());
         }
-        return settings.useRole()
+        return useRole
                 ? DefaultCredentialsProvider.builder().build()
                 : AwsCredentialsProviderChain.of(
                         SystemPropertyCredentialsProvider.create(),

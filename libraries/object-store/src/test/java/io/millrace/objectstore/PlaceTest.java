@@ -38,6 +38,8 @@ class PlaceTest {
         assertThat(Place.parse("logs-*=/a").has("logs-web")).isTrue();
         assertThat(Place.parse("logs-*=/a").has("log")).isFalse();
         assertThat(Place.parse("logs=/a").has("logs-web")).isFalse();
+        assertThat(Place.parse("*--table-s3=/a").has("x1--table-s3")).isTrue();
+        assertThat(Place.parse("*--table-s3=/a").has("x1--table-s3-copy")).isFalse();
         assertThat(Place.parse("/a").has("anything")).isTrue();
     }
 

@@ -13,7 +13,7 @@ public record DeliveryConfig(
                         "Maps bucket names to storage locations. The first matching entry is used, and no other"
                                 + " store is ever contacted. `BUCKET=/directory` writes files under `/directory/BUCKET`,"
                                 + " which all servers must share. `BUCKET=https://store:9000` selects an S3-compatible"
-                                + " store, and `BUCKET=amazon:REGION` selects Amazon S3. A trailing `*` in BUCKET is a"
+                                + " store, and `BUCKET=amazon:REGION` selects Amazon S3. A leading or trailing `*` in BUCKET is a"
                                 + " wildcard, and an entry without `BUCKET=` matches all buckets. Options follow a `?` and"
                                 + " are separated by `&`: `region=NAME`, `path-style=false`, and `profile=NAME` to use"
                                 + " credentials from an AWS profile. Otherwise, credentials come from the server's"

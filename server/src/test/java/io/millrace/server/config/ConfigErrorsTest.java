@@ -35,6 +35,9 @@ class ConfigErrorsTest {
             delivery.allowed-hosts: [a/b]   | m.yaml: delivery.allowed-hosts: 'a/b' is not a host; write HOST, *.DOMAIN, an address or a network
             delivery.memory: 1MiB           | m.yaml: delivery.memory: 1MiB is not between 32MiB and 1024GiB
             data.durability: maybe          | m.yaml: data.durability: 'maybe' is not a valid value; use one of fsync, relaxed
+            delivery.iceberg.region: eu-1   | m.yaml: delivery.iceberg.signing-name: is not set, so the region and the profile have no effect; specify glue or s3tables
+            delivery.iceberg.signing-name: glue | m.yaml: delivery.iceberg.region: '' is not a region like eu-west-1
+            delivery.iceberg.managed: true  | m.yaml: delivery.iceberg.managed: is true, but only a REST catalog can maintain tables; remove the setting
             data.slow-at-percent: 92        | m.yaml: data.slow-at-percent: 92 is not below refuse-at-percent, which is 92
             data.dir: [a, b]                | m.yaml: data.dir: a list of 2 values was given; specify a single value
             retention.interval: 5 minutes   | m.yaml: retention.interval: '5 minutes' is not a duration; use a whole number with ms, s, m, h or d, such as 500ms

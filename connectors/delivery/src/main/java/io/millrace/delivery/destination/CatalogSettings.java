@@ -1,17 +1,26 @@
 package io.millrace.delivery.destination;
 
 import io.millrace.common.delivery.EndpointUrls;
+import io.millrace.objectstore.RequestSigner;
+import java.util.Optional;
 
 /**
- * How to reach a catalog of Iceberg tables. The fields are those of {@code IcebergTable} in the API, and any may be empty.
+ * How to reach a catalog of Iceberg tables. The strings are the fields of {@code IcebergTable} in the API, and any may be empty.
  *
  * @param url a REST catalog or a PostgreSQL database
+ * @param signer signs requests with the server's identity, so only the catalog in the server's settings may have one
+ * @param isManaged whether the catalog expires snapshots and deletes unused files, so that servers must do neither
  */
 public record CatalogSettings(
-        String url, String user, String accessKey, String warehouse, String oauthUrl, String oauthScope) {
+        String url, String user, String accessKey, String warehouse, String oauthUrl, String oauthScope, Optional<RequestSigner> signer, boolean isManaged) {
 
     /** The value for servers without a catalog of their own. */
     public static final CatalogSettings NONE = new CatalogSettings("", "", "", "", "", "");
+
+    /** A catalog that a delivery names. */
+    public CatalogSettings(String url, String user, String accessKey, String warehouse, String oauthUrl, String oauthScope) {
+        this(url, user, accessKey, warehouse, oauthUrl, oauthScope, Optional.empty(), false);
+    }
 
     /** Omits the access key. */
     @Override

@@ -1,7 +1,9 @@
 package io.millrace.delivery.parquet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.PayloadFormat;
@@ -17,7 +19,9 @@ import io.millrace.formats.value.MisfitException;
 import io.millrace.formats.value.RowConversion;
 import io.millrace.formats.value.ValueBudget;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -40,35 +44,55 @@ public final class JsonRows implements PayloadFormat.OfTrees {
     private final RowConversion conversion;
     private final ColumnType.@Nullable Group orcType;
     private final ChangeRule rule;
+    private final List<ColumnDefault> defaults;
+    /** The default or a missing node for each column. */
+    private final JsonNode[] fallbacks;
 
     public JsonRows(Schema schema) {
-        this(schema, ChangeRule.NONE, Conversions.FINITE);
+        this(schema, ChangeRule.NONE, Conversions.FINITE, List.of());
     }
 
-    JsonRows(Schema schema, ChangeRule rule, Conversions conversions) {
-        this(schema, rule, conversions, false, RowOptions.DEFAULT);
+    JsonRows(Schema schema, ChangeRule rule, Conversions conversions, List<ColumnDefault> defaults) {
+        this(schema, rule, conversions, defaults, false, RowOptions.DEFAULT);
     }
 
     /** Returns a format that also rejects the values which ORC files cannot hold. */
     public static JsonRows forOrc(Schema schema) {
-        return new JsonRows(schema, ChangeRule.NONE, Conversions.FINITE, true, RowOptions.DEFAULT);
+        return new JsonRows(schema, ChangeRule.NONE, Conversions.FINITE, List.of(), true, RowOptions.DEFAULT);
     }
 
-    private JsonRows(Schema schema, ChangeRule rule, Conversions conversions, boolean isForOrc, RowOptions options) {
+    private JsonRows(Schema schema, ChangeRule rule, Conversions conversions, List<ColumnDefault> defaults, boolean isForOrc, RowOptions options) {
         this.schema = schema;
         this.conversions = conversions;
         this.options = options;
         orcType = isForOrc ? new ColumnType.Group(schema.columns()) : null;
         this.rule = rule;
-        conversion = conversions.row(schema.columns());
-        columns = new ObjectCell(schema.columns());
+        this.defaults = defaults;
+        List<Column> all = columns(schema, defaults);
+        fallbacks = all.stream()
+                .map(column -> defaults.stream()
+                        .filter(it -> it.column().name().equals(column.name()))
+                        .map(ColumnDefault::value)
+                        .findAny()
+                        .orElse(MissingNode.getInstance()))
+                .toArray(JsonNode[]::new);
+        conversion = conversions.row(all);
+        columns = new ObjectCell(all);
         envelopes = new Envelopes(schema, options.envelope());
         mapper = new RowMapper(schema);
     }
 
+    /** Returns the columns of a row: those of the schema, and then the other ones that have a default. */
+    static List<Column> columns(Schema schema, List<ColumnDefault> defaults) {
+        Map<String, Column> all = new LinkedHashMap<>();
+        schema.columns().forEach(column -> all.put(column.name(), column));
+        defaults.forEach(it -> all.putIfAbsent(it.column().name(), it.column()));
+        return List.copyOf(all.values());
+    }
+
     @Override
     public JsonRows with(RowOptions other) {
-        return new JsonRows(schema, rule, conversions, orcType != null, other);
+        return new JsonRows(schema, rule, conversions, defaults, orcType != null, other);
     }
 
     @Override
@@ -111,12 +135,23 @@ public final class JsonRows implements PayloadFormat.OfTrees {
         if (values.isEmpty()) {
             return;
         }
-        List<?> row = conversion.convert(values.get(), budget);
+        List<?> row = conversion.convert(defaults.isEmpty() ? values.get() : withDefaults(values.get()), budget);
         if (orcType != null) {
             OrcFile.check(row, orcType);
         }
         columns.take(row, buffer);
         rows.add(buffer.finishRow());
         options.report(budget);
+    }
+
+    /** An explicit null is a value, and stays. */
+    private JsonNode[] withDefaults(JsonNode[] values) {
+        JsonNode[] row = fallbacks.clone();
+        for (int i = 0; i < values.length; i++) {
+            if (!values[i].isMissingNode()) {
+                row[i] = values[i];
+            }
+        }
+        return row;
     }
 }

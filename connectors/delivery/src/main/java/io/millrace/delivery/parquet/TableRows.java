@@ -69,21 +69,23 @@ public final class TableRows implements PayloadFormat.OfTrees {
      * Creates the format.
      *
      * @param schema the columns that payloads fill
+     * @param defaults for columns of the schema, and for further ones
      * @param omitsColumns whether the user has dropped columns, so that members without one are no loss
      * @param typeInTable adds the table's field IDs and constraints to the type of a file
      */
     public TableRows(
             Schema schema,
+            List<ColumnDefault> defaults,
             boolean hasMetadata,
             boolean omitsColumns,
             ChangeRule rule,
             Conversions conversions,
             UnaryOperator<MessageType> typeInTable) {
-        data = new JsonRows(schema, rule, conversions);
+        data = new JsonRows(schema, rule, conversions, defaults);
         this.hasMetadata = hasMetadata;
         this.omitsColumns = omitsColumns;
         columns = new ObjectCell(
-                Stream.concat(hasMetadata ? Stream.of(METADATA) : Stream.empty(), schema.columns().stream())
+                Stream.concat(hasMetadata ? Stream.of(METADATA) : Stream.empty(), JsonRows.columns(schema, defaults).stream())
                         .toList());
         MessageType plain = columns.message();
         type = typeInTable.apply(plain);

@@ -8,13 +8,19 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.delivery.destination.CatalogSettings;
+import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.format.RecordOrigin;
 import io.millrace.delivery.format.TestRecords;
+import io.millrace.delivery.format.UnprocessableException;
 import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.RequestSigner;
 import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.workers.http.Endpoint;
 import io.millrace.workers.http.EndpointAnswer;
 import io.millrace.workers.http.EndpointCalls;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,6 +29,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -36,6 +43,7 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.expressions.Literal;
 import org.apache.iceberg.types.Types;
 import org.apache.parquet.example.data.Group;
 import org.junit.jupiter.api.Test;
@@ -288,8 +296,8 @@ class IcebergDeliveryTest {
         assertThatThrownBy(this::start).hasMessageContaining("'id' of the table has the type uuid");
         lake.columns("other text");
         assertThatThrownBy(this::start).hasMessageContaining("requires the column 'n'");
-        lake.table().updateProperties().set(TableProperties.FORMAT_VERSION, "3").commit();
-        assertThatThrownBy(this::start).hasMessageContaining("format version 3");
+        lake.table().updateProperties().set(TableProperties.FORMAT_VERSION, "4").commit();
+        assertThatThrownBy(this::start).hasMessageContaining("format version 4");
     }
 
     @Test
@@ -571,5 +579,190 @@ class IcebergDeliveryTest {
                 "{'d': 9007199254740992, 'f': 0.1}");
         assertThat(lake.values("d")).containsExactly("9.007199254740992E15");
         assertThat(errorMessages()).hasSize(3).allMatch(message -> message.contains("would be rounded"));
+    }
+
+    private void upgrade() {
+        lake.table().updateProperties().set(TableProperties.FORMAT_VERSION, "3").commit();
+    }
+
+    /** Runs an action once, just before the next commit reaches the catalog. */
+    private Runnable beforeCommit = () -> {};
+
+    private EndpointCalls interrupted(EndpointCalls calls) {
+        return (endpoint, request) -> {
+            if (!request.isGet()) {
+                Runnable action = beforeCommit;
+                beforeCommit = () -> {};
+                action.run();
+            }
+            return calls.call(endpoint, request);
+        };
+    }
+
+    @Test
+    void anUpgradeAndAnotherWriterDuringCommitsLeaveEachRowOnceWithItsOwnId() {
+        network = this::interrupted;
+        start();
+        assertThat(lake.metadata().formatVersion()).isEqualTo(2);
+        deliver("{'id': 1}");
+        beforeCommit = this::upgrade;
+        deliver("{'id': 2}", "{'id': 3}");
+        environment.runFor(Duration.ofMinutes(1));
+        TestLake.Server other = server();
+        ConsumerRecord concurrent = record(1, "{'id': 5}");
+        beforeCommit = () -> other.sink().append(List.of(new TableSink.Segment(List.of(row(other, concurrent)), concurrent)));
+        deliver("{'id': 4}");
+        environment.runFor(Duration.ofMinutes(1));
+        assertThat(lake.metadata().formatVersion()).isEqualTo(3);
+        assertThat(lake.values("id")).containsExactlyInAnyOrder("1", "2", "3", "4", "5");
+        assertThat(files().stream().flatMap(file -> Stream.iterate(file.firstRowId(), id -> id + 1).limit(file.recordCount())))
+                .hasSize(5)
+                .doesNotHaveDuplicates()
+                .allMatch(id -> id < lake.metadata().nextRowId());
+    }
+
+    private static TableSink.Entry row(TestLake.Server server, ConsumerRecord record) {
+        try {
+            byte[] row = server.sink().open().pieces(record.data(), record, 0).get(0);
+            return new TableSink.Entry(record.sequenceNumber(), 0, record.arrivalMillis(), false, row);
+        } catch (UnprocessableException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"''", "'id integer, region text'"})
+    void aMissingMemberGetsTheWriteDefaultAndAnExplicitNullStays(String columns) {
+        start();
+        upgrade();
+        lake.table().updateSchema()
+                .addColumn("region", Types.StringType.get(), Literal.of("old"))
+                .addRequiredColumn("rank", Types.IntegerType.get(), Literal.of(7))
+                .addColumn("ratio", Types.FloatType.get(), Literal.of(0.1f))
+                .addColumn("total", Types.DecimalType.of(9, 2), Literal.of(new BigDecimal("12.50")))
+                .addColumn("day", Types.DateType.get(), Literal.of("1970-01-03").to(Types.DateType.get()))
+                .addColumn("at", Types.TimestampType.withoutZone(), Literal.of(1234L).to(Types.TimestampType.withoutZone()))
+                .addColumn("raw", Types.BinaryType.get(), Literal.of(ByteBuffer.wrap(new byte[] {'a', 'b'})))
+                .addColumn("paid", Types.BooleanType.get(), Literal.of(true))
+                .addColumn("former", Types.LongType.get(), Literal.of(1L))
+                .commit();
+        lake.table().updateSchema()
+                .updateColumnDefault("region", Literal.of("eu"))
+                .updateColumnDefault("former", null)
+                .commit();
+        lake.table().updateSpec().addField("rank").commit();
+        lake.columns(columns);
+        start();
+        deliver("{'id': 1}", "{'id': 2, 'region': null}", "{'id': 3, 'region': 'us'}");
+        assertThat(errorMessages()).isEmpty();
+        assertThat(lake.values("region")).containsExactly("eu", "null", "us");
+        assertThat(Stream.of("rank", "ratio", "total", "day", "at", "raw", "paid", "former").map(column -> lake.values(column).get(0)))
+                .containsExactly("7", "0.1", "1250", "2", "1234", "ab", "true", "null");
+        assertThat(lake.rows().get(0).getType().containsField("former")).isTrue();
+        assertThat(files().get(0).partition().get(1, Integer.class)).isEqualTo(7);
+
+        lake.table().updateSchema().updateColumnDefault("region", Literal.of("asia")).commit();
+        deliver("{'id': 4}");
+        assertThat(shard.broken().orElseThrow()).contains("its columns have changed");
+        assertThat(lake.values("id")).hasSize(3);
+    }
+
+    @Test
+    void aDefaultThatCannotBeWrittenAndEncryptionStopTheDelivery() {
+        start();
+        upgrade();
+        lake.table().updateSchema().addColumn("u", Types.UUIDType.get(), Literal.of(new UUID(1, 2))).commit();
+        assertThatThrownBy(this::start).hasMessageContaining("the default of the column 'u', because the column has the type uuid");
+        lake.table().updateSchema().deleteColumn("u").addColumn("s", Types.StructType.of(optional(1, "a", Types.LongType.get()))).commit();
+        lake.table().updateSchema().addColumn("s", "b", Types.LongType.get(), Literal.of(1L)).commit();
+        assertThatThrownBy(this::start).hasMessageContaining("the default of the column 's.b'");
+        lake.table().updateSchema().deleteColumn("s").addColumn("d", Types.DateType.get(), Literal.of(Integer.MAX_VALUE).to(Types.DateType.get())).commit();
+        assertThatThrownBy(this::start).hasMessageContaining("the default of the column 'd'");
+        lake.table().updateProperties().set(TableProperties.ENCRYPTION_TABLE_KEY, "key").commit();
+        assertThatThrownBy(this::start).hasMessageContaining("the table is encrypted");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"variant", "geometry", "geography", "timestamp_ns", "unknown"})
+    void aValueForANewTypeOfVersion3IsAnError(String type) {
+        start();
+        upgrade();
+        lake.table().updateSchema().addColumn("v", Types.fromTypeName(type)).commit();
+        lake.columns("");
+        start();
+        deliver("{'id': 1}", "{'id': 2, 'v': 1}");
+        assertThat(lake.values("id")).containsExactly("1");
+        assertThat(errorMessages()).singleElement().asString().contains("cannot write its type");
+    }
+
+    private void useServersCatalog(Optional<RequestSigner> signer) {
+        lake.serversCatalog = new CatalogSettings(lake.delivery.getSpec().getHttp().getUrl(), "", "", "", "", "", signer, lake.isManaged);
+        lake.delivery.getSpecBuilder().getHttpBuilder().clearUrl();
+    }
+
+    @Test
+    void theFilesOfAManagedCatalogAreNeitherListedNorDeleted() {
+        lake.isManaged = true;
+        useServersCatalog(Optional.empty());
+        start();
+        lake.table().updateProperties().set("millrace.max-snapshots", "1").commit();
+        deliver("{'id': 1}", "{'id': 'two'}");
+        environment.runFor(Duration.ofHours(3));
+        deliver("{'id': 3}", "{'id': 'four'}");
+        server().sink().deleteOrphans();
+        assertThat(lake.table().snapshots()).hasSize(2);
+        assertThat(lake.errors()).hasSize(2);
+
+        lake.table().updateSchema().renameColumn("id", "number").commit();
+        lake.table().updateSchema().addColumn("id", Types.StringType.get()).commit();
+        // This server loads a version, and only then are its failed records delivered and removed.
+        AtomicInteger loads = new AtomicInteger(Integer.MIN_VALUE);
+        TestLake.Server retrying = server();
+        network = calls -> (endpoint, request) -> {
+            EndpointAnswer answer = calls.call(endpoint, request);
+            if (loads.incrementAndGet() == 1) {
+                assertThat(retrying.retryErrors()).isZero();
+            }
+            return answer;
+        };
+        TableSink slow = server().sink();
+        var unused = slow.open();
+        loads.set(0);
+        slow.append(List.of());
+        assertThat(lake.values("id")).contains("two", "four");
+        assertThat(lake.errors()).isEmpty();
+    }
+
+    /** The catalog is not Amazon's, so no credentials are requested from an instance metadata service. */
+    @Test
+    void onlyTheServersCatalogIsSignedAndEachRequestHasTheCurrentCredentials() {
+        Properties before = (Properties) System.getProperties().clone();
+        try {
+            System.setProperty("aws.disableEc2Metadata", "true");
+            System.setProperty("aws.accessKeyId", "FIRST");
+            System.setProperty("aws.secretAccessKey", "dummy");
+            System.setProperty("aws.sessionToken", "session/token+1");
+            List<Endpoint> sent = new ArrayList<>();
+            network = calls -> (endpoint, request) -> {
+                sent.add(endpoint);
+                return calls.call(endpoint, request);
+            };
+            String url = lake.delivery.getSpec().getHttp().getUrl();
+            useServersCatalog(Optional.of(new RequestSigner(URI.create(url), "glue", "eu-west-1", Optional.empty())));
+            start();
+            assertThat(sent).allSatisfy(it -> assertThat(it.headers().get("Authorization")).containsPattern("Credential=FIRST/\\d{8}/eu-west-1/glue/"));
+            assertThat(sent.get(0).withoutSecrets("token:session/token+1")).isEqualTo("token:***");
+            sent.clear();
+            System.setProperty("aws.accessKeyId", "SECOND");
+            deliver("{'id': 1}");
+            assertThat(sent).isNotEmpty().allMatch(it -> it.headers().toString().contains("Credential=SECOND/"));
+
+            sent.clear();
+            lake.delivery.getSpecBuilder().getHttpBuilder().setUrl(url);
+            var unused = server().sink().open();
+            assertThat(sent).isNotEmpty().allMatch(it -> it.headers().isEmpty());
+        } finally {
+            System.setProperties(before);
+        }
     }
 }

@@ -79,6 +79,10 @@ final class TestLake {
     final Delivery.Builder delivery =
             Delivery.newBuilder().setName("d").setId("d-1").setVersion(1);
     String accessKey = "";
+    CatalogSettings serversCatalog = CatalogSettings.NONE;
+    /** Whether the store refuses to list and delete the files of the table. */
+    boolean isManaged;
+
     private final DeliveryMetrics.Series series = new DeliveryMetrics(registry).of("d", "s");
 
     /** Without columns, the delivery has no schema. */
@@ -145,7 +149,7 @@ final class TestLake {
                 level -> true,
                 Overlap.NONE);
         TableSink.Context context =
-                new TableSink.Context(stores, calls, CatalogSettings.NONE, environment, series, () -> shardIds);
+                new TableSink.Context(stores, calls, serversCatalog, environment, series, () -> shardIds);
         return new Server(parts, ((Output.Table) route.output()).sinks().apply(route, context));
     }
 
@@ -277,6 +281,12 @@ final class TestLake {
             this.step = step;
         }
 
+        private void requireUnmanaged(String key) {
+            if (isManaged && key.startsWith("shop")) {
+                throw new AssertionError("the catalog manages " + key);
+            }
+        }
+
         @Override
         public ObjectStore sink(String bucket) {
             return this;
@@ -305,6 +315,7 @@ final class TestLake {
 
         @Override
         public void delete(String key) {
+            requireUnmanaged(key);
             step.run();
             objects.remove(key);
             step.run();
@@ -322,6 +333,7 @@ final class TestLake {
 
         @Override
         public List<Entry> entries(String prefix, String after, int max) {
+            requireUnmanaged(prefix);
             return objects.tailMap(after, false).entrySet().stream()
                     .filter(it -> it.getKey().startsWith(prefix))
                     .limit(max)

@@ -82,11 +82,11 @@ final class IcebergSink implements TableSink {
     private @Nullable Upload waiting;
     private long nextShardListMillis;
 
-    IcebergSink(TableDefinition definition, TableCatalog catalog, Route route, Context context) {
+    IcebergSink(TableDefinition definition, TableCatalog catalog, boolean isManaged, Route route, Context context) {
         this.definition = definition;
         this.catalog = catalog;
         this.context = context;
-        files = new TableFiles(context.places(), definition.deliveryId());
+        files = new TableFiles(context.places(), definition.deliveryId(), isManaged);
         setup = new TableSetup(definition, catalog, files);
         errors = new PendingErrors(files, route, context.places());
         orphans = new OrphanFiles(files);
@@ -136,7 +136,7 @@ final class IcebergSink implements TableSink {
     /** Loads the table, and completes the last commit to it. */
     private TableMetadata load() {
         TableMetadata table = setup.load();
-        progress(table).pendingErrors().ifPresent(name -> errors.publish(table, name));
+        progress(table).pendingErrors().ifPresent(name -> errors.publish(table, name, () -> progress(setup.load()).pendingErrors()));
         return table;
     }
 
@@ -274,7 +274,7 @@ final class IcebergSink implements TableSink {
 
         TableMetadata.Builder next = TableMetadata.buildFrom(draft.current());
         List<Long> expired = SnapshotExpiry.expired(draft.current(), definition.deliveryId(), now());
-        if (!expired.isEmpty()) {
+        if (!expired.isEmpty() && !files.isManaged()) {
             next.removeSnapshots(expired);
         }
         Progress progress = progress(base);

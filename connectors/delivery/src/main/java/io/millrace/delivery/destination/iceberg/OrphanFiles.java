@@ -38,7 +38,7 @@ final class OrphanFiles {
     }
 
     void delete(TableMetadata table, Progress progress) {
-        if (!SnapshotExpiry.isAllowed(table)) {
+        if (files.isManaged() || !SnapshotExpiry.isAllowed(table)) {
             return;
         }
         // Files are compared by name, because engines may write one location in several ways.

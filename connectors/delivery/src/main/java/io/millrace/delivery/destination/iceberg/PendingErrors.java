@@ -12,6 +12,8 @@ import io.millrace.objectstore.ObjectStore;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.iceberg.TableMetadata;
 
 /**
@@ -30,6 +32,7 @@ final class PendingErrors {
     private final TableFiles files;
     private final Route route;
     private final Stores places;
+    private String copied = "";
 
     PendingErrors(TableFiles files, Route route, Stores places) {
         this.files = files;
@@ -54,8 +57,16 @@ final class PendingErrors {
         files.write(location(table, name), staged);
     }
 
-    /** Moves a staged file to the error output, unless another server has done so. */
-    void publish(TableMetadata table, String name) {
+    /**
+     * Moves a staged file to the error output, unless another server has done so. The file of a managed table stays, so each
+     * server copies it once, and only if no later commit can have replaced the object.
+     *
+     * @param latest loads the table again, and returns the file that its last commit names
+     */
+    void publish(TableMetadata table, String name, Supplier<Optional<String>> latest) {
+        if (name.equals(copied)) {
+            return;
+        }
         String location = location(table, name);
         files.read(location).ifPresent(staged -> {
             int end = Bytes.indexOf(staged, (byte) '\n');
@@ -64,14 +75,21 @@ final class PendingErrors {
             if (route.names().idOfErrors(key).isEmpty()) {
                 throw new TableException("the file " + location + " is corrupt; move it elsewhere to continue");
             }
+            if (files.isManaged() && !latest.get().equals(Optional.of(name))) {
+                return;
+            }
             ObjectStore errors = places.sink(route.bucket());
             if (end + 1 == staged.length) {
                 errors.delete(key);
             } else {
                 errors.write(key, Content.of(Arrays.copyOfRange(staged, end + 1, staged.length)), route.traits());
             }
-            Stores.Located file = files.locate(location);
-            file.store().delete(file.key());
+            if (files.isManaged()) {
+                copied = name;
+            } else {
+                Stores.Located file = files.locate(location);
+                file.store().delete(file.key());
+            }
         });
     }
 

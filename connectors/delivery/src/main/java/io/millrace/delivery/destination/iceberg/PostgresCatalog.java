@@ -72,7 +72,7 @@ final class PostgresCatalog implements TableCatalog {
         catalogName = settings.warehouse().isEmpty() ? DEFAULT_NAME : settings.warehouse();
         Matcher tableBucket = TABLE_BUCKET.matcher(table.options().getCatalogArn());
         defaultBucket = tableBucket.matches() ? tableBucket.group(1) : bucket;
-        files = new TableFiles(context.places(), table.deliveryId());
+        files = new TableFiles(context.places(), table.deliveryId(), false);
     }
 
     @Override

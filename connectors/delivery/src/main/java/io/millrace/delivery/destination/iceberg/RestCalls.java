@@ -6,16 +6,21 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
+import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.RequestSigner;
 import io.millrace.workers.http.Endpoint;
 import io.millrace.workers.http.EndpointAnswer;
 import io.millrace.workers.http.EndpointException;
 import io.millrace.workers.http.EndpointRequest;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +37,7 @@ final class RestCalls {
     private static final int AUTHENTICATION_TIMEOUT = 419;
 
     private static final long DEFAULT_TOKEN_SECONDS = 3600;
+    private static final String CREDENTIALS = "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY of the server or the credentials of delivery.iceberg.profile";
     private static final JsonMapper JSON = new JsonMapper();
 
     private record Token(String value, long renewMillis) {}
@@ -56,6 +62,9 @@ final class RestCalls {
     }
 
     private EndpointAnswer call(String path, EndpointRequest request) {
+        if (settings.signer().isPresent()) {
+            return sendSigned(URI.create(base + path), settings.signer().get(), request);
+        }
         boolean hadToken = token != null;
         EndpointAnswer answer = send(base + path, bearer(), request);
         if (answer.status() == HttpURLConnection.HTTP_UNAUTHORIZED || answer.status() == AUTHENTICATION_TIMEOUT) {
@@ -63,6 +72,24 @@ final class RestCalls {
             return hadToken ? send(base + path, bearer(), request) : answer;
         }
         return answer;
+    }
+
+    private EndpointAnswer sendSigned(URI url, RequestSigner signer, EndpointRequest request) {
+        Map<String, String> headers;
+        try (InputStream body = request.body().open()) {
+            Instant now = Instant.ofEpochMilli(context.environment().time().wallMillis());
+            headers = signer.headers(request.isGet() ? "GET" : "POST", url, body.readAllBytes(), now);
+        } catch (IOException | ObjectStoreException e) {
+            throw new TableException("a request to the catalog cannot be signed: " + e.getMessage() + "; check " + CREDENTIALS, e);
+        }
+        // Amazon's errors quote the request that was signed.
+        String session = headers.getOrDefault(RequestSigner.SESSION_TOKEN, "");
+        EndpointAnswer answer = send(new Endpoint(url, headers, List.of(session, encode(session)), false), request);
+        if (answer.status() != HttpURLConnection.HTTP_UNAUTHORIZED && answer.status() != HttpURLConnection.HTTP_FORBIDDEN) {
+            return answer;
+        }
+        return new EndpointAnswer(answer.status(), "text/plain", "", "it rejected the server's signature or identity; check "
+                + CREDENTIALS + ", their permissions, and delivery.iceberg.signing-name and region. It said: " + reason(answer));
     }
 
     private String bearer() {
@@ -111,6 +138,10 @@ final class RestCalls {
                 bearer.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + bearer),
                 List.of(settings.accessKey(), encode(settings.accessKey())),
                 false);
+        return send(endpoint, request);
+    }
+
+    private EndpointAnswer send(Endpoint endpoint, EndpointRequest request) {
         try {
             return context.calls().call(endpoint, request);
         } catch (EndpointException e) {

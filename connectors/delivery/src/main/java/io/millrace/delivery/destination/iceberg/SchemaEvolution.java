@@ -99,7 +99,7 @@ record SchemaEvolution(
                         + " no field left that the delivery can write; add one");
             }
             for (NestedField field : struct.fields()) {
-                if (field.isRequired() && !filled.contains(field.fieldId())) {
+                if (field.isRequired() && field.writeDefault() == null && !filled.contains(field.fieldId())) {
                     throw new TableException("the table requires the column '" + path(field)
                             + "', which the schema does not have; add it to the schema, or make it optional");
                 }

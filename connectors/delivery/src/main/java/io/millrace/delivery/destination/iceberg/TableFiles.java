@@ -33,12 +33,19 @@ final class TableFiles implements FileIO {
 
     private final transient Stores places;
     private final String ownFolder;
+    private final boolean isManaged;
     private final transient ManifestNames manifests;
 
-    TableFiles(Stores places, String deliveryId) {
+    TableFiles(Stores places, String deliveryId, boolean isManaged) {
+        this.isManaged = isManaged;
         this.places = places;
         manifests = new ManifestNames(deliveryId);
         ownFolder = "millrace-" + deliveryId + "/";
+    }
+
+    /** Returns whether the catalog removes unused files, so that its store may refuse to list or delete them. */
+    boolean isManaged() {
+        return isManaged;
     }
 
     /** Returns the table's folder for metadata, with a slash at its end. */
@@ -99,6 +106,9 @@ final class TableFiles implements FileIO {
 
     /** Deletes a file that only takes up space, so a failure is logged and not thrown. */
     void discard(String location) {
+        if (isManaged) {
+            return;
+        }
         try {
             Stores.Located file = locate(location);
             file.store().delete(file.key());

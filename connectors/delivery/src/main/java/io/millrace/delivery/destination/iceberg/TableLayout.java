@@ -3,15 +3,18 @@ package io.millrace.delivery.destination.iceberg;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.TableException;
+import io.millrace.delivery.parquet.ColumnDefault;
 import io.millrace.delivery.parquet.TableRows;
 import io.millrace.formats.value.Conversions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.types.Types.NestedField;
 import org.apache.parquet.schema.GroupType;
 import org.apache.parquet.schema.LogicalTypeAnnotation;
@@ -24,11 +27,12 @@ import org.jspecify.annotations.Nullable;
 /** How the records of a delivery become rows of one version of a table. Immutable. */
 final class TableLayout {
 
-    private static final int FORMAT_VERSION = 2;
+    private static final Set<Integer> FORMAT_VERSIONS = Set.of(2, 3);
 
     private final List<Column> columns;
     private final Map<Integer, String> renamed;
     private final List<List<String>> unwritable;
+    private final List<ColumnDefault> defaults;
     private final TableRows rows;
 
     /** The table must need none of the evolution's changes. */
@@ -36,6 +40,7 @@ final class TableLayout {
         columns = evolution.columns();
         renamed = evolution.renamed();
         unwritable = evolution.unwritable();
+        defaults = WriteDefaults.of(table.schema(), renamed, conversions);
         List<Column> data = columns.stream().filter(it -> !isMetadata(it)).toList();
         if (columns.stream().anyMatch(it -> isMetadata(it) && !it.equals(TableRows.METADATA))) {
             throw new TableException("the column '" + TableRows.METADATA.name()
@@ -44,6 +49,7 @@ final class TableLayout {
         List<NestedField> fields = table.schema().columns();
         rows = new TableRows(
                 new Schema(data),
+                defaults,
                 data.size() < columns.size(),
                 !evolution.dropped().isEmpty(),
                 new TableChanges(columns, unwritable),
@@ -53,9 +59,13 @@ final class TableLayout {
 
     /** Returns what a table needs for a delivery's rows. */
     static SchemaEvolution evolution(TableDefinition definition, TableMetadata table) {
-        if (table.formatVersion() != FORMAT_VERSION) {
+        if (!FORMAT_VERSIONS.contains(table.formatVersion())) {
             throw new TableException("the table has format version " + table.formatVersion()
-                    + ", but deliveries write only version " + FORMAT_VERSION + "; use a table of that version");
+                    + ", but deliveries write only versions 2 and 3; use a table of such a version");
+        }
+        if (table.properties().containsKey(TableProperties.ENCRYPTION_TABLE_KEY) || !table.encryptionKeys().isEmpty()) {
+            throw new TableException("the table is encrypted, but deliveries write only plain files; use a table without "
+                    + TableProperties.ENCRYPTION_TABLE_KEY + ", in a bucket that the store encrypts");
         }
         List<List<String>> unwritable = new ArrayList<>();
         boolean isFirehose = definition.delivery().getSpec().hasDeliveryStream();
@@ -91,6 +101,7 @@ final class TableLayout {
     /** Returns whether rows of this layout are also rows of another. */
     boolean matches(TableLayout other) {
         return columns.equals(other.columns)
+                && defaults.equals(other.defaults)
                 && unwritable.equals(other.unwritable)
                 && rows.type().equals(other.rows.type());
     }
