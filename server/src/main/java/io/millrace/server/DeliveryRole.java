@@ -14,6 +14,7 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.delivery.DeliveryEngine;
 import io.millrace.delivery.sink.Places;
+import io.millrace.delivery.sink.ReservedFolders;
 import io.millrace.functions.FunctionEngine;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.FailureDestination;
@@ -29,6 +30,7 @@ import io.millrace.proto.api.v1.ReportFunctionResponse;
 import io.millrace.proto.api.v1.RetryErrorsRequest;
 import io.millrace.proto.api.v1.RetryErrorsResponse;
 import io.millrace.proto.api.v1.UpdateQueueRequest;
+import io.millrace.proto.storage.v1.SuccessfulBackup;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.config.TlsConfig;
 import io.millrace.server.grpc.ClusterSecret;
@@ -67,6 +69,8 @@ final class DeliveryRole implements AutoCloseable {
         DeliveryArns names =
                 new DeliveryArns(config.gateway().region(), config.gateway().accountId());
         SealedUrls urls = new SealedUrls(sealing, context.environment().random("delivery-urls"));
+        Supplier<ReservedFolders> reserved = () -> ReservedFolders.of(config.tier().place(),
+                image.get().cluster().backupHistory().last().map(SuccessfulBackup::getPlace));
         engine = new DeliveryEngine(
                 new DeliveryEngine.Settings(
                         config.delivery().places(),
@@ -87,11 +91,12 @@ final class DeliveryRole implements AutoCloseable {
                         () -> image.get().cluster().restore(),
                         name -> image.get().stream(name)
                                 .map(stream -> stream.mirror().getLineage())
-                                .orElseGet(Lineage::getDefaultInstance)),
+                                .orElseGet(Lineage::getDefaultInstance),
+                        reserved),
                 this::client,
                 context.environment(),
                 context.metrics());
-        places = new Places(config.delivery().places(), context.environment().random("function-places"));
+        places = new Places(config.delivery().places(), reserved, context.environment().random("function-places"));
         functions = new FunctionEngine(
                 new FunctionEngine.Settings(
                         config.gateway().region(),

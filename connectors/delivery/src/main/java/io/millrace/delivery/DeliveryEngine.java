@@ -28,6 +28,7 @@ import io.millrace.delivery.shard.Overlap;
 import io.millrace.delivery.shard.Reasons;
 import io.millrace.delivery.shard.Target;
 import io.millrace.delivery.sink.Places;
+import io.millrace.delivery.sink.ReservedFolders;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.api.v1.Decoding;
@@ -120,13 +121,15 @@ public final class DeliveryEngine implements AutoCloseable {
      * @param allows whether the cluster has reached a feature level
      * @param restore returns the restore that created the cluster
      * @param lineages returns the lineage of a stream, which is empty for an unknown one
+     * @param reserved returns the folders that deliveries must leave alone
      */
     public record Cluster(
             Supplier<List<Delivery>> deliveries,
             Consumer<ReportDeliveryRequest> reports,
             IntPredicate allows,
             Supplier<RestoreInfo> restore,
-            Function<String, Lineage> lineages) {}
+            Function<String, Lineage> lineages,
+            Supplier<ReservedFolders> reserved) {}
 
     /** A worker is replaced when any of these changes. */
     private record Revision(String id, long version, SchemaSpec schema, DeliveryDecoding.Revision subject) {}
@@ -166,7 +169,7 @@ public final class DeliveryEngine implements AutoCloseable {
         this.cluster = cluster;
         this.environment = environment;
         random = environment.random("delivery-checks");
-        places = new Places(settings.places(), environment.random("delivery-places"));
+        places = new Places(settings.places(), cluster.reserved(), environment.random("delivery-places"));
         endpoints = new EndpointCaller(
                 new AllowedHosts(settings.hosts()),
                 SystemDefaultDnsResolver.INSTANCE,

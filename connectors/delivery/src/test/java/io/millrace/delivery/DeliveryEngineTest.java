@@ -8,6 +8,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.destination.CatalogSettings;
+import io.millrace.delivery.sink.ReservedFolders;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
@@ -102,7 +103,8 @@ class DeliveryEngineTest {
                                 report -> reports.put(report.getName(), report),
                                 level -> true,
                                 () -> RestoreInfo.NONE,
-                                stream -> Lineage.getDefaultInstance()),
+                                stream -> Lineage.getDefaultInstance(),
+                                () -> ReservedFolders.NONE),
                         () -> client,
                         environment,
                         new CollectorRegistry())) {
@@ -154,7 +156,8 @@ class DeliveryEngineTest {
                                 report -> reports.put(report.getName(), report),
                                 level -> true,
                                 () -> RestoreInfo.NONE,
-                                stream -> Lineage.getDefaultInstance()),
+                                stream -> Lineage.getDefaultInstance(),
+                                () -> ReservedFolders.NONE),
                         () -> {
                             throw new MillraceException(ErrorCode.UNAVAILABLE, "no server answers");
                         },

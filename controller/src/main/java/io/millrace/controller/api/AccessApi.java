@@ -8,6 +8,7 @@ import io.millrace.access.RequestTags;
 import io.millrace.access.TagContext;
 import io.millrace.access.acl.KafkaUsers;
 import io.millrace.access.acl.Subjects;
+import io.millrace.access.policy.ConditionKeys;
 import io.millrace.access.policy.Decision;
 import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.policy.PolicyType;
@@ -261,6 +262,9 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
             throw invalid("Policy " + request.getName() + " is built in and cannot be changed; choose another name.");
         }
         PolicyDocument.checkNew(PolicyType.IDENTITY, request.getDocument());
+        if (PolicyDocument.parse(PolicyType.IDENTITY, request.getDocument()).uses(ConditionKeys.DESTINATIONS)) {
+            backend.image().cluster().require(FeatureLevels.DESTINATION_CONDITIONS, "policies that limit destinations");
+        }
         return MetadataCommands.putIdentityPolicy(request.getName(), request.getDocument());
     }
 

@@ -1,7 +1,6 @@
 package io.millrace.server.auth;
 
 import io.millrace.access.ResourceNames;
-import io.millrace.access.TagContext;
 import io.millrace.access.policy.RequestContext;
 import io.millrace.common.env.TimeSource;
 import io.millrace.proto.api.v1.Caller;
@@ -9,7 +8,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** What conditions of policies may ask of a call. */
-record CallContext(Caller caller, TimeSource time, ResourceNames names, TagContext tags) implements RequestContext {
+record CallContext(Caller caller, TimeSource time, ResourceNames names, RequestContext request) implements RequestContext {
 
     @Override
     public List<String> values(String key) {
@@ -24,7 +23,7 @@ record CallContext(Caller caller, TimeSource time, ResourceNames names, TagConte
             case "aws:requestedregion" -> List.of(names.region());
             case "aws:resourceaccount" -> List.of(names.account());
             case "aws:principalisawsservice", "aws:viaawsservice" -> List.of("false");
-            default -> tags.values(key);
+            default -> request.values(key);
         };
     }
 

@@ -11,11 +11,14 @@ import io.millrace.access.ClusterPolicies;
 import io.millrace.access.DeliveryResources;
 import io.millrace.access.Permission;
 import io.millrace.access.QueueResources;
+import io.millrace.access.RequestDestinations;
 import io.millrace.access.RequestTags;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.TagContext;
 import io.millrace.access.policy.AccessRequest;
+import io.millrace.access.policy.ConditionKeys;
 import io.millrace.access.policy.Decision;
+import io.millrace.access.policy.RequestContext;
 import io.millrace.access.service.Effect;
 import io.millrace.access.service.PublicServices;
 import io.millrace.access.service.Quotations;
@@ -219,7 +222,7 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
                 || PublicServices.neededBy(method, naming.apply(ANY_NAME), names.get()).stream()
                         .flatMap(permission -> policies
                                 .ofIdentities()
-                                .examples(request(caller, permission, tags(permission, method, naming.apply(ANY_NAME))))
+                                .examples(request(caller, permission, context(permission, method, naming.apply(ANY_NAME))))
                                 .stream())
                         .map(resource -> KIND.matcher(resource).replaceFirst(""))
                         .anyMatch(name -> allows(caller, method, naming.apply(name)));
@@ -239,12 +242,13 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
                 .or(() -> QueueResources.refusal(now, () -> PublicServices.neededBy(method, message, names.get())));
     }
 
-    private TagContext tags(Permission permission, String method, Message message) {
-        return TagContext.of(image.get(), permission, PublicServices.tagsOf(method, message));
+    private RequestContext context(Permission permission, String method, Message message) {
+        TagContext tags = TagContext.of(image.get(), permission, PublicServices.tagsOf(method, message));
+        return key -> key.equals(ConditionKeys.DESTINATIONS) ? RequestDestinations.of(message) : tags.values(key);
     }
 
-    private AccessRequest request(Caller caller, Permission permission, TagContext tags) {
-        return policies.ofIdentities().request(caller, permission, new CallContext(caller, time, names.get(), tags));
+    private AccessRequest request(Caller caller, Permission permission, RequestContext context) {
+        return policies.ofIdentities().request(caller, permission, new CallContext(caller, time, names.get(), context));
     }
 
     /** @throws MillraceException ACCESS_DENIED in the words of the real service */
@@ -270,7 +274,7 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
             return reserved;
         }
         for (Permission permission : PublicServices.neededBy(method, message, names.get())) {
-            Optional<String> refusal = refusal(caller, permission, tags(permission, method, message), unenforced);
+            Optional<String> refusal = refusal(caller, permission, context(permission, method, message), unenforced);
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -279,8 +283,8 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
     }
 
     private Optional<String> refusal(
-            Caller caller, Permission permission, TagContext tags, Consumer<String> unenforced) {
-        AccessRequest request = request(caller, permission, tags);
+            Caller caller, Permission permission, RequestContext context, Consumer<String> unenforced) {
+        AccessRequest request = request(caller, permission, context);
         if (!Callers.isKnown(caller)) {
             // No policy applies to a caller without credentials, but an ACL can deny it.
             return Optional.of(policies.ofIdentities().decide(request))

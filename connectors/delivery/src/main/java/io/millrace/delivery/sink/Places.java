@@ -11,6 +11,7 @@ import io.millrace.objectstore.StoreConnection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,20 +22,26 @@ public final class Places implements Stores, AutoCloseable {
     private static final Pattern STORE_URI = Pattern.compile("s3[an]?://([^/]+)/(.*)");
 
     private final List<Place> places;
+    private final Supplier<ReservedFolders> reserved;
     private final RandomSource random;
     private final Map<Place.Target, StoreConnection> connections = new ConcurrentHashMap<>();
 
     /** @param places the first one that matches a bucket is used */
-    public Places(List<Place> places, RandomSource random) {
+    public Places(List<Place> places, Supplier<ReservedFolders> reserved, RandomSource random) {
+        this.reserved = reserved;
         this.places = List.copyOf(places);
         this.random = random;
     }
 
     @Override
     public ObjectStore sink(String bucket) {
-        return connections
-                .computeIfAbsent(place(bucket).target(), target -> target.connect(random))
-                .bucket(bucket, Places::remedy);
+        Place place = place(bucket);
+        List<String> root = ReservedFolders.root(place, bucket);
+        return new OutputStore(
+                connections
+                        .computeIfAbsent(place.target(), target -> target.connect(random))
+                        .bucket(bucket, Places::remedy),
+                key -> reserved.get().owner(root, key));
     }
 
     private Place place(String bucket) {

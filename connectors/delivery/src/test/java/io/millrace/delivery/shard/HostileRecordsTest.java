@@ -24,6 +24,7 @@ import io.millrace.delivery.name.DeliveryStreamNames;
 import io.millrace.delivery.parquet.ParquetContents;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.delivery.sink.Places;
+import io.millrace.delivery.sink.ReservedFolders;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
 import io.millrace.testkit.Seeds;
@@ -137,7 +138,7 @@ class HostileRecordsTest {
             destination = Destination.values()[(int) (seed % Destination.values().length)];
             target = target();
             shard.sink =
-                    new Places(List.of(Place.parse("archive=" + place)), environment.random("sinks")).sink("archive");
+                    new Places(List.of(Place.parse("archive=" + place)), () -> ReservedFolders.NONE, environment.random("sinks")).sink("archive");
             shard.functions = this::function;
             shard.calls = destination == Destination.INDEX ? this::index : shard.endpoint;
         }

@@ -12,6 +12,7 @@ import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.name.DeliveryStreamNames;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.delivery.sink.Places;
+import io.millrace.delivery.sink.ReservedFolders;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
 import io.millrace.testkit.S3Proxy;
@@ -46,7 +47,7 @@ class PartitionNamesTest {
     @BeforeEach
     void useDirectory() {
         shard.sink =
-                new Places(List.of(Place.parse("archive=" + directory)), environment.random("sinks")).sink("archive");
+                new Places(List.of(Place.parse("archive=" + directory)), () -> ReservedFolders.NONE, environment.random("sinks")).sink("archive");
     }
 
     private static Target target(String prefix, String errorPrefix) {
@@ -203,7 +204,7 @@ class PartitionNamesTest {
         Files.createDirectories(directory.resolve("archive"));
         S3Proxy.CREDENTIALS.forEach(System::setProperty);
         try (S3Proxy store = S3Proxy.start(directory);
-                Places places = new Places(List.of(Place.parse(store.url())), environment.random("sinks"))) {
+                Places places = new Places(List.of(Place.parse(store.url())), () -> ReservedFolders.NONE, environment.random("sinks"))) {
             shard.sink = places.sink("archive");
             deliver(FOLDERS, HostilePayloads.TEXTS.toArray(String[]::new));
             assertThat(lines("data/")).contains(json("a"), json("a/b"));

@@ -3,17 +3,29 @@ package io.millrace.delivery.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.objectstore.Content;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.objectstore.Place;
 import io.millrace.testkit.SimulatedEnvironment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PlacesTest {
 
     @Test
     void callsNobodyWhomTheOperatorHasNotNamed() {
-        Places none = new Places(List.of(Place.parse("archive=/a")), new SimulatedEnvironment(1).random("sinks"));
+        Places none = new Places(List.of(Place.parse("archive=/a")), () -> ReservedFolders.NONE, new SimulatedEnvironment(1).random("sinks"));
         assertThatThrownBy(() -> none.sink("logs"))
                 .isInstanceOf(ObjectStoreException.class)
                 .hasMessage(
@@ -28,7 +40,7 @@ class PlacesTest {
                 List.of(
                         Place.parse("lake=/var/lib/data/"),
                         Place.parse("cloud=https://store.example"),
-                        Place.parse("*=/srv")),
+                        Place.parse("*=/srv")), () -> ReservedFolders.NONE,
                 new SimulatedEnvironment(1).random("places"))) {
             assertThat(places.location("lake")).isEqualTo("file:///var/lib/data/lake");
             assertThat(List.of(
@@ -50,10 +62,55 @@ class PlacesTest {
     @Test
     void tablesAndWarehousesCannotUseAzure() {
         try (Places azure =
-                new Places(List.of(Place.parse("lake=azure:shop")), new SimulatedEnvironment(1).random("places"))) {
+                new Places(List.of(Place.parse("lake=azure:shop")), () -> ReservedFolders.NONE, new SimulatedEnvironment(1).random("places"))) {
             assertThatThrownBy(() -> azure.location("lake"))
                     .hasMessageContaining("Iceberg tables and the files for Redshift");
             assertThatThrownBy(() -> azure.locate("s3://lake/orders/")).hasMessageContaining("a container in Azure");
+        }
+    }
+
+    /** DIR is a directory with the link {@code alias} to {@code tier}. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            tier=DIR              |                                       | DIR             | tier   | ID/1/x                           | tier
+            tier=DIR              |                                       | DIR             | tier   | ID-2/x                           |
+            tier=DIR              |                                       | DIR             | other  | ID/1/x                           |
+            tier=DIR              |                                       | DIR             | alias  | ID/1/x                           | tier
+            DIR/lake/deep         |                                       | DIR             | lake   | Deep//ID/x                       | tier
+            DIR                   |                                       | DIR             | ID     | x                                | tier
+            tier=amazon:eu-west-1 |                                       | http://127.0.0.1:1 | tier | a/../ID/x                       | tier
+            tier=amazon:eu-west-1 |                                       | http://127.0.0.1:1 | lake | ../tier/x                       | another bucket
+                                  | DIR/lake/b/20270101T000000Z           | DIR             | lake   | b/20260101T000000Z.partial/x     | backups
+                                  | DIR/lake/b/20270101T000000Z           | DIR             | lake   | b/orders/x                       |
+                                  | s3://lake/20270101T000000Z/           | http://127.0.0.1:1 | lake | shared-records/x                | backups
+                                  | azure://acct/lake/b/20270101T000000Z  | http://127.0.0.1:1 | lake | b/29990101T000000Z/manifest.json | backups
+            """)
+    void theFoldersOfTheTierAndOfBackupsAreReserved(
+            @Nullable String tier, @Nullable String backup, String place, String bucket, String key, @Nullable String owner, @TempDir Path directory)
+            throws IOException {
+        Files.createSymbolicLink(directory.resolve("alias"), Files.createDirectory(directory.resolve("tier")));
+        UnaryOperator<String> filled = text -> text.replace("ID", "0a".repeat(16)).replace("DIR", directory.toString());
+        ReservedFolders reserved = ReservedFolders.of(
+                Optional.ofNullable(tier).map(filled).map(Place::parse), Optional.ofNullable(backup).map(filled));
+        try (Places places = new Places(
+                List.of(Place.parse(filled.apply(place))), () -> reserved, new SimulatedEnvironment(1).random("places"))) {
+            ObjectStore store = places.sink(filled.apply(bucket));
+            String name = filled.apply(key);
+            Content empty = Content.of(new byte[0]);
+            if (owner == null) {
+                store.write(name, empty, ObjectStore.Traits.NONE);
+                assertThat(store.exists(name)).isTrue();
+                return;
+            }
+            assertThat(store.mayBeBlocked(name)).isTrue();
+            assertThat(List.<ThrowingCallable>of(
+                            () -> store.write(name, empty, ObjectStore.Traits.NONE),
+                            () -> store.delete(name),
+                            () -> store.read(name),
+                            () -> store.copy(name, "x"),
+                            () -> store.copy("x", name),
+                            () -> store.list(name, "", 1)))
+                    .allSatisfy(call -> assertThatThrownBy(call).hasMessageContaining("is reserved for").hasMessageContaining(owner + ";"));
         }
     }
 }

@@ -17,6 +17,9 @@ public final class ConditionKeys {
     /** Key for the name of the session that a caller asks for, in lower case. Only trust policies have it. */
     public static final String SESSION_NAME = "sts:rolesessionname";
 
+    /** Key for the buckets, hosts and tables of a delivery or function, in lower case. Only identity policies have it. */
+    public static final String DESTINATIONS = "millrace:destinations";
+
     /** As policies spell them. */
     public static final List<String> SUPPORTED = List.of(
             "aws:CurrentTime",
@@ -61,6 +64,9 @@ public final class ConditionKeys {
 
     /** Returns the keys that a type of policy can use, as policies spell them. */
     static List<String> supported(PolicyType type) {
+        if (type == PolicyType.IDENTITY) {
+            return Stream.concat(SUPPORTED.stream(), Stream.of("millrace:Destinations")).toList();
+        }
         return type == PolicyType.TRUST
                 ? Stream.concat(
                                 SUPPORTED.stream(),

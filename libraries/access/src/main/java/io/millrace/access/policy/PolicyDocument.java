@@ -67,8 +67,14 @@ public final class PolicyDocument {
     private boolean isSupported(String key, Statement statement) {
         Principals principals = statement.principals();
         return ConditionKeys.isSupported(key)
+                || (type == PolicyType.IDENTITY && key.equals(ConditionKeys.DESTINATIONS))
                 || (type == PolicyType.RESOURCE && ConditionKeys.isAlwaysAbsent(key))
                 || (type == PolicyType.TRUST && principals != null && ConditionKeys.isOfTrust(key, principals));
+    }
+
+    /** Returns whether a condition or a variable has a key, which is given in lower case. */
+    public boolean uses(String key) {
+        return statements.stream().flatMap(Statement::keys).anyMatch(key::equals);
     }
 
     /** Returns whether a Principal element names an identity such as {@code user/alice}, in any account. */

@@ -287,6 +287,9 @@ public final class FeatureLevels {
     /** A copy remembers the idempotent Kafka producers of its source, and transactional producer IDs differ between clusters. */
     public static final int MIRRORED_PRODUCERS = 10;
 
+    /** A policy can limit destinations. An older server would take that condition key for absent. */
+    public static final int DESTINATION_CONDITIONS = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 
