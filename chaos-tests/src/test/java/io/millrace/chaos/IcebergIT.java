@@ -235,8 +235,9 @@ class IcebergIT {
     @Tag("external-tools")
     @Needs({Tool.POSTGRESQL, Tool.PYICEBERG})
     void pyicebergFindsEachOrderOnceBeforeAndAfterAnUpgradeToVersion3() throws Exception {
-        changeSchema();
-        write();
+        cluster.client().schemas().put(STREAM, COLUMNS.formatted("int", 24) + ", note text");
+        Await.until("the table has the new column", () -> !metadata().contains("/00000-"));
+        writeUntilCommit();
         awaitDelivery(STREAM);
         String before = run(List.of("python3", source("read.py")));
         assertRows(before);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class ServerConfigTest {
 
-    private static final IcebergConfig NO_CATALOG = new IcebergConfig("", "", new Secret(""), "", "", "");
+    private static final IcebergConfig NO_CATALOG = new IcebergConfig("", "", new Secret(""), "", "", "", "", "", "", false);
 
     @Test
     void hasTheseDefaults() {
@@ -67,7 +67,7 @@ class ServerConfigTest {
                         Optional.empty(),
                         "",
                         Duration.ofHours(1)));
-        assertThat(config.data()).isEqualTo(new DataConfig(Path.of("data"), Durability.FSYNC, 1024, 2, 85, 92));
+        assertThat(config.data()).isEqualTo(new DataConfig(Path.of("data"), Durability.FSYNC, 1024, 2, 85, 92, false));
         assertThat(config.limits().toLimits()).isEqualTo(Limits.AWS_2026);
         assertThat(config.memory())
                 .isEqualTo(new MemoryConfig(DataSize.mib(32), DataSize.mib(256), DataSize.mib(64), DataSize.mib(128)));
@@ -157,6 +157,10 @@ class ServerConfigTest {
                 warehouse: lake
                 oauth-url: https://login.example/token
                 oauth-scope: all
+                signing-name: ''
+                region: ''
+                profile: ''
+                managed: true
             kafka:
               port: 9092
               advertised-address: kafka.example.com:9092
@@ -237,6 +241,7 @@ class ServerConfigTest {
             data.background-threads: 3
             data.slow-at-percent: 70
             data.refuse-at-percent: 80
+            data.shared-disk: true
             limits:
               profile: classic
               shard-write-bytes: 3MiB
@@ -337,7 +342,7 @@ class ServerConfigTest {
                                 new Secret("secret"),
                                 "lake",
                                 "https://login.example/token",
-                                "all")));
+                                "all", "", "", "", true)));
         assertThat(config.security())
                 .isEqualTo(new SecurityConfig(
                         Authentication.REQUIRED,
@@ -385,7 +390,7 @@ class ServerConfigTest {
                         "DEFAULT",
                         Duration.ofMinutes(20)));
         assertThat(config.data())
-                .isEqualTo(new DataConfig(Path.of("/var/lib/millrace"), Durability.RELAXED, 99, 3, 70, 80));
+                .isEqualTo(new DataConfig(Path.of("/var/lib/millrace"), Durability.RELAXED, 99, 3, 70, 80, true));
         assertThat(config.limits().toLimits())
                 .isEqualTo(new Limits(
                         "classic",
@@ -467,6 +472,17 @@ class ServerConfigTest {
                 .containsExactlyInAnyOrderElementsOf(SettingKey.of(ServerConfig.class).stream()
                         .map(setting -> setting.key().replace(SettingKey.NAME, "pods"))
                         .collect(Collectors.toList()));
+    }
+
+    @Test
+    void aCatalogIsSignedOrHasOtherCredentials() {
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "delivery.iceberg.catalog", "https://catalog.example",
+                "delivery.iceberg.signing-name", "glue",
+                "delivery.iceberg.region", "eu-west-1"));
+        assertThat(ConfigLoader.of(settings).delivery().iceberg().settings().signer()).isPresent();
+        settings.put("delivery.iceberg.access-key", "token");
+        assertThatThrownBy(() -> ConfigLoader.of(settings)).hasMessageContaining("cannot be combined");
     }
 
     @Test

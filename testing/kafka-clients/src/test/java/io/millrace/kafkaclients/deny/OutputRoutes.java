@@ -19,7 +19,7 @@ final class OutputRoutes {
     private OutputRoutes() {}
 
     static DeliverySpec.Builder delivery(String stream) {
-        return DeliverySpec.newBuilder().setStreamName(stream).setStart(Scene.OLDEST).setFormat(RecordFormat.FORMAT_JSON).setObject(folder("free", ""));
+        return DeliverySpec.newBuilder().setStreamName(stream).setStart(Scene.OLDEST).setFormat(RecordFormat.FORMAT_BYTES).setObject(folder("free", ""));
     }
 
     static ObjectDestination.Builder folder(String bucket, String prefix) {
@@ -40,7 +40,7 @@ final class OutputRoutes {
     }
 
     static DeliverySpec.Builder table(String stream, String name, String location) {
-        return delivery(stream).setHttp(endpoint("").setIceberg(IcebergTable.newBuilder().setName(name).setLocation(location)));
+        return delivery(stream).setFormat(RecordFormat.FORMAT_JSON).setHttp(endpoint("").setIceberg(IcebergTable.newBuilder().setName(name).setLocation(location)));
     }
 
     static boolean creates(Intruder user, String name, DeliverySpec.Builder spec) {
