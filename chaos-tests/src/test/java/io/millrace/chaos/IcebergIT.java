@@ -252,7 +252,8 @@ class IcebergIT {
         String after = run(List.of("python3", source("read.py")));
         assertRows(after);
         assertThat(lines(after, "version ")).containsExactly("3");
-        assertThat(lines(after, "channel ").filter("web"::equals).count()).isBetween(2L * ORDERS_PER_ROUND, 3L * ORDERS_PER_ROUND);
+        assertThat(lines(after, "channel ").filter("web"::equals).count())
+                .isBetween(2L * ORDERS_PER_ROUND, 3L * ORDERS_PER_ROUND);
     }
 
     /** Also adds a column with a default, as another engine would. Returns false if a commit came first. */
@@ -260,7 +261,8 @@ class IcebergIT {
         String location = metadata();
         Path file = Path.of(URI.create(location));
         try {
-            TableMetadata base = TableMetadataParser.fromJson(Files.readString(file)).upgradeToFormatVersion(3);
+            TableMetadata base =
+                    TableMetadataParser.fromJson(Files.readString(file)).upgradeToFormatVersion(3);
             List<Types.NestedField> columns = new ArrayList<>(base.schema().columns());
             columns.add(Types.NestedField.optional("channel")
                     .withId(base.lastColumnId() + 1)

@@ -77,7 +77,8 @@ class SeaweedCatalogIT {
     void aWrongSecretFailsTheDeliveryAndNamesTheFix() throws IOException {
         Files.writeString(
                 directory.resolve("credentials"),
-                "[lake]\naws_access_key_id=" + S3Proxy.CREDENTIALS.get("aws.accessKeyId") + "\naws_secret_access_key=wrong-secret\n");
+                "[lake]\naws_access_key_id=" + S3Proxy.CREDENTIALS.get("aws.accessKeyId")
+                        + "\naws_secret_access_key=wrong-secret\n");
         try (SeaweedFs store = secured();
                 ClusterUnderTest cluster = start(store, Map.of("delivery.iceberg.profile", "lake"))) {
             MillraceClient client = cluster.client();
@@ -96,16 +97,14 @@ class SeaweedCatalogIT {
 
     private static NewDelivery delivery() {
         return new NewDelivery(
-                                    NAME,
-                                    NAME,
-                                    StartPosition.trimHorizon(),
-                                    DeliveryFormat.JSON,
-                                    NAME,
-                                    new ObjectDestination(
-                                            "records", "", "", ObjectCompression.NONE, Duration.ofSeconds(1)),
-                                    Optional.of(new IcebergDestination(
-                                            IcebergDestination.Catalog.DEFAULT, "shop.orders", List.of(), "")),
-                                    Map.of());
+                NAME,
+                NAME,
+                StartPosition.trimHorizon(),
+                DeliveryFormat.JSON,
+                NAME,
+                new ObjectDestination("records", "", "", ObjectCompression.NONE, Duration.ofSeconds(1)),
+                Optional.of(new IcebergDestination(IcebergDestination.Catalog.DEFAULT, "shop.orders", List.of(), "")),
+                Map.of());
     }
 
     private SeaweedFs secured() throws IOException {
@@ -129,7 +128,9 @@ class SeaweedCatalogIT {
                 .setting("delivery.iceberg.catalog", store.catalogUrl())
                 .setting("delivery.iceberg.signing-name", "s3tables")
                 .setting("delivery.iceberg.region", "us-east-1")
-                .jvmOptions("-Daws.disableEc2Metadata=true", "-Daws.sharedCredentialsFile=" + directory.resolve("credentials"));
+                .jvmOptions(
+                        "-Daws.disableEc2Metadata=true",
+                        "-Daws.sharedCredentialsFile=" + directory.resolve("credentials"));
         settings.forEach(builder::setting);
         S3Proxy.CREDENTIALS.forEach((name, value) -> builder.jvmOptions("-D" + name + "=" + value));
         return ClusterUnderTest.of(builder.start());

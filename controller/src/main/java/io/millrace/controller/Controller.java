@@ -132,7 +132,10 @@ public final class Controller implements AutoCloseable {
         this.channels = channels;
         this.registry = registry;
         this.threads = threads;
-        liveness = new NodeLiveness(env.time(), config.settings().nodeTimeout(), config.settings().purges().slowAt());
+        liveness = new NodeLiveness(
+                env.time(),
+                config.settings().nodeTimeout(),
+                config.settings().purges().slowAt());
         publisher = new ImagePublisher(threads.publisher(), config.settings().historyRecords());
         stateMachine = new MetadataStateMachine(config.directory(), this::imageChanged);
         metrics = new ControllerMetrics(this);

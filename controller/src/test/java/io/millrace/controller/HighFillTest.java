@@ -33,9 +33,22 @@ class HighFillTest {
     }
 
     private boolean isShortOfSpace(int percent) {
-        world.image().nodes().keySet().forEach(node -> liveness.heard(new NodeReport(node, 1, List.of(), percent,
-                100 - percent, 1, percent / 100.0, FeatureLevels.KNOWN, NodeReport.Intent.GOES_ON, Optional.empty())));
+        world.image()
+                .nodes()
+                .keySet()
+                .forEach(node -> liveness.heard(new NodeReport(
+                        node,
+                        1,
+                        List.of(),
+                        percent,
+                        100 - percent,
+                        1,
+                        percent / 100.0,
+                        FeatureLevels.KNOWN,
+                        NodeReport.Intent.GOES_ON,
+                        Optional.empty())));
         return world.image().groups().values().stream()
-                .allMatch(HeardUsage.of(world.image(), liveness.view(), env.time().monotonicNanos())::isShortOfSpace);
+                .allMatch(
+                        HeardUsage.of(world.image(), liveness.view(), env.time().monotonicNanos())::isShortOfSpace);
     }
 }

@@ -78,7 +78,13 @@ class MoveSpaceTest {
         return new ShardBalancer(
                         world.image(),
                         new AllWell(),
-                        new Usage(disks, Map.of(BUSY, 2400L), Map.of(BUSY, 4e6), Map.of(), Set.of(), Usage.DEFAULT_SLOW_AT),
+                        new Usage(
+                                disks,
+                                Map.of(BUSY, 2400L),
+                                Map.of(BUSY, 4e6),
+                                Map.of(),
+                                Set.of(),
+                                Usage.DEFAULT_SLOW_AT),
                         (group, uid) -> sizes.containsKey(uid) ? OptionalLong.of(sizes.get(uid)) : OptionalLong.empty(),
                         shard -> 1e6,
                         world.nowMillis())

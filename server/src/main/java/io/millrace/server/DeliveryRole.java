@@ -69,7 +69,8 @@ final class DeliveryRole implements AutoCloseable {
         DeliveryArns names =
                 new DeliveryArns(config.gateway().region(), config.gateway().accountId());
         SealedUrls urls = new SealedUrls(sealing, context.environment().random("delivery-urls"));
-        Supplier<ReservedFolders> reserved = () -> ReservedFolders.of(config.tier().place(),
+        Supplier<ReservedFolders> reserved = () -> ReservedFolders.of(
+                config.tier().place(),
                 image.get().cluster().backupHistory().last().map(SuccessfulBackup::getPlace));
         engine = new DeliveryEngine(
                 new DeliveryEngine.Settings(
@@ -96,7 +97,8 @@ final class DeliveryRole implements AutoCloseable {
                 this::client,
                 context.environment(),
                 context.metrics());
-        places = new Places(config.delivery().places(), reserved, context.environment().random("function-places"));
+        places = new Places(
+                config.delivery().places(), reserved, context.environment().random("function-places"));
         functions = new FunctionEngine(
                 new FunctionEngine.Settings(
                         config.gateway().region(),

@@ -109,7 +109,8 @@ public final class Balancer {
         Set<GroupId> sources = new HashSet<>(Set.of(partition.group()));
         image.balance().moves().values().forEach(move -> sources.add(new GroupId(move.getFromGroup())));
         return measure(sources).thenAccept(sizes -> {
-            Usage usage = HeardUsage.of(image, liveness.get(), ports.env().time().monotonicNanos());
+            Usage usage =
+                    HeardUsage.of(image, liveness.get(), ports.env().time().monotonicNanos());
             MoveSpace space = new MoveSpace(image, usage, sizes);
             double maxFill = usage.slowAt() - COPY_MARGIN;
             long bytes = space.bytes(stream, partition);

@@ -44,7 +44,13 @@ public record Liveness(
 
     /** Nothing heard yet. */
     public static Liveness startingAt(long nowNanos, long timeoutNanos) {
-        return new Liveness(nowNanos, timeoutNanos, HashTreePMap.empty(), HashTreePMap.empty(), HashTreePMap.empty(), Usage.DEFAULT_SLOW_AT);
+        return new Liveness(
+                nowNanos,
+                timeoutNanos,
+                HashTreePMap.empty(),
+                HashTreePMap.empty(),
+                HashTreePMap.empty(),
+                Usage.DEFAULT_SLOW_AT);
     }
 
     /** With one more report. */
@@ -57,7 +63,12 @@ public record Liveness(
             claims = withClaim(claims, report.node(), replica);
         }
         return new Liveness(
-                sinceNanos, timeoutNanos, nodes.plus(report.node(), new Heard(report, nowNanos)), claims, loads, slowAt);
+                sinceNanos,
+                timeoutNanos,
+                nodes.plus(report.node(), new Heard(report, nowNanos)),
+                claims,
+                loads,
+                slowAt);
     }
 
     /** With a node's latest word on the shards that it leads. */

@@ -22,7 +22,8 @@ class RequestSignerTest {
         "127.0.0.1, false"
     })
     void theMachinesRoleIsOnlyForAmazon(String host, boolean isAmazon) {
-        assertThat(RequestSigner.isAmazon(URI.create("https://" + host + "/iceberg"))).isEqualTo(isAmazon);
+        assertThat(RequestSigner.isAmazon(URI.create("https://" + host + "/iceberg")))
+                .isEqualTo(isAmazon);
     }
 
     /** The expected signature is that of botocore. */
@@ -34,8 +35,9 @@ class RequestSignerTest {
             System.setProperty("aws.accessKeyId", "dummy");
             System.setProperty("aws.secretAccessKey", "dummy-secret");
             System.setProperty("aws.sessionToken", "dummy-token");
-            URI url = URI.create("https://catalog.example/iceberg/v1/arn%3Aaws%3As3tables%3Aeu-west-1%3A123456789012%3Abucket%2Flake"
-                    + "/namespaces/a%1Fb/tables?warehouse=a%3Ab%2Fc%20d");
+            URI url = URI.create(
+                    "https://catalog.example/iceberg/v1/arn%3Aaws%3As3tables%3Aeu-west-1%3A123456789012%3Abucket%2Flake"
+                            + "/namespaces/a%1Fb/tables?warehouse=a%3Ab%2Fc%20d");
             assertThat(new RequestSigner(url, "s3tables", "eu-west-1", Optional.empty())
                             .headers("POST", url, new byte[] {'{', '}'}, Instant.parse("2026-01-01T00:00:00Z"))
                             .get("Authorization"))

@@ -8,7 +8,8 @@ import java.time.Instant;
 import java.util.List;
 
 /** What conditions of policies may ask of a call. */
-record CallContext(Caller caller, TimeSource time, ResourceNames names, RequestContext request) implements RequestContext {
+record CallContext(Caller caller, TimeSource time, ResourceNames names, RequestContext request)
+        implements RequestContext {
 
     @Override
     public List<String> values(String key) {

@@ -222,7 +222,8 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
                 || PublicServices.neededBy(method, naming.apply(ANY_NAME), names.get()).stream()
                         .flatMap(permission -> policies
                                 .ofIdentities()
-                                .examples(request(caller, permission, context(permission, method, naming.apply(ANY_NAME))))
+                                .examples(request(
+                                        caller, permission, context(permission, method, naming.apply(ANY_NAME))))
                                 .stream())
                         .map(resource -> KIND.matcher(resource).replaceFirst(""))
                         .anyMatch(name -> allows(caller, method, naming.apply(name)));

@@ -34,16 +34,22 @@ public record IcebergConfig(
         @Setting(doc = "The scope that the OAuth client requests, which is `catalog` if empty.")
         String oauthScope,
 
-        @Setting(doc = "The service for which requests to the catalog are signed with Signature Version 4, such as `glue` or `s3tables`. If it is empty, they are not signed.")
+        @Setting(
+                doc =
+                        "The service for which requests to the catalog are signed with Signature Version 4, such as `glue` or `s3tables`. If it is empty, they are not signed.")
         String signingName,
 
-        @Setting(doc = "The region in the signatures.")
-        String region,
+        @Setting(doc = "The region in the signatures.") String region,
 
-        @Setting(doc = "The AWS profile whose credentials sign. If it is empty, they come from the server's environment.")
+        @Setting(
+                doc =
+                        "The AWS profile whose credentials sign. If it is empty, they come from the server's environment.")
         String profile,
 
-        @Setting(doc = "Whether the catalog expires snapshots and deletes unused files itself, as S3 Tables does. Servers then never list or delete its files.", fallback = "false")
+        @Setting(
+                doc =
+                        "Whether the catalog expires snapshots and deletes unused files itself, as S3 Tables does. Servers then never list or delete its files.",
+                fallback = "false")
         boolean managed) {
 
     public IcebergConfig {
@@ -60,21 +66,38 @@ public record IcebergConfig(
                 "oauth-url",
                 "'" + EndpointUrls.hidden(oauthUrl) + "' is not a URL like https://login.example.com/token");
         if (signingName.isEmpty()) {
-            Check.that((region + profile).isEmpty(), "signing-name", "is not set, so the region and the profile have no effect; specify glue or s3tables");
+            Check.that(
+                    (region + profile).isEmpty(),
+                    "signing-name",
+                    "is not set, so the region and the profile have no effect; specify glue or s3tables");
         } else {
-            Check.that(signingName.matches("[a-z0-9-]+"), "signing-name", "'" + signingName + "' is not a name like glue or s3tables");
+            Check.that(
+                    signingName.matches("[a-z0-9-]+"),
+                    "signing-name",
+                    "'" + signingName + "' is not a name like glue or s3tables");
             Check.that(region.matches("[a-z0-9-]+"), "region", "'" + region + "' is not a region like eu-west-1");
-            Check.that(Urls.isHttp(catalog), "catalog", "must be the URL of a REST catalog, because signing-name is set");
-            Check.that((user + accessKey.value() + oauthUrl + oauthScope).isEmpty(), "signing-name", "cannot be combined with a user, an access key or OAuth; remove those settings");
+            Check.that(
+                    Urls.isHttp(catalog), "catalog", "must be the URL of a REST catalog, because signing-name is set");
+            Check.that(
+                    (user + accessKey.value() + oauthUrl + oauthScope).isEmpty(),
+                    "signing-name",
+                    "cannot be combined with a user, an access key or OAuth; remove those settings");
         }
-        Check.that(!managed || Urls.isHttp(catalog), "managed", "is true, but only a REST catalog can maintain tables; remove the setting");
+        Check.that(
+                !managed || Urls.isHttp(catalog),
+                "managed",
+                "is true, but only a REST catalog can maintain tables; remove the setting");
     }
 
     /** Returns the settings for the delivery engine. */
     public CatalogSettings settings() {
         Optional<RequestSigner> signer = signingName.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new RequestSigner(URI.create(catalog), signingName, region, Optional.of(profile).filter(it -> !it.isEmpty())));
+                : Optional.of(new RequestSigner(
+                        URI.create(catalog),
+                        signingName,
+                        region,
+                        Optional.of(profile).filter(it -> !it.isEmpty())));
         return new CatalogSettings(catalog, user, accessKey.value(), warehouse, oauthUrl, oauthScope, signer, managed);
     }
 }

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 
 class ServerConfigTest {
 
-    private static final IcebergConfig NO_CATALOG = new IcebergConfig("", "", new Secret(""), "", "", "", "", "", "", false);
+    private static final IcebergConfig NO_CATALOG =
+            new IcebergConfig("", "", new Secret(""), "", "", "", "", "", "", false);
 
     @Test
     void hasTheseDefaults() {
@@ -342,7 +343,11 @@ class ServerConfigTest {
                                 new Secret("secret"),
                                 "lake",
                                 "https://login.example/token",
-                                "all", "", "", "", true)));
+                                "all",
+                                "",
+                                "",
+                                "",
+                                true)));
         assertThat(config.security())
                 .isEqualTo(new SecurityConfig(
                         Authentication.REQUIRED,
@@ -480,7 +485,8 @@ class ServerConfigTest {
                 "delivery.iceberg.catalog", "https://catalog.example",
                 "delivery.iceberg.signing-name", "glue",
                 "delivery.iceberg.region", "eu-west-1"));
-        assertThat(ConfigLoader.of(settings).delivery().iceberg().settings().signer()).isPresent();
+        assertThat(ConfigLoader.of(settings).delivery().iceberg().settings().signer())
+                .isPresent();
         settings.put("delivery.iceberg.access-key", "token");
         assertThatThrownBy(() -> ConfigLoader.of(settings)).hasMessageContaining("cannot be combined");
     }

@@ -148,11 +148,10 @@ final class DeliveryMessages {
     static UpdateDeliveryRequest updateRemote(
             Delivery present, UnaryOperator<ObjectDestination> change, UnaryOperator<RemoteDestination> remoteChange) {
         RemoteDestination before = RemoteMessages.of(present.getSpec().getHttp())
-                .orElseThrow(
-                        () -> new MillraceException(
-                                ErrorCode.INVALID_ARGUMENT,
-                                "Delivery " + present.getName()
-                                        + " goes to a bucket, and that cannot be changed. Create another delivery."));
+                .orElseThrow(() -> new MillraceException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "Delivery " + present.getName()
+                                + " goes to a bucket, and that cannot be changed. Create another delivery."));
         UpdateDeliveryRequest.Builder update = update(present, change).toBuilder();
         RemoteMessages.put(remoteChange.apply(before), update.getSpecBuilder().getHttpBuilder());
         return update.build();

@@ -12,13 +12,21 @@ import java.util.Optional;
  * @param isManaged whether the catalog expires snapshots and deletes unused files, so that servers must do neither
  */
 public record CatalogSettings(
-        String url, String user, String accessKey, String warehouse, String oauthUrl, String oauthScope, Optional<RequestSigner> signer, boolean isManaged) {
+        String url,
+        String user,
+        String accessKey,
+        String warehouse,
+        String oauthUrl,
+        String oauthScope,
+        Optional<RequestSigner> signer,
+        boolean isManaged) {
 
     /** The value for servers without a catalog of their own. */
     public static final CatalogSettings NONE = new CatalogSettings("", "", "", "", "", "");
 
     /** A catalog that a delivery names. */
-    public CatalogSettings(String url, String user, String accessKey, String warehouse, String oauthUrl, String oauthScope) {
+    public CatalogSettings(
+            String url, String user, String accessKey, String warehouse, String oauthUrl, String oauthScope) {
         this(url, user, accessKey, warehouse, oauthUrl, oauthScope, Optional.empty(), false);
     }
 

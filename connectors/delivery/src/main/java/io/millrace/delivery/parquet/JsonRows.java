@@ -61,7 +61,13 @@ public final class JsonRows implements PayloadFormat.OfTrees {
         return new JsonRows(schema, ChangeRule.NONE, Conversions.FINITE, List.of(), true, RowOptions.DEFAULT);
     }
 
-    private JsonRows(Schema schema, ChangeRule rule, Conversions conversions, List<ColumnDefault> defaults, boolean isForOrc, RowOptions options) {
+    private JsonRows(
+            Schema schema,
+            ChangeRule rule,
+            Conversions conversions,
+            List<ColumnDefault> defaults,
+            boolean isForOrc,
+            RowOptions options) {
         this.schema = schema;
         this.conversions = conversions;
         this.options = options;

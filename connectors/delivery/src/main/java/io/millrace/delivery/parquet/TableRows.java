@@ -84,9 +84,9 @@ public final class TableRows implements PayloadFormat.OfTrees {
         data = new JsonRows(schema, rule, conversions, defaults);
         this.hasMetadata = hasMetadata;
         this.omitsColumns = omitsColumns;
-        columns = new ObjectCell(
-                Stream.concat(hasMetadata ? Stream.of(METADATA) : Stream.empty(), JsonRows.columns(schema, defaults).stream())
-                        .toList());
+        columns = new ObjectCell(Stream.concat(
+                        hasMetadata ? Stream.of(METADATA) : Stream.empty(), JsonRows.columns(schema, defaults).stream())
+                .toList());
         MessageType plain = columns.message();
         type = typeInTable.apply(plain);
         hasRequiredValues = requiredFields(type) > requiredFields(plain);

@@ -19,8 +19,8 @@ record OutputStore(ObjectStore store, Function<String, Optional<String>> owners)
     private String free(String key) {
         Optional<String> owner = owners.apply(key);
         if (owner.isPresent()) {
-            throw new ObjectStoreException(
-                    "'" + key + "' is in a folder that is reserved for " + owner.get() + "; choose another prefix or bucket");
+            throw new ObjectStoreException("'" + key + "' is in a folder that is reserved for " + owner.get()
+                    + "; choose another prefix or bucket");
         }
         return key;
     }

@@ -46,20 +46,27 @@ public final class ReservedFolders {
     public static ReservedFolders of(Optional<Place> tier, Optional<String> lastBackup) {
         List<Rule> rules = new ArrayList<>();
         tier.ifPresent(place -> rules.add(new Rule(root(place, place.bucket()), CLUSTER_ID, "the cluster's tier")));
-        lastBackup.map(ReservedFolders::series).ifPresent(it -> rules.add(new Rule(it, BACKUP, "the cluster's backups")));
+        lastBackup
+                .map(ReservedFolders::series)
+                .ifPresent(it -> rules.add(new Rule(it, BACKUP, "the cluster's backups")));
         return new ReservedFolders(List.copyOf(rules));
     }
 
     private static List<String> series(String backup) {
         String parent = backup.replaceFirst("[^/]*/*$", "");
         Matcher url = STORE_URL.matcher(parent);
-        return url.matches() ? below(List.of(BUCKETS), url.group(1)) : below(List.of(FILES), real(Path.of(parent)).toString());
+        return url.matches()
+                ? below(List.of(BUCKETS), url.group(1))
+                : below(List.of(FILES), real(Path.of(parent)).toString());
     }
 
     /** Returns the position of a bucket, for {@link #owner}. */
     static List<String> root(Place place, String bucket) {
         return place.target() instanceof Place.Directory directory
-                ? below(List.of(FILES), real(directory.path().resolve(bucket.equals("*") ? "" : bucket)).toString())
+                ? below(
+                        List.of(FILES),
+                        real(directory.path().resolve(bucket.equals("*") ? "" : bucket))
+                                .toString())
                 : below(List.of(BUCKETS), bucket);
     }
 

@@ -137,8 +137,11 @@ class HostileRecordsTest {
             payloads = new HostilePayloads(random);
             destination = Destination.values()[(int) (seed % Destination.values().length)];
             target = target();
-            shard.sink =
-                    new Places(List.of(Place.parse("archive=" + place)), () -> ReservedFolders.NONE, environment.random("sinks")).sink("archive");
+            shard.sink = new Places(
+                            List.of(Place.parse("archive=" + place)),
+                            () -> ReservedFolders.NONE,
+                            environment.random("sinks"))
+                    .sink("archive");
             shard.functions = this::function;
             shard.calls = destination == Destination.INDEX ? this::index : shard.endpoint;
         }

@@ -610,12 +610,15 @@ class IcebergDeliveryTest {
         environment.runFor(Duration.ofMinutes(1));
         TestLake.Server other = server();
         ConsumerRecord concurrent = record(1, "{'id': 5}");
-        beforeCommit = () -> other.sink().append(List.of(new TableSink.Segment(List.of(row(other, concurrent)), concurrent)));
+        beforeCommit =
+                () -> other.sink().append(List.of(new TableSink.Segment(List.of(row(other, concurrent)), concurrent)));
         deliver("{'id': 4}");
         environment.runFor(Duration.ofMinutes(1));
         assertThat(lake.metadata().formatVersion()).isEqualTo(3);
         assertThat(lake.values("id")).containsExactlyInAnyOrder("1", "2", "3", "4", "5");
-        assertThat(files().stream().flatMap(file -> Stream.iterate(file.firstRowId(), id -> id + 1).limit(file.recordCount())))
+        assertThat(files().stream()
+                        .flatMap(file ->
+                                Stream.iterate(file.firstRowId(), id -> id + 1).limit(file.recordCount())))
                 .hasSize(5)
                 .doesNotHaveDuplicates()
                 .allMatch(id -> id < lake.metadata().nextRowId());
@@ -635,18 +638,23 @@ class IcebergDeliveryTest {
     void aMissingMemberGetsTheWriteDefaultAndAnExplicitNullStays(String columns) {
         start();
         upgrade();
-        lake.table().updateSchema()
+        lake.table()
+                .updateSchema()
                 .addColumn("region", Types.StringType.get(), Literal.of("old"))
                 .addRequiredColumn("rank", Types.IntegerType.get(), Literal.of(7))
                 .addColumn("ratio", Types.FloatType.get(), Literal.of(0.1f))
                 .addColumn("total", Types.DecimalType.of(9, 2), Literal.of(new BigDecimal("12.50")))
                 .addColumn("day", Types.DateType.get(), Literal.of("1970-01-03").to(Types.DateType.get()))
-                .addColumn("at", Types.TimestampType.withoutZone(), Literal.of(1234L).to(Types.TimestampType.withoutZone()))
+                .addColumn(
+                        "at",
+                        Types.TimestampType.withoutZone(),
+                        Literal.of(1234L).to(Types.TimestampType.withoutZone()))
                 .addColumn("raw", Types.BinaryType.get(), Literal.of(ByteBuffer.wrap(new byte[] {'a', 'b'})))
                 .addColumn("paid", Types.BooleanType.get(), Literal.of(true))
                 .addColumn("former", Types.LongType.get(), Literal.of(1L))
                 .commit();
-        lake.table().updateSchema()
+        lake.table()
+                .updateSchema()
                 .updateColumnDefault("region", Literal.of("eu"))
                 .updateColumnDefault("former", null)
                 .commit();
@@ -656,12 +664,16 @@ class IcebergDeliveryTest {
         deliver("{'id': 1}", "{'id': 2, 'region': null}", "{'id': 3, 'region': 'us'}");
         assertThat(errorMessages()).isEmpty();
         assertThat(lake.values("region")).containsExactly("eu", "null", "us");
-        assertThat(Stream.of("rank", "ratio", "total", "day", "at", "raw", "paid", "former").map(column -> lake.values(column).get(0)))
+        assertThat(Stream.of("rank", "ratio", "total", "day", "at", "raw", "paid", "former")
+                        .map(column -> lake.values(column).get(0)))
                 .containsExactly("7", "0.1", "1250", "2", "1234", "ab", "true", "null");
         assertThat(lake.rows().get(0).getType().containsField("former")).isTrue();
         assertThat(files().get(0).partition().get(1, Integer.class)).isEqualTo(7);
 
-        lake.table().updateSchema().updateColumnDefault("region", Literal.of("asia")).commit();
+        lake.table()
+                .updateSchema()
+                .updateColumnDefault("region", Literal.of("asia"))
+                .commit();
         deliver("{'id': 4}");
         assertThat(shard.broken().orElseThrow()).contains("its columns have changed");
         assertThat(lake.values("id")).hasSize(3);
@@ -671,14 +683,33 @@ class IcebergDeliveryTest {
     void aDefaultThatCannotBeWrittenAndEncryptionStopTheDelivery() {
         start();
         upgrade();
-        lake.table().updateSchema().addColumn("u", Types.UUIDType.get(), Literal.of(new UUID(1, 2))).commit();
-        assertThatThrownBy(this::start).hasMessageContaining("the default of the column 'u', because the column has the type uuid");
-        lake.table().updateSchema().deleteColumn("u").addColumn("s", Types.StructType.of(optional(1, "a", Types.LongType.get()))).commit();
-        lake.table().updateSchema().addColumn("s", "b", Types.LongType.get(), Literal.of(1L)).commit();
+        lake.table()
+                .updateSchema()
+                .addColumn("u", Types.UUIDType.get(), Literal.of(new UUID(1, 2)))
+                .commit();
+        assertThatThrownBy(this::start)
+                .hasMessageContaining("the default of the column 'u', because the column has the type uuid");
+        lake.table()
+                .updateSchema()
+                .deleteColumn("u")
+                .addColumn("s", Types.StructType.of(optional(1, "a", Types.LongType.get())))
+                .commit();
+        lake.table()
+                .updateSchema()
+                .addColumn("s", "b", Types.LongType.get(), Literal.of(1L))
+                .commit();
         assertThatThrownBy(this::start).hasMessageContaining("the default of the column 's.b'");
-        lake.table().updateSchema().deleteColumn("s").addColumn("d", Types.DateType.get(), Literal.of(Integer.MAX_VALUE).to(Types.DateType.get())).commit();
+        lake.table()
+                .updateSchema()
+                .deleteColumn("s")
+                .addColumn(
+                        "d", Types.DateType.get(), Literal.of(Integer.MAX_VALUE).to(Types.DateType.get()))
+                .commit();
         assertThatThrownBy(this::start).hasMessageContaining("the default of the column 'd'");
-        lake.table().updateProperties().set(TableProperties.ENCRYPTION_TABLE_KEY, "key").commit();
+        lake.table()
+                .updateProperties()
+                .set(TableProperties.ENCRYPTION_TABLE_KEY, "key")
+                .commit();
         assertThatThrownBy(this::start).hasMessageContaining("the table is encrypted");
     }
 
@@ -696,7 +727,8 @@ class IcebergDeliveryTest {
     }
 
     private void useServersCatalog(Optional<RequestSigner> signer) {
-        lake.serversCatalog = new CatalogSettings(lake.delivery.getSpec().getHttp().getUrl(), "", "", "", "", "", signer, lake.isManaged);
+        lake.serversCatalog = new CatalogSettings(
+                lake.delivery.getSpec().getHttp().getUrl(), "", "", "", "", "", signer, lake.isManaged);
         lake.delivery.getSpecBuilder().getHttpBuilder().clearUrl();
     }
 
@@ -750,7 +782,9 @@ class IcebergDeliveryTest {
             String url = lake.delivery.getSpec().getHttp().getUrl();
             useServersCatalog(Optional.of(new RequestSigner(URI.create(url), "glue", "eu-west-1", Optional.empty())));
             start();
-            assertThat(sent).allSatisfy(it -> assertThat(it.headers().get("Authorization")).containsPattern("Credential=FIRST/\\d{8}/eu-west-1/glue/"));
+            assertThat(sent)
+                    .allSatisfy(it -> assertThat(it.headers().get("Authorization"))
+                            .containsPattern("Credential=FIRST/\\d{8}/eu-west-1/glue/"));
             assertThat(sent.get(0).withoutSecrets("token:session/token+1")).isEqualTo("token:***");
             sent.clear();
             System.setProperty("aws.accessKeyId", "SECOND");

@@ -46,8 +46,11 @@ class PartitionNamesTest {
 
     @BeforeEach
     void useDirectory() {
-        shard.sink =
-                new Places(List.of(Place.parse("archive=" + directory)), () -> ReservedFolders.NONE, environment.random("sinks")).sink("archive");
+        shard.sink = new Places(
+                        List.of(Place.parse("archive=" + directory)),
+                        () -> ReservedFolders.NONE,
+                        environment.random("sinks"))
+                .sink("archive");
     }
 
     private static Target target(String prefix, String errorPrefix) {
@@ -204,7 +207,8 @@ class PartitionNamesTest {
         Files.createDirectories(directory.resolve("archive"));
         S3Proxy.CREDENTIALS.forEach(System::setProperty);
         try (S3Proxy store = S3Proxy.start(directory);
-                Places places = new Places(List.of(Place.parse(store.url())), () -> ReservedFolders.NONE, environment.random("sinks"))) {
+                Places places = new Places(
+                        List.of(Place.parse(store.url())), () -> ReservedFolders.NONE, environment.random("sinks"))) {
             shard.sink = places.sink("archive");
             deliver(FOLDERS, HostilePayloads.TEXTS.toArray(String[]::new));
             assertThat(lines("data/")).contains(json("a"), json("a/b"));

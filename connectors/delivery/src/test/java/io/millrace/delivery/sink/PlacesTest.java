@@ -25,7 +25,10 @@ class PlacesTest {
 
     @Test
     void callsNobodyWhomTheOperatorHasNotNamed() {
-        Places none = new Places(List.of(Place.parse("archive=/a")), () -> ReservedFolders.NONE, new SimulatedEnvironment(1).random("sinks"));
+        Places none = new Places(
+                List.of(Place.parse("archive=/a")),
+                () -> ReservedFolders.NONE,
+                new SimulatedEnvironment(1).random("sinks"));
         assertThatThrownBy(() -> none.sink("logs"))
                 .isInstanceOf(ObjectStoreException.class)
                 .hasMessage(
@@ -40,7 +43,8 @@ class PlacesTest {
                 List.of(
                         Place.parse("lake=/var/lib/data/"),
                         Place.parse("cloud=https://store.example"),
-                        Place.parse("*=/srv")), () -> ReservedFolders.NONE,
+                        Place.parse("*=/srv")),
+                () -> ReservedFolders.NONE,
                 new SimulatedEnvironment(1).random("places"))) {
             assertThat(places.location("lake")).isEqualTo("file:///var/lib/data/lake");
             assertThat(List.of(
@@ -61,8 +65,10 @@ class PlacesTest {
 
     @Test
     void tablesAndWarehousesCannotUseAzure() {
-        try (Places azure =
-                new Places(List.of(Place.parse("lake=azure:shop")), () -> ReservedFolders.NONE, new SimulatedEnvironment(1).random("places"))) {
+        try (Places azure = new Places(
+                List.of(Place.parse("lake=azure:shop")),
+                () -> ReservedFolders.NONE,
+                new SimulatedEnvironment(1).random("places"))) {
             assertThatThrownBy(() -> azure.location("lake"))
                     .hasMessageContaining("Iceberg tables and the files for Redshift");
             assertThatThrownBy(() -> azure.locate("s3://lake/orders/")).hasMessageContaining("a container in Azure");
@@ -86,14 +92,24 @@ class PlacesTest {
                                   | azure://acct/lake/b/20270101T000000Z  | http://127.0.0.1:1 | lake | b/29990101T000000Z/manifest.json | backups
             """)
     void theFoldersOfTheTierAndOfBackupsAreReserved(
-            @Nullable String tier, @Nullable String backup, String place, String bucket, String key, @Nullable String owner, @TempDir Path directory)
+            @Nullable String tier,
+            @Nullable String backup,
+            String place,
+            String bucket,
+            String key,
+            @Nullable String owner,
+            @TempDir Path directory)
             throws IOException {
         Files.createSymbolicLink(directory.resolve("alias"), Files.createDirectory(directory.resolve("tier")));
-        UnaryOperator<String> filled = text -> text.replace("ID", "0a".repeat(16)).replace("DIR", directory.toString());
+        UnaryOperator<String> filled =
+                text -> text.replace("ID", "0a".repeat(16)).replace("DIR", directory.toString());
         ReservedFolders reserved = ReservedFolders.of(
-                Optional.ofNullable(tier).map(filled).map(Place::parse), Optional.ofNullable(backup).map(filled));
+                Optional.ofNullable(tier).map(filled).map(Place::parse),
+                Optional.ofNullable(backup).map(filled));
         try (Places places = new Places(
-                List.of(Place.parse(filled.apply(place))), () -> reserved, new SimulatedEnvironment(1).random("places"))) {
+                List.of(Place.parse(filled.apply(place))),
+                () -> reserved,
+                new SimulatedEnvironment(1).random("places"))) {
             ObjectStore store = places.sink(filled.apply(bucket));
             String name = filled.apply(key);
             Content empty = Content.of(new byte[0]);
@@ -110,7 +126,9 @@ class PlacesTest {
                             () -> store.copy(name, "x"),
                             () -> store.copy("x", name),
                             () -> store.list(name, "", 1)))
-                    .allSatisfy(call -> assertThatThrownBy(call).hasMessageContaining("is reserved for").hasMessageContaining(owner + ";"));
+                    .allSatisfy(call -> assertThatThrownBy(call)
+                            .hasMessageContaining("is reserved for")
+                            .hasMessageContaining(owner + ";"));
         }
     }
 }

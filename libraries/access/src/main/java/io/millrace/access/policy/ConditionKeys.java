@@ -65,7 +65,8 @@ public final class ConditionKeys {
     /** Returns the keys that a type of policy can use, as policies spell them. */
     static List<String> supported(PolicyType type) {
         if (type == PolicyType.IDENTITY) {
-            return Stream.concat(SUPPORTED.stream(), Stream.of("millrace:Destinations")).toList();
+            return Stream.concat(SUPPORTED.stream(), Stream.of("millrace:Destinations"))
+                    .toList();
         }
         return type == PolicyType.TRUST
                 ? Stream.concat(

@@ -82,7 +82,8 @@ final class ConditionReader {
         if (comparison == null) {
             return presence(values, key, texts);
         }
-        if (comparison.quantifier() == Quantifier.ONE && (key.equals(ConditionKeys.TAG_KEYS) || key.equals(ConditionKeys.DESTINATIONS))) {
+        if (comparison.quantifier() == Quantifier.ONE
+                && (key.equals(ConditionKeys.TAG_KEYS) || key.equals(ConditionKeys.DESTINATIONS))) {
             throw there.refuse("a request may have several values for " + compared.getKey() + "; write 'ForAnyValue:"
                     + operator + "' or 'ForAllValues:" + operator + "'.");
         }

@@ -61,7 +61,11 @@ class DenyIT {
     static void start() throws IOException {
         handlers = new TestHandlers();
         cluster = TestCluster.builder(directory)
-                .setting("tier.place", "tier=" + Files.createDirectories(directory.resolve("delivered/tier")).getParent())
+                .setting(
+                        "tier.place",
+                        "tier="
+                                + Files.createDirectories(directory.resolve("delivered/tier"))
+                                        .getParent())
                 .secured()
                 .unlimited()
                 .setting("retention.deleted-streams", "1h")
@@ -121,26 +125,40 @@ class DenyIT {
     void noOutputGoesIntoTheTierOrTheBackups() throws IOException {
         Path backups = Files.createDirectories(cluster.delivered().resolve("backups"));
         String config = cluster.serverSettings(directory.resolve("server.yaml"), 1, directory);
-        assertThat(Commands.run("cluster", "backup", "--config", config, "--to", backups.toString())).startsWith("0");
-        Path tier = cluster.delivered().resolve("tier").resolve(cluster.client().admin().clusterStatus().clusterId());
+        assertThat(Commands.run("cluster", "backup", "--config", config, "--to", backups.toString()))
+                .startsWith("0");
+        Path tier = cluster.delivered()
+                .resolve("tier")
+                .resolve(cluster.client().admin().clusterStatus().clusterId());
         try (Scene scene = new Scene(cluster, handlers, Deny.BY_NAME, new Random(1))) {
             String own = scene.name("own");
             scene.create(own, Map.of());
             for (Path folder : List.of(tier.resolve("1"), backups.resolve("29990101T000000Z"))) {
                 Path inBucket = cluster.delivered().relativize(folder);
                 String bucket = inBucket.getName(0).toString();
-                OutputRoutes.into(own, bucket, inBucket.subpath(1, inBucket.getNameCount()) + "/").forEach((route, spec) -> {
-                    assertThat(OutputRoutes.creates(scene.intruder, bucket + route, spec)).as(scene.intruder::lastRefusal).isTrue();
-                    assertThat(checked(bucket + route).reason()).as(route).contains("reserved for the cluster's " + bucket);
-                });
-                assertThat(OutputRoutes.creates(scene.intruder, bucket, OutputRoutes.delivery(own).setObject(OutputRoutes.folder(bucket, "beside/")))).isTrue();
+                OutputRoutes.into(own, bucket, inBucket.subpath(1, inBucket.getNameCount()) + "/")
+                        .forEach((route, spec) -> {
+                            assertThat(OutputRoutes.creates(scene.intruder, bucket + route, spec))
+                                    .as(scene.intruder::lastRefusal)
+                                    .isTrue();
+                            assertThat(checked(bucket + route).reason())
+                                    .as(route)
+                                    .contains("reserved for the cluster's " + bucket);
+                        });
+                assertThat(OutputRoutes.creates(
+                                scene.intruder,
+                                bucket,
+                                OutputRoutes.delivery(own).setObject(OutputRoutes.folder(bucket, "beside/"))))
+                        .isTrue();
                 assertThat(checked(bucket).status()).isEqualTo(DeliveryDescription.Status.ACTIVE);
             }
         }
     }
 
     private static DeliveryDescription checked(String delivery) {
-        Await.until("a server has checked " + delivery, () -> cluster.client().deliveries().describe(delivery).status() != DeliveryDescription.Status.CREATING);
+        Await.until(
+                "a server has checked " + delivery,
+                () -> cluster.client().deliveries().describe(delivery).status() != DeliveryDescription.Status.CREATING);
         return cluster.client().deliveries().describe(delivery);
     }
 
@@ -155,24 +173,52 @@ class DenyIT {
             String stream = scene.secret;
             Map<String, DeliverySpec.Builder> denied = new HashMap<>(OutputRoutes.into(stream, "other", "x/"));
             denied.put("backup", OutputRoutes.delivery(stream).setBackup(OutputRoutes.folder("other", "")));
-            denied.put("host", OutputRoutes.delivery(stream).setHttp(OutputRoutes.endpoint("http://127.0.0.1:1@localhost:1/")));
+            denied.put(
+                    "host",
+                    OutputRoutes.delivery(stream).setHttp(OutputRoutes.endpoint("http://127.0.0.1:1@localhost:1/")));
             denied.put("table", OutputRoutes.table(stream, "other.t", ""));
             denied.put("location", OutputRoutes.table(stream, "team.t", "s3a://other/free"));
             denied.forEach((route, spec) -> {
                 assertThat(OutputRoutes.creates(user, route, spec)).as(route).isFalse();
                 assertThat(user.lastRefusal()).as(route).contains("explicit deny");
             });
-            assertThat(OutputRoutes.creates(user, "team", OutputRoutes.table(stream, "team.t", "s3://free/t"))).as(user::lastRefusal).isTrue();
-            assertThat(OutputRoutes.creates(user, "free", OutputRoutes.delivery(stream))).as(user::lastRefusal).isTrue();
-            assertThat(user.attempt(DeliveryServiceGrpc.getUpdateDeliveryMethod(), UpdateDeliveryRequest.newBuilder().setName("free").setVersion(checked("free").version()).setSpec(denied.get("prefix")).build())).isEmpty();
+            assertThat(OutputRoutes.creates(user, "team", OutputRoutes.table(stream, "team.t", "s3://free/t")))
+                    .as(user::lastRefusal)
+                    .isTrue();
+            assertThat(OutputRoutes.creates(user, "free", OutputRoutes.delivery(stream)))
+                    .as(user::lastRefusal)
+                    .isTrue();
+            assertThat(user.attempt(
+                            DeliveryServiceGrpc.getUpdateDeliveryMethod(),
+                            UpdateDeliveryRequest.newBuilder()
+                                    .setName("free")
+                                    .setVersion(checked("free").version())
+                                    .setSpec(denied.get("prefix"))
+                                    .build()))
+                    .isEmpty();
             assertThat(user.lastRefusal()).startsWith("UpdateDelivery").contains("explicit deny");
 
-            FunctionSpec function = FunctionSpec.newBuilder().setStreamName(stream).setStart(Scene.OLDEST).setUrl(scene.ownersHandler()).build();
-            assertThat(OutputRoutes.creates(user, "free", function.toBuilder())).as(user::lastRefusal).isTrue();
-            for (FunctionSpec.Builder spec : List.of(function.toBuilder().setUrl("http://localhost:1"), function.toBuilder().setOnFailure(FailureDestination.newBuilder().setBucket("other")))) {
+            FunctionSpec function = FunctionSpec.newBuilder()
+                    .setStreamName(stream)
+                    .setStart(Scene.OLDEST)
+                    .setUrl(scene.ownersHandler())
+                    .build();
+            assertThat(OutputRoutes.creates(user, "free", function.toBuilder()))
+                    .as(user::lastRefusal)
+                    .isTrue();
+            for (FunctionSpec.Builder spec : List.of(
+                    function.toBuilder().setUrl("http://localhost:1"),
+                    function.toBuilder()
+                            .setOnFailure(FailureDestination.newBuilder().setBucket("other")))) {
                 assertThat(OutputRoutes.creates(user, "other", spec)).isFalse();
                 assertThat(user.lastRefusal()).contains("explicit deny");
-                assertThat(user.attempt(FunctionServiceGrpc.getUpdateFunctionMethod(), UpdateFunctionRequest.newBuilder().setName("free").setSpec(spec).build())).isEmpty();
+                assertThat(user.attempt(
+                                FunctionServiceGrpc.getUpdateFunctionMethod(),
+                                UpdateFunctionRequest.newBuilder()
+                                        .setName("free")
+                                        .setSpec(spec)
+                                        .build()))
+                        .isEmpty();
                 assertThat(user.lastRefusal()).contains("explicit deny");
             }
         }

@@ -263,7 +263,8 @@ class RestoreIT {
     private void run(String command, String placeOption) throws IOException {
         Path settings = Files.writeString(
                 directory.resolve("millrace.yaml"),
-                "{node: {id: dev-1}, data: {shared-disk: true, dir: " + cluster.config(0).data().dir()
+                "{node: {id: dev-1}, data: {shared-disk: true, dir: "
+                        + cluster.config(0).data().dir()
                         + "}, cluster: {name: dev, replication-factor: 1, controllers: ["
                         + cluster.config(0).cluster().controllers().get(0) + "]}}");
         String[] arguments = {

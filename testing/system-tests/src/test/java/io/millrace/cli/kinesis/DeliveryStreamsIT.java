@@ -247,7 +247,8 @@ class DeliveryStreamsIT {
         HttpServer endpoint = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         List<String> requests = new CopyOnWriteArrayList<>();
         endpoint.createContext("/", exchange -> {
-            requests.add(exchange.getRequestURI() + " " + exchange.getRequestHeaders().getFirst("X-Amz-Firehose-Access-Key"));
+            requests.add(exchange.getRequestURI() + " "
+                    + exchange.getRequestHeaders().getFirst("X-Amz-Firehose-Access-Key"));
             byte[] body = ("Cannot POST " + exchange.getRequestURI() + " "
                             + exchange.getRequestHeaders().values())
                     .getBytes(StandardCharsets.UTF_8);
@@ -307,9 +308,15 @@ class DeliveryStreamsIT {
                     .contains("--user does not apply to a delivery to an HTTP endpoint");
 
             client.deliveries()
-                    .create(new NewDelivery("second", "firehose.hooks", StartPosition.trimHorizon(), DeliveryFormat.BYTES, "",
+                    .create(new NewDelivery(
+                            "second",
+                            "firehose.hooks",
+                            StartPosition.trimHorizon(),
+                            DeliveryFormat.BYTES,
+                            "",
                             new ObjectDestination("second", "", "", ObjectCompression.NONE, Duration.ofSeconds(1)),
-                            Optional.of(new EndpointDestination(host + "/second", "other")), Map.of()));
+                            Optional.of(new EndpointDestination(host + "/second", "other")),
+                            Map.of()));
             Await.until("a delivery from the SDK reaches the endpoint", () -> requests.contains("/second other"));
             client.deliveries().delete("second");
         } finally {

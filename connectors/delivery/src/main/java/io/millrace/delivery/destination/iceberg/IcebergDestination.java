@@ -160,7 +160,12 @@ public final class IcebergDestination implements Destination {
                 new Output.Table((route, context) -> {
                     TableDefinition definition = new TableDefinition(delivery, columns);
                     CatalogSettings catalog = own.url().isEmpty() ? context.catalog() : own;
-                    return new IcebergSink(definition, catalog(catalog, definition, route, context), catalog.isManaged(), route, context);
+                    return new IcebergSink(
+                            definition,
+                            catalog(catalog, definition, route, context),
+                            catalog.isManaged(),
+                            route,
+                            context);
                 }),
                 FirehosePrefix.ICEBERG_FAILED);
     }

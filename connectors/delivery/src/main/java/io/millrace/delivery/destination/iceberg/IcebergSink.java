@@ -136,7 +136,10 @@ final class IcebergSink implements TableSink {
     /** Loads the table, and completes the last commit to it. */
     private TableMetadata load() {
         TableMetadata table = setup.load();
-        progress(table).pendingErrors().ifPresent(name -> errors.publish(table, name, () -> progress(setup.load()).pendingErrors()));
+        progress(table)
+                .pendingErrors()
+                .ifPresent(name ->
+                        errors.publish(table, name, () -> progress(setup.load()).pendingErrors()));
         return table;
     }
 

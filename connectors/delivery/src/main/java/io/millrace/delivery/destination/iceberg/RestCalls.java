@@ -37,7 +37,8 @@ final class RestCalls {
     private static final int AUTHENTICATION_TIMEOUT = 419;
 
     private static final long DEFAULT_TOKEN_SECONDS = 3600;
-    private static final String CREDENTIALS = "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY of the server or the credentials of delivery.iceberg.profile";
+    private static final String CREDENTIALS =
+            "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY of the server or the credentials of delivery.iceberg.profile";
     private static final JsonMapper JSON = new JsonMapper();
 
     private record Token(String value, long renewMillis) {}
@@ -80,16 +81,23 @@ final class RestCalls {
             Instant now = Instant.ofEpochMilli(context.environment().time().wallMillis());
             headers = signer.headers(request.isGet() ? "GET" : "POST", url, body.readAllBytes(), now);
         } catch (IOException | ObjectStoreException e) {
-            throw new TableException("a request to the catalog cannot be signed: " + e.getMessage() + "; check " + CREDENTIALS, e);
+            throw new TableException(
+                    "a request to the catalog cannot be signed: " + e.getMessage() + "; check " + CREDENTIALS, e);
         }
         // Amazon's errors quote the request that was signed.
         String session = headers.getOrDefault(RequestSigner.SESSION_TOKEN, "");
         EndpointAnswer answer = send(new Endpoint(url, headers, List.of(session, encode(session)), false), request);
-        if (answer.status() != HttpURLConnection.HTTP_UNAUTHORIZED && answer.status() != HttpURLConnection.HTTP_FORBIDDEN) {
+        if (answer.status() != HttpURLConnection.HTTP_UNAUTHORIZED
+                && answer.status() != HttpURLConnection.HTTP_FORBIDDEN) {
             return answer;
         }
-        return new EndpointAnswer(answer.status(), "text/plain", "", "it rejected the server's signature or identity; check "
-                + CREDENTIALS + ", their permissions, and delivery.iceberg.signing-name and region. It said: " + reason(answer));
+        return new EndpointAnswer(
+                answer.status(),
+                "text/plain",
+                "",
+                "it rejected the server's signature or identity; check " + CREDENTIALS
+                        + ", their permissions, and delivery.iceberg.signing-name and region. It said: "
+                        + reason(answer));
     }
 
     private String bearer() {

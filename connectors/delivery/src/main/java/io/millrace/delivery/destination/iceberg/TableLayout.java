@@ -63,9 +63,11 @@ final class TableLayout {
             throw new TableException("the table has format version " + table.formatVersion()
                     + ", but deliveries write only versions 2 and 3; use a table of such a version");
         }
-        if (table.properties().containsKey(TableProperties.ENCRYPTION_TABLE_KEY) || !table.encryptionKeys().isEmpty()) {
-            throw new TableException("the table is encrypted, but deliveries write only plain files; use a table without "
-                    + TableProperties.ENCRYPTION_TABLE_KEY + ", in a bucket that the store encrypts");
+        if (table.properties().containsKey(TableProperties.ENCRYPTION_TABLE_KEY)
+                || !table.encryptionKeys().isEmpty()) {
+            throw new TableException(
+                    "the table is encrypted, but deliveries write only plain files; use a table without "
+                            + TableProperties.ENCRYPTION_TABLE_KEY + ", in a bucket that the store encrypts");
         }
         List<List<String>> unwritable = new ArrayList<>();
         boolean isFirehose = definition.delivery().getSpec().hasDeliveryStream();

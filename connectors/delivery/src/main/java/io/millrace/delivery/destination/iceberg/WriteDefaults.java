@@ -40,10 +40,13 @@ final class WriteDefaults {
         List<ColumnDefault> defaults = new ArrayList<>();
         for (NestedField field : table.columns()) {
             // Readers would show the initial default for a column that a file lacks.
-            if (field.writeDefault() != null || (field.initialDefault() != null && type(field).isPresent())) {
-                ColumnType type = type(field).orElseThrow(() -> unwritable(field.name(), "the column has the type " + field.type()));
+            if (field.writeDefault() != null
+                    || (field.initialDefault() != null && type(field).isPresent())) {
+                ColumnType type = type(field)
+                        .orElseThrow(() -> unwritable(field.name(), "the column has the type " + field.type()));
                 Column column = new Column(filled.getOrDefault(field.fieldId(), field.name()), type);
-                defaults.add(convertible(new ColumnDefault(column, json(field.type(), field.writeDefault())), conversions));
+                defaults.add(
+                        convertible(new ColumnDefault(column, json(field.type(), field.writeDefault())), conversions));
             }
         }
         return defaults;
@@ -76,7 +79,9 @@ final class WriteDefaults {
     /** Otherwise, every record without the member would go to the error output. */
     private static ColumnDefault convertible(ColumnDefault it, Conversions conversions) {
         try {
-            var unused = conversions.row(List.of(it.column())).convert(new JsonNode[] {it.value()}, RowOptions.DEFAULT.newBudget());
+            var unused = conversions
+                    .row(List.of(it.column()))
+                    .convert(new JsonNode[] {it.value()}, RowOptions.DEFAULT.newBudget());
             return it;
         } catch (MisfitException e) {
             throw unwritable(it.column().name(), "the value is out of range (" + e.getMessage() + ")");
