@@ -20,6 +20,7 @@ import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.format.RowOptions;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
+import io.millrace.delivery.name.ObjectNames;
 import io.millrace.delivery.shard.DeliveryMemory;
 import io.millrace.delivery.shard.DeliveryWorker;
 import io.millrace.delivery.shard.ErrorListing;
@@ -337,6 +338,9 @@ public final class DeliveryEngine implements AutoCloseable {
             }
             target.steps().forEach(this::check);
             decodings.check(delivery);
+            ObjectNames.Origin origin = new ObjectNames.Origin(
+                    delivery.getSpec().getStreamName(), environment.time().wallMillis(), "");
+            places.requireFree(target.route().bucket(), target.route().names().deadLetters(origin));
             for (Target.Check object : target.checks(
                     delivery.getSpec().getStreamName(), environment.time().wallMillis(), random.nextLong())) {
                 ObjectStore sink = places.sink(object.bucket());

@@ -16,7 +16,8 @@ import java.util.function.Function;
  */
 record OutputStore(ObjectStore store, Function<String, Optional<String>> owners) implements ObjectStore {
 
-    private String free(String key) {
+    /** Returns a key, or throws if it is reserved. */
+    String free(String key) {
         Optional<String> owner = owners.apply(key);
         if (owner.isPresent()) {
             throw new ObjectStoreException("'" + key + "' is in a folder that is reserved for " + owner.get()

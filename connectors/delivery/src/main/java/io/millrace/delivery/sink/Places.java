@@ -35,6 +35,15 @@ public final class Places implements Stores, AutoCloseable {
 
     @Override
     public ObjectStore sink(String bucket) {
+        return store(bucket);
+    }
+
+    /** Throws {@link ObjectStoreException} if a key is in one of the {@link ReservedFolders}. The store is not contacted. */
+    public void requireFree(String bucket, String key) {
+        var unused = store(bucket).free(key);
+    }
+
+    private OutputStore store(String bucket) {
         Place place = place(bucket);
         List<String> root = ReservedFolders.root(place, bucket);
         return new OutputStore(
