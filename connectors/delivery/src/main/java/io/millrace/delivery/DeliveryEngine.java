@@ -345,7 +345,7 @@ public final class DeliveryEngine implements AutoCloseable {
                     delivery.getSpec().getStreamName(), environment.time().wallMillis(), random.nextLong())) {
                 ObjectStore sink = places.sink(object.bucket());
                 sink.write(object.key(), new ObjectBytes(), target.route().traits());
-                sink.delete(object.key());
+                var unused = sink.deleteUnlessLocked(object.key());
             }
             parts.table(target, delivery.getSpec().getStreamName()).ifPresent(TableSink::create);
             report.setStatus(DeliveryStatus.DELIVERY_ACTIVE)

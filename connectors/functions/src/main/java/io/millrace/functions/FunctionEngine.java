@@ -281,7 +281,7 @@ public final class FunctionEngine implements AutoCloseable {
                 String key = "aws/lambda/" + function.getId() + ".check-"
                         + Long.toHexString(environment.random("function-checks").nextLong());
                 store.write(key, Content.of(new byte[0]), ObjectStore.Traits.NONE);
-                store.delete(key);
+                var unused = store.deleteUnlessLocked(key);
             }
             return "";
         } catch (RuntimeException e) {

@@ -75,6 +75,13 @@ final class AzureFailures {
                     "rehydrate them first, for example with 'az storage blob set-tier'",
                     cause);
         }
+        if (code.startsWith("BlobImmutableDueTo")) {
+            return failure(
+                    Problem.LOCKED,
+                    "an immutability policy or a legal hold of container '" + container + "' forbids deleting or replacing a blob (" + code + ")",
+                    "",
+                    cause);
+        }
         boolean withKey = account.credential() == AzureAccount.Credential.KEY;
         if (withKey && status == FORBIDDEN) {
             onRejectedKey.run();
@@ -94,7 +101,7 @@ final class AzureFailures {
                     cause);
         }
         return new ObjectStoreException(
-                account.endpoint() + " rejected a request for container '" + container + "': " + code, cause);
+                Problem.ofStatus(status), account.endpoint() + " rejected a request for container '" + container + "': " + code, cause);
     }
 
     private ObjectStoreException clientFailure(RuntimeException e) {

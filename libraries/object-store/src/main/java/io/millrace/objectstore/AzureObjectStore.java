@@ -80,7 +80,7 @@ final class AzureObjectStore implements ObjectStore {
                     .setContentMd5(md5)
                     .setHeaders(new BlobHttpHeaders()
                             .setContentEncoding(traits.contentEncoding().isEmpty() ? null : traits.contentEncoding()));
-            failures.translate(() -> blob(key).getBlockBlobClient().uploadWithResponse(upload, null, context));
+            RepeatedWrites.run(this, key, contents, () -> failures.translate(() -> blob(key).getBlockBlobClient().uploadWithResponse(upload, null, context)));
         } catch (IOException e) {
             throw UploadDigests.unreadable(key, e);
         }
@@ -217,8 +217,18 @@ final class AzureObjectStore implements ObjectStore {
     /** The stream resumes after a broken connection, and fails if the blob was replaced in the meantime. */
     @Override
     public Optional<InputStream> read(String key, long offset, long length) {
+        return read(key, "", offset, length);
+    }
+
+    @Override
+    public Optional<InputStream> readVersion(Version version, long offset, long length) {
+        return read(version.key(), version.id(), offset, length);
+    }
+
+    /** @param version empty for the current one */
+    private Optional<InputStream> read(String key, String version, long offset, long length) {
         String last = length >= Long.MAX_VALUE - offset ? "" : Long.toString(offset + length - 1);
-        HttpResponse first = get(key, offset, last, null);
+        HttpResponse first = get(key, version, offset, last, null);
         if (AzureFailures.code(first).equals(MISSING)) {
             first.close();
             return Optional.empty();
@@ -234,14 +244,14 @@ final class AzureObjectStore implements ObjectStore {
                 size == null
                         ? body
                         : new ResumingStream(
-                                body, Long.parseLong(size), position -> body(get(key, offset + position, last, tag))));
+                                body, Long.parseLong(size), position -> body(get(key, version, offset + position, last, tag))));
     }
 
     /** The SDK's own stream holds each chunk in memory, so this sends one request through its pipeline, which signs and retries it. */
-    private HttpResponse get(String key, long first, String last, @Nullable String tag) {
+    private HttpResponse get(String key, String version, long first, String last, @Nullable String tag) {
         return failures.translate(() -> {
-            BlobClient blob = blob(key);
-            HttpRequest request = new HttpRequest(HttpMethod.GET, blob.getBlobUrl())
+            BlobClient blob = version.isEmpty() ? blob(key) : blob(key).getVersionClient(version);
+HttpRequest request = new HttpRequest(HttpMethod.GET, blob.getBlobUrl())
                     .setHeader(HttpHeaderName.CONTENT_LENGTH, "0")
                     .setHeader(
                             HttpHeaderName.fromString("x-ms-version"),
@@ -262,6 +272,19 @@ final class AzureObjectStore implements ObjectStore {
             throw failures.rejection(response, null);
         }
         return response.getBodyAsBinaryData().toStream();
+    }
+
+    @Override
+    public VersionPage versions(String prefix, String position) {
+        return new AzureVersions(container, failures).list(prefix, position);
+    }
+
+    @Override
+    public void deleteVersion(Version version) {
+        if (version.kind() == Version.Kind.CURRENT) {
+            throw new IllegalArgumentException(version + " is current");
+        }
+        var unused = failures.translate(() -> blob(version.key()).getVersionClient(version.id()).deleteIfExists());
     }
 
     @Override

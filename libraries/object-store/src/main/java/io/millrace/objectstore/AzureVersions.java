@@ -1,5 +1,6 @@
 package io.millrace.objectstore;
 
+import java.util.Objects;
 import com.azure.core.http.rest.PagedResponse;
 import com.azure.storage.blob.BlobClient;
 import com.azure.storage.blob.BlobContainerClient;
@@ -48,22 +49,47 @@ record AzureVersions(Supplier<BlobContainerClient> container, AzureFailures fail
         return Optional.of(position);
     }
 
-    private record Page(List<BlobItem> old, Optional<String> next) {}
+    /** See {@link ObjectStore#versions}. Soft-deleted blobs can be neither read nor deleted. */
+    ObjectStore.VersionPage list(String prefix, String position) {
+        Page page = failures.translate(() -> anyPage(prefix, position));
+        return new ObjectStore.VersionPage(
+                page.all().stream()
+                        .filter(item -> !item.isDeleted() && item.getSnapshot() == null)
+                        .map(AzureVersions::version)
+                        .toList(),
+                page.next());
+    }
+
+    private static ObjectStore.Version version(BlobItem item) {
+        return new ObjectStore.Version(
+                item.getName(),
+                Objects.requireNonNullElse(item.getVersionId(), ""),
+                item.getProperties().getContentLength(),
+                item.getProperties().getLastModified().toInstant(),
+                isOld(item) ? ObjectStore.Version.Kind.NONCURRENT : ObjectStore.Version.Kind.CURRENT);
+    }
+
+    private record Page(List<BlobItem> all, Optional<String> next) {
+        List<BlobItem> old() {
+            return all.stream().filter(AzureVersions::isOld).toList();
+        }
+    }
 
     private Page page(String prefix, String position) {
-        return call(() -> {
-            try {
-                return page(prefix, position, true);
-            } catch (BlobStorageException e) {
-                // An account with a hierarchical namespace has no versions, and rejects the full listing. Asking for
-                // the
-                // kind of the account would need another role.
-                if (e.getStatusCode() != BAD_REQUEST) {
-                    throw e;
-                }
-                return page(prefix, position, false);
+        return call(() -> anyPage(prefix, position));
+    }
+
+    private Page anyPage(String prefix, String position) {
+        try {
+            return page(prefix, position, true);
+        } catch (BlobStorageException e) {
+            // An account with a hierarchical namespace has no versions, and rejects the full listing.
+            // Asking for the kind of the account would need another role.
+            if (e.getStatusCode() != BAD_REQUEST) {
+                throw e;
             }
-        });
+            return page(prefix, position, false);
+        }
     }
 
     private Page page(String prefix, String position, boolean withVersions) {
@@ -81,7 +107,7 @@ record AzureVersions(Supplier<BlobContainerClient> container, AzureFailures fail
                 .iterator()
                 .next();
         return new Page(
-                page.getValue().stream().filter(AzureVersions::isOld).toList(),
+                page.getValue(),
                 Optional.ofNullable(page.getContinuationToken()).filter(marker -> !marker.isEmpty()));
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.objectstore;
 
+import java.util.function.Consumer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -39,7 +40,10 @@ public interface ObjectStore {
     /** An object in a listing, with its size in bytes. */
     record Entry(String key, long size) {}
 
-    /** Writes an object durably. If this fails, the object may or may not have been written. */
+    /**
+     * Writes an object durably. If this fails, the object may or may not have been written. Repeating a write succeeds even in a store that
+     * forbids replacing objects, provided that the contents are the same.
+     */
     void write(String key, Content contents, Traits traits);
 
     /**
@@ -99,6 +103,66 @@ public interface ObjectStore {
 
     /** Deletes an object if it exists. If this fails, the object may still exist. */
     void delete(String key);
+
+    /** Like {@link #delete}, but returns false if the store's retention policy keeps the object. */
+    default boolean deleteUnlessLocked(String key) {
+        try {
+            delete(key);
+            return true;
+        } catch (ObjectStoreException e) {
+            if (e.problem() != Problem.LOCKED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /**
+     * A version of an object.
+     *
+     * @param id the store's name for it; empty for a current object that has none
+     * @param size its bytes
+     */
+    record Version(String key, String id, long size, Instant written, Kind kind) {
+        /** A delete marker has no contents, and hides the older versions of its key. Only some stores have those. */
+        public enum Kind {
+            CURRENT,
+            NONCURRENT,
+            DELETE_MARKER
+        }
+    }
+
+    /** Some versions in no particular order, and where their listing continues. */
+    record VersionPage(List<Version> versions, Optional<String> next) {}
+
+    /**
+     * Lists the versions that can be read, and the delete markers. A store without versioning may list none.
+     *
+     * @param position where the previous page said that the listing continues, or empty at first; a deletion may invalidate it
+     */
+    default VersionPage versions(String prefix, String position) {
+        return new VersionPage(List.of(), Optional.empty());
+    }
+
+    /** Visits all pages of {@link #versions}. */
+    default void visitVersions(String prefix, Consumer<Version> visitor) {
+        Optional<String> position = Optional.of("");
+        while (position.isPresent()) {
+            VersionPage page = versions(prefix, position.get());
+            page.versions().forEach(visitor);
+            position = page.next();
+        }
+    }
+
+    /** Like {@link #read(String, long, long)}, for a listed version. */
+    default Optional<InputStream> readVersion(Version version, long offset, long length) {
+        return Optional.empty();
+    }
+
+    /** Destroys a noncurrent version or a delete marker, if it exists. */
+    default void deleteVersion(Version version) {
+        throw new ObjectStoreException("the store cannot delete a version of " + version.key());
+    }
 
     /**
      * Deletes some of the noncurrent versions that a bucket with versioning keeps of deleted and replaced objects.

@@ -1,7 +1,8 @@
 package io.millrace.objectstore;
 
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
+import java.io.IOException;
+import java.util.regex.Pattern;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.Set;
@@ -28,6 +29,11 @@ final class S3Failures {
 
     /** The error codes for reading and for copying an archived object. */
     private static final Set<String> ARCHIVES = Set.of("InvalidObjectState", "ObjectNotInActiveTierError");
+
+    /** Google's codes for its retention policies and holds. The other stores name a lock only in their message. */
+    private static final Set<String> LOCKS = Set.of("RetentionPolicyNotMet", "ObjectUnderActiveHold");
+
+    private static final Pattern LOCK_MESSAGE = Pattern.compile("(?i)protected by object lock|WORM protected");
 
     private final String bucket;
     private final String store;
@@ -80,6 +86,12 @@ final class S3Failures {
         if (code.equals("RequestTimeTooSkewed")) {
             return failure(Problem.WRONG_CLOCK, store + " reports that this machine's clock is wrong; correct it", e);
         }
+        if (LOCKS.contains(code) || LOCK_MESSAGE.matcher(String.valueOf(e.getMessage())).find()) {
+            return failure(
+                    Problem.LOCKED,
+                    "a retention period or a hold in bucket '" + bucket + "' forbids deleting or replacing an object" + shownCode,
+                    e);
+        }
         if (e.statusCode() == FORBIDDEN) {
             return failure(
                     Problem.DENIED, "access to bucket '" + bucket + "' at " + store + " is denied" + shownCode, e);
@@ -87,7 +99,7 @@ final class S3Failures {
         AwsErrorDetails details = e.awsErrorDetails();
         String reason = (code.isEmpty() ? "status " + e.statusCode() : code) + ", "
                 + (details == null ? e.getMessage() : details.errorMessage());
-        return failure(Problem.OTHER, store + " rejected a request for bucket '" + bucket + "': " + reason, e);
+        return failure(code.equals("RequestTimeout") ? Problem.BUSY : Problem.ofStatus(e.statusCode()), store + " rejected a request for bucket '" + bucket + "': " + reason, e);
     }
 
     private static String region(AwsServiceException e) {
@@ -113,13 +125,13 @@ final class S3Failures {
                 return failure(Problem.NO_RESPONSE, "no response from " + store + " (" + reason + ")", e);
             }
         }
-        return failure(Problem.OTHER, store + ": " + message, e);
+        // A URL connection reports some broken connections with a plain IOException.
+        return failure(e.getCause() instanceof IOException ? Problem.NO_RESPONSE : Problem.OTHER, store + ": " + message, e);
     }
 
     private static boolean isNetworkFailure(Throwable cause) {
         return cause instanceof UnknownHostException
-                || cause instanceof ConnectException
-                || cause instanceof NoRouteToHostException
+                || cause instanceof SocketException
                 || cause instanceof SocketTimeoutException
                 || cause instanceof SSLException;
     }

@@ -1,5 +1,6 @@
 package io.millrace.objectstore;
 
+import java.time.Instant;
 import io.millrace.objectstore.ObjectStore.Traits;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class S3ObjectStore implements ObjectStore {
 
     @Override
     public void write(String key, Content contents, Traits traits) {
-        failures.translate(() -> {
+        RepeatedWrites.run(this, key, contents, () -> failures.translate(() -> {
             new S3Upload(
                             client,
                             bucket,
@@ -53,7 +54,7 @@ final class S3ObjectStore implements ObjectStore {
                             isAmazon ? traits : Traits.NONE.withEncoding(traits.contentEncoding()))
                     .send();
             return true;
-        });
+        }));
     }
 
     @Override
@@ -143,10 +144,19 @@ final class S3ObjectStore implements ObjectStore {
     /** The stream resumes after a broken connection, and fails if the object was replaced in the meantime. */
     @Override
     public Optional<InputStream> read(String key, long offset, long length) {
+        return read(key, null, offset, length);
+    }
+
+    @Override
+    public Optional<InputStream> readVersion(Version version, long offset, long length) {
+        return read(version.key(), version.id().isEmpty() ? null : version.id(), offset, length);
+    }
+
+    private Optional<InputStream> read(String key, @Nullable String version, long offset, long length) {
         String last = length >= Long.MAX_VALUE - offset ? "" : Long.toString(offset + length - 1);
         return failures.translate(() -> {
             try {
-                ResponseInputStream<GetObjectResponse> first = get(key, offset, last, null);
+                ResponseInputStream<GetObjectResponse> first = get(key, version, offset, last, null);
                 String tag = first.response().eTag();
                 Long size = first.response().contentLength();
                 return Optional.of(
@@ -155,7 +165,7 @@ final class S3ObjectStore implements ObjectStore {
                                 : new ResumingStream(
                                         first,
                                         size,
-                                        position -> failures.translate(() -> get(key, offset + position, last, tag))));
+                                        position -> failures.translate(() -> get(key, version, offset + position, last, tag))));
             } catch (NoSuchKeyException e) {
                 return Optional.empty();
             } catch (S3Exception e) {
@@ -168,9 +178,9 @@ final class S3ObjectStore implements ObjectStore {
     }
 
     /** @param last the position of the last byte, or empty to read to the end */
-    private ResponseInputStream<GetObjectResponse> get(String key, long first, String last, @Nullable String tag) {
+    private ResponseInputStream<GetObjectResponse> get(String key, @Nullable String version, long first, String last, @Nullable String tag) {
         String range = first == 0 && last.isEmpty() ? null : "bytes=" + first + "-" + last;
-        return client.getObject(get -> get.bucket(bucket).key(key).range(range).ifMatch(tag));
+        return client.getObject(get -> get.bucket(bucket).key(key).versionId(version).range(range).ifMatch(tag));
     }
 
     @Override
@@ -192,44 +202,79 @@ final class S3ObjectStore implements ObjectStore {
         });
     }
 
-    /** A position is a version and a key. It advances only after a page without old versions, so it never names a deleted one. */
+    @Override
+    public void deleteVersion(Version version) {
+        if (version.kind() == Version.Kind.CURRENT) {
+            throw new IllegalArgumentException(version + " is current");
+        }
+        delete(version.key(), version.id());
+    }
+
+    /** A position advances only after a page without old versions, so it never names a deleted one. */
     @Override
     public Optional<String> deleteOldVersions(String prefix, String position) {
-        ListObjectVersionsResponse page = versions(prefix, position);
-        List<ObjectVersion> old = noncurrent(page);
-        old.forEach(version -> delete(version.key(), version.versionId()));
-        return next(page).map(next -> old.isEmpty() ? next : position);
+        VersionPage page = versions(prefix, position);
+        List<Version> old = noncurrent(page);
+        old.forEach(this::deleteVersion);
+        return page.next().map(next -> old.isEmpty() ? next : position);
     }
 
     @Override
     public VersionSearch findOldVersions(String prefix, String position) {
-        ListObjectVersionsResponse page = versions(prefix, position);
-        return new VersionSearch(!noncurrent(page).isEmpty(), next(page));
+        VersionPage page = versions(prefix, position);
+        return new VersionSearch(!noncurrent(page).isEmpty(), page.next());
     }
 
-    private ListObjectVersionsResponse versions(String prefix, String position) {
+    private static List<Version> noncurrent(VersionPage page) {
+        return page.versions().stream()
+                .filter(version -> version.kind() == Version.Kind.NONCURRENT)
+                .toList();
+    }
+
+    /** A position is a version and a key. */
+    @Override
+    public VersionPage versions(String prefix, String position) {
         int space = position.indexOf(' ');
-        return failures.translate(() -> client.listObjectVersions(list -> list.bucket(bucket)
+        ListObjectVersionsResponse page = failures.translate(() -> client.listObjectVersions(list -> list.bucket(bucket)
                 .prefix(prefix)
                 .maxKeys(MAX_PAGE_KEYS)
                 .versionIdMarker(space <= 0 ? null : position.substring(0, space))
                 .keyMarker(space < 0 ? null : position.substring(space + 1))));
+        List<Version> versions = new ArrayList<>();
+        page.versions().forEach(version -> versions.add(version(version)));
+        page.deleteMarkers()
+                .forEach(marker -> versions.add(new Version(
+                        marker.key(), id(marker.key(), marker.versionId()), 0, time(marker.lastModified()), Version.Kind.DELETE_MARKER)));
+        return new VersionPage(versions, next(page));
     }
 
-    /** Google Cloud Storage lists a generation in place of a version. A deletion without a version would remove the current object. */
-    private List<ObjectVersion> noncurrent(ListObjectVersionsResponse page) {
-        List<ObjectVersion> old = page.versions().stream()
-                .filter(version -> !Boolean.TRUE.equals(version.isLatest()))
-                .toList();
-        for (ObjectVersion version : old) {
-            if (version.isLatest() == null
-                    || Objects.requireNonNullElse(version.versionId(), "").isEmpty()) {
-                throw new ObjectStoreException(
-                        "bucket '" + bucket + "' lists a version of " + version.key()
-                                + " without IsLatest or VersionId; delete only the noncurrent versions with the store's own tools");
-            }
+    private Version version(ObjectVersion listed) {
+        if (listed.isLatest() == null) {
+            throw unknownForm(listed.key());
         }
-        return old;
+        return new Version(
+                listed.key(),
+                listed.isLatest() ? Objects.requireNonNullElse(listed.versionId(), "") : id(listed.key(), listed.versionId()),
+                Objects.requireNonNullElse(listed.size(), 0L),
+                time(listed.lastModified()),
+                listed.isLatest() ? Version.Kind.CURRENT : Version.Kind.NONCURRENT);
+    }
+
+    /** A deletion without an ID would remove the current object. */
+    private String id(String key, @Nullable String id) {
+        if (id == null || id.isEmpty()) {
+            throw unknownForm(key);
+        }
+        return id;
+    }
+
+    private static Instant time(@Nullable Instant listed) {
+        return Objects.requireNonNullElse(listed, Instant.MAX);
+    }
+
+    private ObjectStoreException unknownForm(String key) {
+        return new ObjectStoreException("bucket '" + bucket + "' lists a version of " + key
+                + " without IsLatest or VersionId; delete only the noncurrent versions with the store's own tools");
     }
 
     private Optional<String> next(ListObjectVersionsResponse page) {

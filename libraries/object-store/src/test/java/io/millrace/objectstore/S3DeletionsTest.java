@@ -26,12 +26,10 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** A store on loopback with versioning, which responds to the deletion of a missing key with 404, as Google Cloud Storage does. */
+/** Responses to deletions and listings of versions that no vendor of the strict store gives. */
 class S3DeletionsTest {
 
-    /** Each is a key and a version. Those with the version "latest" are current. */
-    private final List<String> versions =
-            new CopyOnWriteArrayList<>(List.of("a latest", "b latest", "b 2", "b 1", "c latest", "c null"));
+    
 
     private HttpServer server;
     private S3Client client;
@@ -40,7 +38,7 @@ class S3DeletionsTest {
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> send(exchange, 404, "<Error><Code>NoSuchBucket</Code></Error>"));
-        server.createContext("/archive", this::respond);
+        server.createContext("/archive", exchange -> send(exchange, 404, "<Error><Code>NoSuchKey</Code></Error>"));
         server.start();
         client = S3Client.builder()
                 .httpClientBuilder(UrlConnectionHttpClient.builder())
@@ -64,28 +62,7 @@ class S3DeletionsTest {
         assertThatThrownBy(() -> bucket("nowhere").delete("missing")).hasMessageContaining("there is no bucket");
     }
 
-    @Test
-    void oldVersionsAreDeletedAcrossPages() {
-        Optional<String> position = Optional.of("");
-        for (int call = 0; call < 10 && position.isPresent(); call++) {
-            position = bucket("archive").deleteOldVersions("", position.get());
-        }
-
-        assertThat(position).isEmpty();
-        assertThat(versions).containsExactly("a latest", "b latest", "c latest");
-    }
-
-    @Test
-    void oldVersionsAreFoundWithoutDeletingThem() {
-        ObjectStore.VersionSearch first = bucket("archive").findOldVersions("", "");
-
-        assertThat(first.found()).isFalse();
-        assertThat(bucket("archive")
-                        .findOldVersions("", first.next().orElseThrow())
-                        .found())
-                .isTrue();
-        assertThat(versions).hasSize(6);
-    }
+    
 
     @ParameterizedTest
     @ValueSource(strings = {"<Generation>7</Generation><IsLatest>false</IsLatest>", "<VersionId>7</VersionId>"})
@@ -118,39 +95,6 @@ class S3DeletionsTest {
 
     private ObjectStore bucket(String name) {
         return new S3ObjectStore(client, name, false, new S3Failures(name, "the store", problem -> ""));
-    }
-
-    private void respond(HttpExchange exchange) throws IOException {
-        if (exchange.getRequestMethod().equals("DELETE")) {
-            boolean found = versions.remove(exchange.getRequestURI().getPath().substring("/archive/".length()) + " "
-                    + parameter(exchange, "versionId"));
-            send(exchange, found ? 204 : 404, found ? "" : "<Error><Code>NoSuchKey</Code></Error>");
-            return;
-        }
-        int from = versions.indexOf(parameter(exchange, "key-marker") + " " + parameter(exchange, "version-id-marker"))
-                + 1;
-        StringBuilder page = new StringBuilder(
-                "<ListVersionsResult><IsTruncated>" + (from + 2 < versions.size()) + "</IsTruncated>");
-        String[] last = {"", ""};
-        for (String version : versions.subList(from, Math.min(versions.size(), from + 2))) {
-            last = version.split(" ", 2);
-            page.append("<Version><Key>%s</Key><VersionId>%s</VersionId><IsLatest>%s</IsLatest></Version>"
-                    .formatted(last[0], last[1], last[1].equals("latest")));
-        }
-        send(
-                exchange,
-                200,
-                page
-                        + "<NextKeyMarker>%s</NextKeyMarker><NextVersionIdMarker>%s</NextVersionIdMarker></ListVersionsResult>"
-                                .formatted(last[0], last[1]));
-    }
-
-    private static String parameter(HttpExchange exchange, String name) {
-        return Stream.of(String.valueOf(exchange.getRequestURI().getQuery()).split("&", -1))
-                .filter(pair -> pair.startsWith(name + "="))
-                .map(pair -> pair.substring(name.length() + 1))
-                .findFirst()
-                .orElse("");
     }
 
     private static void send(HttpExchange exchange, int status, String text) throws IOException {

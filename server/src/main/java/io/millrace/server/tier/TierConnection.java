@@ -32,7 +32,7 @@ public final class TierConnection implements AutoCloseable {
                         + " s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload on its objects";
             case ARCHIVED -> "restore the objects, and remove the bucket's lifecycle rule";
             case NO_RESPONSE -> "check tier.place and the network";
-            case WRONG_CLOCK, OTHER -> "";
+            case WRONG_CLOCK, BUSY, LOCKED, OTHER -> "";
         };
     }
 

@@ -104,7 +104,7 @@ final class PartitionNames {
         ObjectBytes contents = new ObjectBytes();
         contents.write("\n".repeat(DISK_BLOCK).getBytes(StandardCharsets.UTF_8));
         sink.write(key, contents, traits());
-        sink.delete(key);
+        var unused = sink.deleteUnlessLocked(key);
     }
 
     /** The test object begins with {@code _} and has no extension, as that of a new delivery does. */
@@ -117,7 +117,7 @@ final class PartitionNames {
         } catch (RuntimeException e) {
             return Optional.of(Reasons.of(e));
         }
-        sink.delete(test);
+        var unused = sink.deleteUnlessLocked(test);
         return Optional.empty();
     }
 

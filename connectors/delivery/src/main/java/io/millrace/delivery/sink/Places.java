@@ -123,7 +123,7 @@ public final class Places implements Stores, AutoCloseable {
                         + " on its objects, and s3:ListBucketMultipartUploads on the bucket";
             case ARCHIVED -> "restore them first, for example with 'aws s3api restore-object'";
             case NO_RESPONSE -> "check delivery.places and the network";
-            case WRONG_CLOCK, OTHER -> "";
+            case WRONG_CLOCK, BUSY, LOCKED, OTHER -> "";
         };
     }
 

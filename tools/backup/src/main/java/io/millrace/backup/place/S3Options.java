@@ -57,7 +57,7 @@ final class S3Options {
                 "the credentials need s3:ListBucket on the bucket, and s3:GetObject, s3:PutObject, s3:DeleteObject"
                         + " and s3:AbortMultipartUpload on its objects";
             case NO_RESPONSE -> "check --s3-endpoint, --s3-region and the network";
-            case NO_DIRECTORY, WRONG_CLOCK, OTHER -> "";
+            case NO_DIRECTORY, WRONG_CLOCK, BUSY, LOCKED, OTHER -> "";
         };
     }
 }

@@ -1,0 +1,9 @@
+package io.millrace.objectstore;
+
+import io.millrace.testkit.StrictStore;
+
+class StrictGoogleTest extends StrictStoreContractTest {
+    StrictGoogleTest() {
+        super(StrictStore.Vendor.GOOGLE);
+    }
+}

@@ -1,0 +1,150 @@
+package io.millrace.objectstore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.ArrayList;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import io.millrace.testkit.StrictStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.List;
+import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.objectstore.ObjectStore.Traits;
+import io.millrace.objectstore.ObjectStore.Version;
+
+/** The contract, and the rules for versions and locks, against one vendor's profile of the strict store. */
+abstract class StrictStoreContractTest extends ObjectStoreContractTest {
+    private static final String BUCKET = "archive";
+
+    private final StrictStore.Vendor vendor;
+    private StrictStore store;
+    private StoreConnection connection;
+
+    StrictStoreContractTest(StrictStore.Vendor vendor) {
+        this.vendor = vendor;
+    }
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        store = new StrictStore(vendor, directory, BUCKET);
+        connection = Place.parse(store.place(BUCKET)).target().connect(new SimulatedEnvironment(1).random("store"));
+    }
+
+    @AfterEach
+    void stop() {
+        connection.close();
+        store.close();
+    }
+
+    @Override
+    ObjectStore objects() {
+        return connection.bucket(BUCKET, REMEDIES);
+    }
+
+    @Override
+    byte[] read(String key) {
+        return read(objects(), key);
+    }
+
+    private static byte[] read(ObjectStore from, String key) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        from.readTo(key, bytes);
+        return bytes.toByteArray();
+    }
+
+    @Test
+    void oldVersionsAreDeletedAcrossPagesAndCurrentOnesStay() {
+        store.keepVersions(BUCKET);
+        for (int i = 0; i < 9; i++) {
+            objects().write("a/" + i, text("current"), Traits.NONE);
+            objects().write("b/<Generation>", text("old"), Traits.NONE);
+        }
+        objects().write("b/<Generation>", text("current"), Traits.NONE);
+        objects().write("c", text("old"), Traits.NONE);
+        objects().delete("c");
+        ObjectStore.VersionSearch first = objects().findOldVersions("", "");
+        assertThat(first.found()).isFalse();
+        assertThat(objects().findOldVersions("", first.next().orElseThrow()).found()).isTrue();
+        assertThat(store.versionsWith(BUCKET, "old")).hasSize(10);
+
+        Optional<String> position = Optional.of("");
+        for (int call = 0; call < 20 && position.isPresent(); call++) {
+            position = objects().deleteOldVersions("", position.get());
+        }
+
+        assertThat(position).isEmpty();
+        assertThat(store.versionsWith(BUCKET, "old")).isEmpty();
+        assertThat(objects().list("", "", 100)).hasSize(10).isEqualTo(store.versionsWith(BUCKET, "current"));
+    }
+
+    @Test
+    void aLockedVersionSaysSoAndIsReadAsOfItsTime() {
+        store.keepVersions(BUCKET);
+        store.retain(BUCKET, Duration.ofDays(1));
+        objects().write("f/deleted", text("one"), Traits.NONE);
+        objects().write("f/replaced", text("zero"), Traits.NONE);
+        store.advance(Duration.ofSeconds(1));
+        objects().write("f/replaced", text("two"), Traits.NONE);
+        ObjectStore past = new PastStore(objects(), store.now());
+        store.advance(Duration.ofSeconds(1));
+        objects().delete("f/deleted");
+        objects().write("f/replaced", text("forged"), Traits.NONE);
+        objects().write("g/new", text("forged"), Traits.NONE);
+
+        assertThat(read(past, "f/deleted")).asString().isEqualTo("one");
+        assertThat(read(past, "f/replaced")).asString().isEqualTo("two");
+        assertThat(past.folders("")).containsExactly("f");
+        assertThat(past.list("", "f/deleted", 10)).containsExactly("f/replaced");
+        assertThat(past.exists("f/delete")).isFalse();
+        assertThatThrownBy(() -> past.delete("f/replaced")).hasMessageContaining("can only be read");
+        Version hidden = objects().versions("f/deleted", "").versions().get(0);
+        assertThatThrownBy(() -> objects().deleteVersion(hidden))
+                .isInstanceOfSatisfying(ObjectStoreException.class, e -> assertThat(e.problem()).isEqualTo(Problem.LOCKED));
+    }
+
+    @Test
+    void aRetentionPolicyAcceptsARepeatedWriteButNoOtherContents() {
+        store.retain(BUCKET, Duration.ofDays(1));
+        boolean keepsVersions = vendor == StrictStore.Vendor.AMAZON;
+        objects().write("a", text("same"), Traits.NONE);
+        objects().write("a", text("same"), Traits.NONE);
+
+        for (String other : keepsVersions ? List.<String>of() : List.of("sam", "same!", "tame")) {
+            assertThatThrownBy(() -> objects().write("a", text(other), Traits.NONE)).hasMessageContaining("forbids");
+        }
+        assertThat(objects().deleteUnlessLocked("a")).isEqualTo(keepsVersions);
+        store.advance(Duration.ofDays(1));
+        assertThat(objects().deleteUnlessLocked("a")).isTrue();
+        store.deny(line -> true);
+        assertThatThrownBy(() -> objects().deleteUnlessLocked("a")).isInstanceOf(ObjectStoreException.class);
+    }
+
+    @Test
+    void aBusyStoreIsWaitedFor() {
+        store.beBusy(line -> true);
+List<String> failures = new ArrayList<>();
+        ObjectStore patient = new RetryingStore(objects(), new RetryingStore.Waiter() {
+            @Override
+            public long nanos() {
+                return 0;
+            }
+
+            @Override
+            public void pause(Duration time, String failure) {
+                failures.add(failure);
+store.beBusy(line -> false);
+            }
+        });
+
+        patient.write("a", text("a"), Traits.NONE);
+
+        assertThat(failures).singleElement().asString().containsAnyOf("ServiceUnavailable", "ServerBusy");
+        assertThat(read("a")).asString().isEqualTo("a");
+    }
+}
