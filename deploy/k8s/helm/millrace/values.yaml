@@ -186,8 +186,8 @@ backup:
   withTier: false
   # The status and an alert report when the last backup is older than this, for example 26h.
   maxAge: ""
-  # A job that runs for longer is stopped, because no other one starts until then.
-  deadlineSeconds: 82800
+  # A job that runs for longer is stopped, because no other one starts until then. The next one resumes it.
+  deadlineSeconds: 604800
   # Runs backups with the service account millrace-backup, so that the servers need no access to them.
   serviceAccount:
     enabled: false

@@ -26,7 +26,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
-      activeDeadlineSeconds: {{ .Values.backup.deadlineSeconds | default 82800 | int64 }}
+      activeDeadlineSeconds: {{ .Values.backup.deadlineSeconds | default 604800 | int64 }}
       # A finished pod keeps its scratch volume.
       ttlSecondsAfterFinished: 86400
       template:

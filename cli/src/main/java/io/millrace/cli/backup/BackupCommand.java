@@ -99,7 +99,7 @@ public final class BackupCommand implements Callable<Integer> {
                     + "complete for as long as tier.delete-after.")
     private boolean withTier;
 
-    @Option(names = "--full", description = "Fetch and verify every file again, and reuse nothing of earlier backups.")
+    @Option(names = "--full", description = "Fetch and verify every file again, and reuse nothing of complete backups.")
     private boolean full;
 
     @Option(
@@ -112,7 +112,7 @@ public final class BackupCommand implements Callable<Integer> {
             names = "--keep",
             paramLabel = "NUMBER",
             description =
-                    "Verify the new backup, and then delete all but this many of the newest backups in PLACE, and the unfinished ones that are older.")
+                    "Verify the new files and a share of the others, and then delete all but this many of the newest backups in PLACE, and the unfinished ones that are older.")
     private @Nullable Integer keep;
 
     /** The command, with what it needs from the outside. */
@@ -140,6 +140,7 @@ public final class BackupCommand implements Callable<Integer> {
             throw CommandFailure.usage("--with-tier needs the setting tier.place; use the settings of a node");
         }
         Narrator narrator = new TerminalNarrator(context, settings.verbosity());
+        var unused = places.waiting(narrator.patience());
         try {
             if (remains.isWanted()) {
                 backUpLost(config, narrator);
@@ -157,9 +158,10 @@ public final class BackupCommand implements Callable<Integer> {
         try (ServerChannels channels = ServerChannels.ofCommand(config, context.environment(), callbacks);
                 BackupPlace place = places.open(to, scratch(config.data()))) {
             BackupSource cluster = new GrpcBackupSource(config, channels, narrator);
-            Backup made = backUp(config, cluster, place, narrator);
+            BackupJob job = job(config, cluster, place, narrator);
+            Backup made = backUp(job, narrator);
             if (keep != null) {
-                verify(made, config, narrator);
+                verify(made, job.inherited(), config, narrator);
             }
             record(made, cluster, narrator);
             if (keep != null) {
@@ -182,14 +184,16 @@ public final class BackupCommand implements Callable<Integer> {
                 : Path.of(PlaceOptions.isBucket(to) ? System.getProperty("java.io.tmpdir") : to);
         try (BackupPlace place = places.open(to, Scratch.chosen(work));
                 Salvage salvage = new Salvage(config, work, narrator)) {
-            backUp(config, remains.source(salvage, places, config.tier().place()), place, narrator);
+            backUp(job(config, remains.source(salvage, places, config.tier().place()), place, narrator), narrator);
         }
     }
 
-    private Backup backUp(ServerConfig config, BackupSource source, BackupPlace place, Narrator narrator)
-            throws IOException {
-        BackupJob job = new BackupJob(
+    private BackupJob job(ServerConfig config, BackupSource source, BackupPlace place, Narrator narrator) {
+        return new BackupJob(
                 config.cluster().name(), source, place, config.tier().place().filter(tier -> withTier), narrator);
+    }
+
+    private Backup backUp(BackupJob job, Narrator narrator) throws IOException {
         Backup made = StopOnSignal.run(job, new BackupJob.Options(full, incremental), context.terminal());
         narrator.result("backed up " + Human.bytes(made.manifest().bytes()) + " in "
                 + Human.count(made.manifest().groups().size(), "group") + " to " + made.location());
@@ -214,9 +218,10 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private static void verify(Backup made, ServerConfig config, Narrator narrator) throws IOException {
+    private static void verify(Backup made, BackupJob.Inherited inherited, ServerConfig config, Narrator narrator)
+            throws IOException {
         try {
-            new VerifyJob(config.tier().place(), false, true, narrator).run(made);
+            new VerifyJob(config.tier().place(), false, true, narrator).runOnNew(made, inherited);
         } catch (CommandFailure | ObjectStoreException e) {
             throw CommandFailure.refused(
                     "the new backup could not be verified, so no backup was deleted: " + e.getMessage(), e);

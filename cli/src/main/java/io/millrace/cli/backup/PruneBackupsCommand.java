@@ -66,7 +66,7 @@ public final class PruneBackupsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Narrator narrator = new TerminalNarrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
-        try (BackupPlace place = places.open(from)) {
+        try (BackupPlace place = places.waiting(narrator.patience()).open(from)) {
             PruneJob.Result result =
                     new PruneJob(place, dryRun, narrator::say).run(keep, deleteUnfinished, Optional.empty());
             narrator.result(result.summary(dryRun));

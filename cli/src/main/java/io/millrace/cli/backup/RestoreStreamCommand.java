@@ -172,7 +172,8 @@ public final class RestoreStreamCommand implements Callable<Integer> {
                     this::masterKeys,
                     threads,
                     scratch);
-            try (BackupPlace place = places.open(from)) {
+            try (BackupPlace place =
+                    places.waiting(outside.narrator().patience()).open(from)) {
                 new StreamRestore(request, target, outside).run(place);
                 return ExitCode.OK;
             } catch (ObjectStoreException e) {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Gives a backup the time to release the cluster and to delete its files when the process gets SIGTERM or Ctrl-C. */
+/** Gives a backup the time to release the cluster and to tidy its folder when the process gets SIGTERM or Ctrl-C. */
 final class StopOnSignal {
 
     /** Kubernetes kills a container 30 seconds after SIGTERM. */
@@ -33,7 +33,7 @@ final class StopOnSignal {
     }
 
     private static void stop(BackupJob job, CountDownLatch ended, Terminal terminal) {
-        terminal.err().println("millrace: stopping the backup, and deleting its unfinished files");
+        terminal.err().println("millrace: stopping the backup; the next one reuses the records that it has stored");
         terminal.err().flush();
         // The cluster may not respond, and the job may be waiting for its store.
         DaemonThreads.numbered("millrace-release-backup-").newThread(job::stop).start();

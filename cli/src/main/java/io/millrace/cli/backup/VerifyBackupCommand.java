@@ -68,8 +68,8 @@ public final class VerifyBackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        try (BackupPlace place = places.open(from)) {
-            Narrator narrator = new TerminalNarrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
+        Narrator narrator = new TerminalNarrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
+        try (BackupPlace place = places.waiting(narrator.patience()).open(from)) {
             new VerifyJob(chosenTier(), readTier, false, narrator).run(Backup.open(place));
             return ExitCode.OK;
         } catch (ObjectStoreException e) {

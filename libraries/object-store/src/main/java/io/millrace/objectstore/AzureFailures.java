@@ -78,7 +78,8 @@ final class AzureFailures {
         if (code.startsWith("BlobImmutableDueTo")) {
             return failure(
                     Problem.LOCKED,
-                    "an immutability policy or a legal hold of container '" + container + "' forbids deleting or replacing a blob (" + code + ")",
+                    "an immutability policy or a legal hold of container '" + container
+                            + "' forbids deleting or replacing a blob (" + code + ")",
                     "",
                     cause);
         }
@@ -101,7 +102,9 @@ final class AzureFailures {
                     cause);
         }
         return new ObjectStoreException(
-                Problem.ofStatus(status), account.endpoint() + " rejected a request for container '" + container + "': " + code, cause);
+                Problem.ofStatus(status),
+                account.endpoint() + " rejected a request for container '" + container + "': " + code,
+                cause);
     }
 
     private ObjectStoreException clientFailure(RuntimeException e) {

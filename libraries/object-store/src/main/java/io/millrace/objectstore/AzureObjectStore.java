@@ -80,7 +80,12 @@ final class AzureObjectStore implements ObjectStore {
                     .setContentMd5(md5)
                     .setHeaders(new BlobHttpHeaders()
                             .setContentEncoding(traits.contentEncoding().isEmpty() ? null : traits.contentEncoding()));
-            RepeatedWrites.run(this, key, contents, () -> failures.translate(() -> blob(key).getBlockBlobClient().uploadWithResponse(upload, null, context)));
+            RepeatedWrites.run(
+                    this,
+                    key,
+                    contents,
+                    () -> failures.translate(
+                            () -> blob(key).getBlockBlobClient().uploadWithResponse(upload, null, context)));
         } catch (IOException e) {
             throw UploadDigests.unreadable(key, e);
         }
@@ -244,14 +249,16 @@ final class AzureObjectStore implements ObjectStore {
                 size == null
                         ? body
                         : new ResumingStream(
-                                body, Long.parseLong(size), position -> body(get(key, version, offset + position, last, tag))));
+                                body,
+                                Long.parseLong(size),
+                                position -> body(get(key, version, offset + position, last, tag))));
     }
 
     /** The SDK's own stream holds each chunk in memory, so this sends one request through its pipeline, which signs and retries it. */
     private HttpResponse get(String key, String version, long first, String last, @Nullable String tag) {
         return failures.translate(() -> {
             BlobClient blob = version.isEmpty() ? blob(key) : blob(key).getVersionClient(version);
-HttpRequest request = new HttpRequest(HttpMethod.GET, blob.getBlobUrl())
+            HttpRequest request = new HttpRequest(HttpMethod.GET, blob.getBlobUrl())
                     .setHeader(HttpHeaderName.CONTENT_LENGTH, "0")
                     .setHeader(
                             HttpHeaderName.fromString("x-ms-version"),
@@ -284,7 +291,8 @@ HttpRequest request = new HttpRequest(HttpMethod.GET, blob.getBlobUrl())
         if (version.kind() == Version.Kind.CURRENT) {
             throw new IllegalArgumentException(version + " is current");
         }
-        var unused = failures.translate(() -> blob(version.key()).getVersionClient(version.id()).deleteIfExists());
+        var unused = failures.translate(
+                () -> blob(version.key()).getVersionClient(version.id()).deleteIfExists());
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.millrace.objectstore;
 
-import java.nio.charset.StandardCharsets;
-import java.io.UncheckedIOException;
 import java.io.ByteArrayInputStream;
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
@@ -37,7 +37,8 @@ final class GoogleGenerations implements ExecutionInterceptor {
                 listing = listing.replaceAll("<(/?)Contents>", "<$1Version>");
             }
             if (!listing.contains("<VersionId>")) {
-                listing = listing.replaceAll("<Generation>(\\d+)</Generation>", "<VersionId>" + PREFIX + "$1</VersionId>")
+                listing = listing.replaceAll(
+                                "<Generation>(\\d+)</Generation>", "<VersionId>" + PREFIX + "$1</VersionId>")
                         .replaceAll(
                                 "<NextGenerationMarker>(\\d+)</NextGenerationMarker>",
                                 "<NextVersionIdMarker>" + PREFIX + "$1</NextVersionIdMarker>")

@@ -1,12 +1,12 @@
 package io.millrace.objectstore;
 
-import java.util.function.Consumer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A bucket of objects. Writes are atomic: an object is either complete or absent, and writing it again replaces it. Implementations are

@@ -1,14 +1,14 @@
 package io.millrace.objectstore;
 
-import java.time.Instant;
 import java.io.InputStream;
-import java.util.function.Consumer;
-import java.util.Optional;
-import java.util.NavigableMap;
-import java.util.TreeSet;
-import java.util.TreeMap;
-import java.util.Set;
+import java.time.Instant;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * A read-only view of a bucket with versioning. Each key has the last version that was written until a time, even if that was deleted
@@ -19,7 +19,8 @@ public record PastStore(ObjectStore store, Instant time) implements ObjectStore 
     private void visit(String prefix, Consumer<Version> visitor) {
         try {
             store.visitVersions(prefix, version -> {
-                if (version.kind() != Version.Kind.DELETE_MARKER && !version.written().isAfter(time)) {
+                if (version.kind() != Version.Kind.DELETE_MARKER
+                        && !version.written().isAfter(time)) {
                     visitor.accept(version);
                 }
             });
@@ -32,14 +33,18 @@ public record PastStore(ObjectStore store, Instant time) implements ObjectStore 
         return e.problem() == Problem.DENIED
                 ? new ObjectStoreException(
                         Problem.DENIED,
-                        e.getMessage() + ". In S3, earlier versions also need s3:ListBucketVersions and s3:GetObjectVersion",
+                        e.getMessage()
+                                + ". In S3, earlier versions also need s3:ListBucketVersions and s3:GetObjectVersion",
                         e)
                 : e;
     }
 
     private NavigableMap<String, Version> below(String prefix) {
         NavigableMap<String, Version> last = new TreeMap<>();
-        visit(prefix, version -> last.merge(version.key(), version, (one, other) -> other.written().isAfter(one.written()) ? other : one));
+        visit(
+                prefix,
+                version -> last.merge(
+                        version.key(), version, (one, other) -> other.written().isAfter(one.written()) ? other : one));
         return last;
     }
 
@@ -99,6 +104,7 @@ public record PastStore(ObjectStore store, Instant time) implements ObjectStore 
     }
 
     private ObjectStoreException readOnly() {
-        return new ObjectStoreException("the bucket as of " + time + " can only be read; leave as-of out of its address");
+        return new ObjectStoreException(
+                "the bucket as of " + time + " can only be read; leave as-of out of its address");
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.objectstore;
 
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Optional;
 

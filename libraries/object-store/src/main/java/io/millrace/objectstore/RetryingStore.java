@@ -1,17 +1,17 @@
 package io.millrace.objectstore;
 
-import java.time.Duration;
-import java.io.InputStream;
 import java.io.IOException;
-import java.util.function.Supplier;
+import java.io.InputStream;
+import java.time.Duration;
 import java.util.Collections;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Repeats the calls of a long command while the store is busy or unreachable, for up to ten minutes each. A store that has never
  * responded is not waited for, because its address is probably wrong. Downloads continue where they broke off, so their objects must not
- * change. Not thread-safe.
+ * change. As thread-safe as its store and its waiter.
  */
 public final class RetryingStore implements ObjectStore {
     private static final Duration LIMIT = Duration.ofMinutes(10);
@@ -20,7 +20,7 @@ public final class RetryingStore implements ObjectStore {
 
     private final ObjectStore store;
     private final Waiter waiter;
-    private boolean hasResponded;
+    private volatile boolean hasResponded;
 
     /** Lets time pass between two attempts. */
     public interface Waiter {
@@ -49,7 +49,9 @@ public final class RetryingStore implements ObjectStore {
             }
             if (waiter.nanos() - beganNanos >= LIMIT.toNanos()) {
                 throw new ObjectStoreException(
-                        e.problem(), "the store has failed for " + LIMIT.toMinutes() + " minutes: " + e.getMessage(), e);
+                        e.problem(),
+                        "the store has failed for " + LIMIT.toMinutes() + " minutes: " + e.getMessage(),
+                        e);
             }
             waiter.pause(pause, String.valueOf(e.getMessage()));
             pause = Collections.min(List.of(pause.multipliedBy(2), MAX_PAUSE));
@@ -140,7 +142,8 @@ public final class RetryingStore implements ObjectStore {
                 // That is why it is replaced.
             }
             current = call(() -> range.open(offset, remaining))
-                    .orElseThrow(() -> new ObjectStoreException("the object " + key + " was deleted while it was read"));
+                    .orElseThrow(
+                            () -> new ObjectStoreException("the object " + key + " was deleted while it was read"));
         }
 
         @Override

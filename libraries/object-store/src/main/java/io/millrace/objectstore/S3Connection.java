@@ -70,7 +70,7 @@ public final class S3Connection implements StoreConnection {
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                     .addPlugin(LegacyMd5Plugin.create())
-.overrideConfiguration(all -> all.addExecutionInterceptor(new GoogleGenerations()))
+                    .overrideConfiguration(all -> all.addExecutionInterceptor(new GoogleGenerations()))
                     .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
                     .forcePathStyle(settings.pathStyle());
             settings.endpoint().ifPresent(builder::endpointOverride);

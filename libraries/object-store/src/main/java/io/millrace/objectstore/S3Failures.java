@@ -1,12 +1,12 @@
 package io.millrace.objectstore;
 
 import java.io.IOException;
-import java.util.regex.Pattern;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -86,10 +86,12 @@ final class S3Failures {
         if (code.equals("RequestTimeTooSkewed")) {
             return failure(Problem.WRONG_CLOCK, store + " reports that this machine's clock is wrong; correct it", e);
         }
-        if (LOCKS.contains(code) || LOCK_MESSAGE.matcher(String.valueOf(e.getMessage())).find()) {
+        if (LOCKS.contains(code)
+                || LOCK_MESSAGE.matcher(String.valueOf(e.getMessage())).find()) {
             return failure(
                     Problem.LOCKED,
-                    "a retention period or a hold in bucket '" + bucket + "' forbids deleting or replacing an object" + shownCode,
+                    "a retention period or a hold in bucket '" + bucket + "' forbids deleting or replacing an object"
+                            + shownCode,
                     e);
         }
         if (e.statusCode() == FORBIDDEN) {
@@ -99,7 +101,10 @@ final class S3Failures {
         AwsErrorDetails details = e.awsErrorDetails();
         String reason = (code.isEmpty() ? "status " + e.statusCode() : code) + ", "
                 + (details == null ? e.getMessage() : details.errorMessage());
-        return failure(code.equals("RequestTimeout") ? Problem.BUSY : Problem.ofStatus(e.statusCode()), store + " rejected a request for bucket '" + bucket + "': " + reason, e);
+        return failure(
+                code.equals("RequestTimeout") ? Problem.BUSY : Problem.ofStatus(e.statusCode()),
+                store + " rejected a request for bucket '" + bucket + "': " + reason,
+                e);
     }
 
     private static String region(AwsServiceException e) {
@@ -126,7 +131,8 @@ final class S3Failures {
             }
         }
         // A URL connection reports some broken connections with a plain IOException.
-        return failure(e.getCause() instanceof IOException ? Problem.NO_RESPONSE : Problem.OTHER, store + ": " + message, e);
+        return failure(
+                e.getCause() instanceof IOException ? Problem.NO_RESPONSE : Problem.OTHER, store + ": " + message, e);
     }
 
     private static boolean isNetworkFailure(Throwable cause) {

@@ -1,8 +1,8 @@
 package io.millrace.objectstore;
 
-import java.time.Instant;
 import io.millrace.objectstore.ObjectStore.Traits;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,16 +45,20 @@ final class S3ObjectStore implements ObjectStore {
 
     @Override
     public void write(String key, Content contents, Traits traits) {
-        RepeatedWrites.run(this, key, contents, () -> failures.translate(() -> {
-            new S3Upload(
-                            client,
-                            bucket,
-                            key,
-                            contents,
-                            isAmazon ? traits : Traits.NONE.withEncoding(traits.contentEncoding()))
-                    .send();
-            return true;
-        }));
+        RepeatedWrites.run(
+                this,
+                key,
+                contents,
+                () -> failures.translate(() -> {
+                    new S3Upload(
+                                    client,
+                                    bucket,
+                                    key,
+                                    contents,
+                                    isAmazon ? traits : Traits.NONE.withEncoding(traits.contentEncoding()))
+                            .send();
+                    return true;
+                }));
     }
 
     @Override
@@ -165,7 +169,8 @@ final class S3ObjectStore implements ObjectStore {
                                 : new ResumingStream(
                                         first,
                                         size,
-                                        position -> failures.translate(() -> get(key, version, offset + position, last, tag))));
+                                        position -> failures.translate(
+                                                () -> get(key, version, offset + position, last, tag))));
             } catch (NoSuchKeyException e) {
                 return Optional.empty();
             } catch (S3Exception e) {
@@ -178,9 +183,11 @@ final class S3ObjectStore implements ObjectStore {
     }
 
     /** @param last the position of the last byte, or empty to read to the end */
-    private ResponseInputStream<GetObjectResponse> get(String key, @Nullable String version, long first, String last, @Nullable String tag) {
+    private ResponseInputStream<GetObjectResponse> get(
+            String key, @Nullable String version, long first, String last, @Nullable String tag) {
         String range = first == 0 && last.isEmpty() ? null : "bytes=" + first + "-" + last;
-        return client.getObject(get -> get.bucket(bucket).key(key).versionId(version).range(range).ifMatch(tag));
+        return client.getObject(get ->
+                get.bucket(bucket).key(key).versionId(version).range(range).ifMatch(tag));
     }
 
     @Override
@@ -244,7 +251,11 @@ final class S3ObjectStore implements ObjectStore {
         page.versions().forEach(version -> versions.add(version(version)));
         page.deleteMarkers()
                 .forEach(marker -> versions.add(new Version(
-                        marker.key(), id(marker.key(), marker.versionId()), 0, time(marker.lastModified()), Version.Kind.DELETE_MARKER)));
+                        marker.key(),
+                        id(marker.key(), marker.versionId()),
+                        0,
+                        time(marker.lastModified()),
+                        Version.Kind.DELETE_MARKER)));
         return new VersionPage(versions, next(page));
     }
 
@@ -254,7 +265,9 @@ final class S3ObjectStore implements ObjectStore {
         }
         return new Version(
                 listed.key(),
-                listed.isLatest() ? Objects.requireNonNullElse(listed.versionId(), "") : id(listed.key(), listed.versionId()),
+                listed.isLatest()
+                        ? Objects.requireNonNullElse(listed.versionId(), "")
+                        : id(listed.key(), listed.versionId()),
                 Objects.requireNonNullElse(listed.size(), 0L),
                 time(listed.lastModified()),
                 listed.isLatest() ? Version.Kind.CURRENT : Version.Kind.NONCURRENT);

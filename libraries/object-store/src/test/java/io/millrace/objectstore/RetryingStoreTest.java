@@ -2,13 +2,14 @@ package io.millrace.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
-import java.io.InputStream;
+
 import java.io.IOException;
-import java.util.Optional;
-import java.util.List;
+import java.io.InputStream;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 class RetryingStoreTest implements RetryingStore.Waiter {
     private static final byte[] OBJECT = {0, 1, 2, 3, 4, 5, 6, 7};
@@ -19,12 +20,15 @@ class RetryingStoreTest implements RetryingStore.Waiter {
 
     /** Its downloads break off after three bytes. */
     private final ObjectStore store = new RetryingStore(
-            (ObjectStore) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (proxy, method, arguments) -> {
-                if (waited.compareTo(outage) < 0) {
-                    throw new ObjectStoreException(problem, "failed", null);
-                }
-                return method.getName().equals("read") ? Optional.of(breaking((long) arguments[1], (long) arguments[2])) : true;
-            }),
+            (ObjectStore) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (proxy, method, arguments) -> {
+                        if (waited.compareTo(outage) < 0) {
+                            throw new ObjectStoreException(problem, "failed", null);
+                        }
+                        return method.getName().equals("read")
+                                ? Optional.of(breaking((long) arguments[1], (long) arguments[2]))
+                                : true;
+                    }),
             this);
 
     private static InputStream breaking(long offset, long length) {

@@ -12,9 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,8 +26,6 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** Responses to deletions and listings of versions that no vendor of the strict store gives. */
 class S3DeletionsTest {
-
-    
 
     private HttpServer server;
     private S3Client client;
@@ -61,8 +57,6 @@ class S3DeletionsTest {
         assertThatCode(() -> bucket("archive").delete("missing")).doesNotThrowAnyException();
         assertThatThrownBy(() -> bucket("nowhere").delete("missing")).hasMessageContaining("there is no bucket");
     }
-
-    
 
     @ParameterizedTest
     @ValueSource(strings = {"<Generation>7</Generation><IsLatest>false</IsLatest>", "<VersionId>7</VersionId>"})

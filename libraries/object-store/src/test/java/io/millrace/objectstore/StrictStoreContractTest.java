@@ -2,21 +2,22 @@ package io.millrace.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.objectstore.ObjectStore.Traits;
+import io.millrace.objectstore.ObjectStore.Version;
+import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.testkit.StrictStore;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import io.millrace.testkit.StrictStore;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.util.Optional;
-import java.util.List;
-import io.millrace.testkit.SimulatedEnvironment;
-import io.millrace.objectstore.ObjectStore.Traits;
-import io.millrace.objectstore.ObjectStore.Version;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The contract, and the rules for versions and locks, against one vendor's profile of the strict store. */
 abstract class StrictStoreContractTest extends ObjectStoreContractTest {
@@ -70,7 +71,8 @@ abstract class StrictStoreContractTest extends ObjectStoreContractTest {
         objects().delete("c");
         ObjectStore.VersionSearch first = objects().findOldVersions("", "");
         assertThat(first.found()).isFalse();
-        assertThat(objects().findOldVersions("", first.next().orElseThrow()).found()).isTrue();
+        assertThat(objects().findOldVersions("", first.next().orElseThrow()).found())
+                .isTrue();
         assertThat(store.versionsWith(BUCKET, "old")).hasSize(10);
 
         Optional<String> position = Optional.of("");
@@ -105,7 +107,8 @@ abstract class StrictStoreContractTest extends ObjectStoreContractTest {
         assertThatThrownBy(() -> past.delete("f/replaced")).hasMessageContaining("can only be read");
         Version hidden = objects().versions("f/deleted", "").versions().get(0);
         assertThatThrownBy(() -> objects().deleteVersion(hidden))
-                .isInstanceOfSatisfying(ObjectStoreException.class, e -> assertThat(e.problem()).isEqualTo(Problem.LOCKED));
+                .isInstanceOfSatisfying(
+                        ObjectStoreException.class, e -> assertThat(e.problem()).isEqualTo(Problem.LOCKED));
     }
 
     @Test
@@ -116,7 +119,8 @@ abstract class StrictStoreContractTest extends ObjectStoreContractTest {
         objects().write("a", text("same"), Traits.NONE);
 
         for (String other : keepsVersions ? List.<String>of() : List.of("sam", "same!", "tame")) {
-            assertThatThrownBy(() -> objects().write("a", text(other), Traits.NONE)).hasMessageContaining("forbids");
+            assertThatThrownBy(() -> objects().write("a", text(other), Traits.NONE))
+                    .hasMessageContaining("forbids");
         }
         assertThat(objects().deleteUnlessLocked("a")).isEqualTo(keepsVersions);
         store.advance(Duration.ofDays(1));
@@ -128,7 +132,7 @@ abstract class StrictStoreContractTest extends ObjectStoreContractTest {
     @Test
     void aBusyStoreIsWaitedFor() {
         store.beBusy(line -> true);
-List<String> failures = new ArrayList<>();
+        List<String> failures = new ArrayList<>();
         ObjectStore patient = new RetryingStore(objects(), new RetryingStore.Waiter() {
             @Override
             public long nanos() {
@@ -138,7 +142,7 @@ List<String> failures = new ArrayList<>();
             @Override
             public void pause(Duration time, String failure) {
                 failures.add(failure);
-store.beBusy(line -> false);
+                store.beBusy(line -> false);
             }
         });
 

@@ -2,6 +2,8 @@ package io.millrace.node.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataRecords;
@@ -14,6 +16,7 @@ import io.millrace.proto.internal.v1.JoinTransactionResponse;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +34,41 @@ class LateCopiesTest {
             assertThat(send(rig, 0)).isEqualTo(PartitionError.PARTITION_ERROR_NOT_ENOUGH_REPLICAS);
             assertThat(send(rig, 1)).as("pipelined").isEqualTo(PartitionError.PARTITION_ERROR_NOT_ENOUGH_REPLICAS);
             assertThat(send(rig, 0)).isEqualTo(PartitionError.PARTITION_ERROR_NONE);
+        }
+    }
+
+    /** The fenced producer has never written to the second partition, so only the coordinator can reject it there. */
+    @Test
+    void aWriteOfAnOldEpochDoesNotJoinTheOpenTransactionOfTheNewOne(@TempDir Path directory) throws IOException {
+        try (PartitionRig rig =
+                new PartitionRig(directory, PartitionRig.settings(DataPlaneSettings.DEFAULTS.batcher()))) {
+            rig.node.cluster.learn(MetadataRecords.cluster(
+                    new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.TRANSACTIONS)));
+            for (int epoch : new int[] {1, 0}) {
+                int asked = rig.node.coordinator.joins.size();
+                rig.send(AppendBatchesRequest.newBuilder()
+                        .setTransactionalId("app")
+                        .addBatches(PartitionRig.to(
+                                1 - epoch,
+                                PartitionRig.withChecksum(
+                                        PartitionRig.idempotent(1, epoch, 0, 1).putShort(21, TRANSACTIONAL))))
+                        .build());
+                Await.until("the question to the coordinator", () -> rig.node.coordinator.joins.size() > asked);
+                CompletableFuture<JoinTransactionResponse> join =
+                        rig.node.coordinator.joins.get(asked).response();
+                if (epoch == 1) {
+                    join.complete(
+                            JoinTransactionResponse.newBuilder().setNumber(2).build());
+                } else {
+                    join.completeExceptionally(new MillraceException(ErrorCode.PRODUCER_FENCED, "The epoch is old."));
+                }
+
+                assertThat(rig.response().getResults(0).getError())
+                        .isEqualTo(
+                                epoch == 1
+                                        ? PartitionError.PARTITION_ERROR_NONE
+                                        : PartitionError.PARTITION_ERROR_INVALID_PRODUCER_EPOCH);
+            }
         }
     }
 

@@ -284,7 +284,19 @@ public final class PackingReplica implements AutoCloseable {
         }
     }
 
-    void finishRound() {
+    /** Deletes the whole log, as an erasure does before the replica rewrites its files. */
+    public void cutLog() {
+        log.roll(rig.replica);
+        log.cut(rig.replica);
+    }
+
+    /** Returns the first index in the log, or a larger one than any if it is empty. */
+    public long firstLogIndex() {
+        return log.firstIndex();
+    }
+
+    /** Does the background work that is due. */
+    public void finishRound() {
         step();
         for (int steps = 0; !tasks.isEmpty(); steps++) {
             assertThat(steps).as("the steps of one round").isLessThan(10_000);

@@ -45,12 +45,28 @@ public final class DataDirectory implements AutoCloseable {
      * @throws DataDirectoryException when another process uses it, or it belongs to another node or a newer version
      */
     public static DataDirectory open(Path path, NodeId node) {
+        return open(path, node, false);
+    }
+
+    /** Like {@link #open}, but accepts a directory whose restore did not finish. */
+    public static DataDirectory openForRestore(Path path, NodeId node) {
+        return open(path, node, true);
+    }
+
+    /** Returns whether a restore into a directory has begun and not finished. */
+    public static boolean isPartlyRestored(Path path) {
+        return Files.exists(path.resolve(UNFINISHED));
+    }
+
+    private static DataDirectory open(Path path, NodeId node, boolean forRestore) {
         FileChannel lock = null;
         try {
             DurableFiles.createDirectories(path);
             lock = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             lock(path, lock);
-            checkComplete(path);
+            if (!forRestore) {
+                checkComplete(path);
+            }
             DirectoryLabel label = DirectoryLabel.read(path.resolve(LABEL));
             check(path, label, node);
             return new DataDirectory(path, lock, label);
@@ -98,7 +114,9 @@ public final class DataDirectory implements AutoCloseable {
 
     /** From now on the directory is refused, until {@link #restoreEnds}. */
     public void restoreBegins() throws IOException {
-        Files.createFile(path.resolve(UNFINISHED));
+        if (!isPartlyRestored(path)) {
+            Files.createFile(path.resolve(UNFINISHED));
+        }
     }
 
     /** The directory may be used again. */
@@ -108,10 +126,10 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static void checkComplete(Path path) {
-        if (Files.exists(path.resolve(UNFINISHED))) {
-            throw new DataDirectoryException("data.dir " + path
-                    + " holds part of a backup whose restore did not finish. It has nothing that the backup lacks, so if you"
-                    + " still have the backup, empty the directory and restore again");
+        if (isPartlyRestored(path)) {
+            throw new DataDirectoryException(
+                    "data.dir " + path
+                            + " holds part of a backup whose restore did not finish. Run 'millrace cluster restore' again to resume it");
         }
     }
 

@@ -43,7 +43,9 @@ public final class MissingObjects {
 
     /** Notes missing objects durably. */
     public static void write(Path dataDirectory, List<ObjectRow> missing) throws IOException {
-        if (!missing.isEmpty()) {
+        if (missing.isEmpty()) {
+            Files.deleteIfExists(dataDirectory.resolve(FILE));
+        } else {
             DurableFiles.replace(dataDirectory.resolve(FILE), out -> {
                 for (ObjectRow row : missing) {
                     row.writeDelimitedTo(out);

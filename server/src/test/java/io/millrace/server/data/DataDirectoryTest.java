@@ -49,7 +49,7 @@ class DataDirectoryTest {
         }
         assertThatThrownBy(() -> DataDirectory.open(temporary, NODE))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessageContaining("empty the directory and restore again");
+                .hasMessageContaining("again to resume it");
     }
 
     @Test

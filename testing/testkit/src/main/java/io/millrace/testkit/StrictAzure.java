@@ -2,24 +2,25 @@ package io.millrace.testkit;
 
 import static io.millrace.testkit.StrictCall.tag;
 
+import io.millrace.testkit.StrictBucket.Item;
+import io.millrace.testkit.StrictCall.Rejection;
 import java.net.URI;
-import java.time.format.DateTimeFormatter;
 import java.time.ZoneOffset;
-import java.util.stream.Collectors;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.List;
-import io.millrace.testkit.StrictBucket.Item;
-import io.millrace.testkit.StrictCall.Rejection;
+import java.util.stream.Collectors;
 
 /**
  * The blob service in a {@link StrictStore}. Without versioning, a retention period is a policy of the container: a young blob cannot be
  * deleted, and no blob can ever be replaced. With versioning, it protects each version.
  */
 final class StrictAzure {
-    private static final DateTimeFormatter DATE =
-            DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US).withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
+                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+            .withZone(ZoneOffset.UTC);
 
     private final StrictStore store;
 
@@ -48,7 +49,8 @@ final class StrictAzure {
     }
 
     private static Item existing(StrictBucket bucket, String key, String version) {
-        return bucket.find(key, version).orElseThrow(() -> new Rejection(404, "BlobNotFound", "There is no such blob."));
+        return bucket.find(key, version)
+                .orElseThrow(() -> new Rejection(404, "BlobNotFound", "There is no such blob."));
     }
 
     private void requireOnline(String key) {
@@ -73,7 +75,9 @@ final class StrictAzure {
             bytes = existing(bucket, source, "").bytes;
             requireOnline(source);
         }
-        if (!bucket.hasVersioning && !bucket.retention.isZero() && bucket.find(call.key, "").isPresent()) {
+        if (!bucket.hasVersioning
+                && !bucket.retention.isZero()
+                && bucket.find(call.key, "").isPresent()) {
             throw immutable();
         }
         describe(call, bucket.add(call.key, bytes, store.now(), false));
@@ -102,21 +106,30 @@ final class StrictAzure {
         NavigableMap<String, String> entries = new TreeMap<>();
         if (bucket.hasVersioning && call.parameter("include").contains("versions")) {
             for (Item item : bucket.below(call.parameter("prefix"))) {
-                entries.put(item.key + " " + item.id, blob(item, tag("VersionId", item.id) + (item.isCurrent ? tag("IsCurrentVersion", true) : "")));
+                entries.put(
+                        item.key + " " + item.id,
+                        blob(item, tag("VersionId", item.id) + (item.isCurrent ? tag("IsCurrentVersion", true) : "")));
             }
         } else {
-            entries.putAll(StrictStore.listing(call, bucket, item -> blob(item, ""), folder -> "<BlobPrefix>" + tag("Name", folder) + "</BlobPrefix>"));
+            entries.putAll(StrictStore.listing(
+                    call,
+                    bucket,
+                    item -> blob(item, ""),
+                    folder -> "<BlobPrefix>" + tag("Name", folder) + "</BlobPrefix>"));
         }
-        List<String> rest = List.copyOf(entries.tailMap(call.parameter(call.has("marker") ? "marker" : "startFrom")).keySet());
+        List<String> rest = List.copyOf(entries.tailMap(call.parameter(call.has("marker") ? "marker" : "startFrom"))
+                .keySet());
         int size = store.pageSize(call.parameter("maxresults"));
         call.respond(
                 200,
-                "<EnumerationResults><Blobs>" + rest.stream().limit(size).map(entries::get).collect(Collectors.joining())
-                        + "</Blobs>" + tag("NextMarker", size < rest.size() ? rest.get(size) : "") + "</EnumerationResults>");
+                "<EnumerationResults><Blobs>"
+                        + rest.stream().limit(size).map(entries::get).collect(Collectors.joining()) + "</Blobs>"
+                        + tag("NextMarker", size < rest.size() ? rest.get(size) : "") + "</EnumerationResults>");
     }
 
     private static String blob(Item item, String version) {
-        return "<Blob>" + tag("Name", item.key) + version + "<Properties>" + tag("Last-Modified", DATE.format(item.written))
-                + tag("Content-Length", item.bytes.length) + "</Properties></Blob>";
+        return "<Blob>" + tag("Name", item.key) + version + "<Properties>"
+                + tag("Last-Modified", DATE.format(item.written)) + tag("Content-Length", item.bytes.length)
+                + "</Properties></Blob>";
     }
 }

@@ -2,11 +2,11 @@ package io.millrace.testkit;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.ArrayList;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** The objects of one bucket of a {@link StrictStore}, with their versions and locks. The store's monitor guards it. */
 final class StrictBucket {

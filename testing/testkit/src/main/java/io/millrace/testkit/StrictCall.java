@@ -1,17 +1,17 @@
 package io.millrace.testkit;
 
-import io.millrace.common.hash.MessageDigests;
-import java.net.URLDecoder;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import java.util.Locale;
-import java.util.Base64;
-import java.util.Arrays;
-import java.util.Objects;
-import java.util.HashMap;
-import java.util.Map;
 import com.sun.net.httpserver.HttpExchange;
+import io.millrace.common.hash.MessageDigests;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 
 /** A request to a {@link StrictStore}, and the response that is being made for it. */
 final class StrictCall {
@@ -88,7 +88,9 @@ final class StrictCall {
     /** Returns the body, after comparing it with its Content-MD5 if it has one. */
     byte[] checkedBody() {
         String md5 = header("Content-MD5");
-        if (!md5.isEmpty() && !md5.equals(Base64.getEncoder().encodeToString(MessageDigests.md5().digest(body)))) {
+        if (!md5.isEmpty()
+                && !md5.equals(
+                        Base64.getEncoder().encodeToString(MessageDigests.md5().digest(body)))) {
             throw new Rejection(400, "BadDigest", "The MD5 does not match.");
         }
         return body;

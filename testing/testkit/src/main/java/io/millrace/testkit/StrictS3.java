@@ -2,19 +2,19 @@ package io.millrace.testkit;
 
 import static io.millrace.testkit.StrictCall.tag;
 
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.io.ByteArrayOutputStream;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.Optional;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.List;
 import io.millrace.testkit.StrictBucket.Item;
 import io.millrace.testkit.StrictCall.Rejection;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The protocol of S3 in a {@link StrictStore}, as Amazon's API reference or Google's XML API describes it. Amazon has delete markers, and
@@ -34,7 +34,9 @@ final class StrictS3 {
     }
 
     void serve(StrictCall call, StrictBucket bucket) {
-        if (isGoogle && call.method.equals("PUT") && call.header("Content-Length").isEmpty()) {
+        if (isGoogle
+                && call.method.equals("PUT")
+                && call.header("Content-Length").isEmpty()) {
             throw new Rejection(411, "MissingContentLength", "A PUT needs a Content-Length.");
         }
         if (isGoogle && call.hasHeaderLike("x-amz-checksum-")) {
@@ -90,7 +92,9 @@ final class StrictS3 {
     }
 
     private byte[] content(StrictCall call, StrictBucket bucket) {
-        if (!isGoogle && !bucket.retention.isZero() && call.header("Content-MD5").isEmpty()) {
+        if (!isGoogle
+                && !bucket.retention.isZero()
+                && call.header("Content-MD5").isEmpty()) {
             throw new Rejection(400, "InvalidRequest", "A bucket with Object Lock needs a Content-MD5.");
         }
         return call.checkedBody();
@@ -113,7 +117,8 @@ final class StrictS3 {
 
     private void delete(StrictCall call, StrictBucket bucket) {
         String version = version(call);
-        Optional<Item> item = isGoogle ? Optional.of(existing(bucket, call.key, version)) : bucket.find(call.key, version);
+        Optional<Item> item =
+                isGoogle ? Optional.of(existing(bucket, call.key, version)) : bucket.find(call.key, version);
         if (!version.isEmpty() || !bucket.hasVersioning) {
             item.ifPresent(this::requireUnlocked);
             item.ifPresent(found -> bucket.destroy(found, !isGoogle));
@@ -138,7 +143,9 @@ final class StrictS3 {
             }
             item.lockedUntil = until;
         } else {
-            call.respond(200, "<Retention><Mode>COMPLIANCE</Mode>" + tag("RetainUntilDate", item.lockedUntil) + "</Retention>");
+            call.respond(
+                    200,
+                    "<Retention><Mode>COMPLIANCE</Mode>" + tag("RetainUntilDate", item.lockedUntil) + "</Retention>");
         }
     }
 
@@ -146,7 +153,8 @@ final class StrictS3 {
         if (call.has("uploads")) {
             String id = String.valueOf(++lastUpload);
             uploads.put(id, new TreeMap<>());
-            call.respond(200, "<InitiateMultipartUploadResult>" + tag("UploadId", id) + "</InitiateMultipartUploadResult>");
+            call.respond(
+                    200, "<InitiateMultipartUploadResult>" + tag("UploadId", id) + "</InitiateMultipartUploadResult>");
             return;
         }
         NavigableMap<Integer, byte[]> parts = uploads.get(call.parameter("uploadId"));
@@ -165,7 +173,8 @@ final class StrictS3 {
             ByteArrayOutputStream whole = new ByteArrayOutputStream();
             parts.values().forEach(whole::writeBytes);
             Item item = add(bucket, call.key, whole.toByteArray());
-            call.respond(200, "<CompleteMultipartUploadResult>" + tag("ETag", item.id) + "</CompleteMultipartUploadResult>");
+            call.respond(
+                    200, "<CompleteMultipartUploadResult>" + tag("ETag", item.id) + "</CompleteMultipartUploadResult>");
         } else {
             call.respond(204);
         }
@@ -174,9 +183,13 @@ final class StrictS3 {
 
     private void serveBucket(StrictCall call, StrictBucket bucket) {
         if (call.has("versioning")) {
-            call.respond(200, "<VersioningConfiguration>" + (bucket.hasVersioning ? tag("Status", "Enabled") : "") + "</VersioningConfiguration>");
+            call.respond(
+                    200,
+                    "<VersioningConfiguration>" + (bucket.hasVersioning ? tag("Status", "Enabled") : "")
+                            + "</VersioningConfiguration>");
         } else if (call.has("uploads")) {
-            call.respond(200, "<ListMultipartUploadsResult><IsTruncated>false</IsTruncated></ListMultipartUploadsResult>");
+            call.respond(
+                    200, "<ListMultipartUploadsResult><IsTruncated>false</IsTruncated></ListMultipartUploadsResult>");
         } else if (call.has("versions")) {
             listVersions(call, bucket);
         } else {
@@ -192,7 +205,9 @@ final class StrictS3 {
                         item -> "<Contents>" + tag("Key", item.key) + tag("Size", item.bytes.length) + "</Contents>",
                         folder -> "<CommonPrefixes>" + tag("Prefix", folder) + "</CommonPrefixes>")
                 .tailMap(after, false);
-        List<String> page = entries.keySet().stream().limit(store.pageSize(call.parameter("max-keys"))).toList();
+        List<String> page = entries.keySet().stream()
+                .limit(store.pageSize(call.parameter("max-keys")))
+                .toList();
         boolean isTruncated = page.size() < entries.size();
         call.respond(
                 200,
@@ -208,13 +223,15 @@ final class StrictS3 {
         if (!isGoogle && !id.isEmpty() && bucket.find(key, id).isEmpty()) {
             throw new Rejection(400, "InvalidArgument", "The version of the marker does not exist.");
         }
-        Comparator<Item> order = Comparator.<Item, String>comparing(item -> item.key).thenComparingLong(item -> isGoogle ? item.id : -item.id);
+        Comparator<Item> order = Comparator.<Item, String>comparing(item -> item.key)
+                .thenComparingLong(item -> isGoogle ? item.id : -item.id);
         Item marker = new Item(key, id.isEmpty() ? 0 : Long.parseLong(id), new byte[0], Instant.EPOCH, false);
         List<Item> rest = bucket.below(call.parameter("prefix")).stream()
                 .filter(item -> order.compare(item, marker) > 0)
                 .sorted(order)
                 .toList();
-        List<Item> page = rest.stream().limit(store.pageSize(call.parameter("max-keys"))).toList();
+        List<Item> page =
+                rest.stream().limit(store.pageSize(call.parameter("max-keys"))).toList();
         StringBuilder xml = new StringBuilder(tag("IsTruncated", page.size() < rest.size()));
         if (page.size() < rest.size()) {
             Item last = page.get(page.size() - 1);

@@ -1,30 +1,30 @@
 package io.millrace.testkit;
 
-import java.net.InetSocketAddress;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.millrace.testkit.StrictBucket.Item;
+import io.millrace.testkit.StrictCall.Rejection;
+import java.io.IOException;
 import java.net.InetAddress;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.Optional;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.List;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import io.millrace.testkit.StrictBucket.Item;
-import io.millrace.testkit.StrictCall.Rejection;
 
 /**
  * An object store on loopback and in memory that follows one vendor's documented rules, which emulators relax: versions, locks, required
@@ -75,7 +75,8 @@ public final class StrictStore implements AutoCloseable {
         azure = new StrictAzure(this);
         keyFile = Files.writeString(directory.toAbsolutePath().resolve("strict.key"), "a2V5");
         List.of(names).forEach(name -> buckets.put(name, new StrictBucket()));
-        PROPERTIES.forEach((name, value) -> formerProperties.put(name, Optional.ofNullable(System.setProperty(name, value))));
+        PROPERTIES.forEach(
+                (name, value) -> formerProperties.put(name, Optional.ofNullable(System.setProperty(name, value))));
         // Otherwise, each response with a body waits for a delayed acknowledgment.
         System.setProperty("sun.net.httpserver.nodelay", "true");
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -202,7 +203,8 @@ public final class StrictStore implements AutoCloseable {
     private StrictBucket bucket(String name) {
         StrictBucket bucket = buckets.get(name);
         if (bucket == null) {
-            throw new Rejection(404, vendor == Vendor.AZURE ? "ContainerNotFound" : "NoSuchBucket", "There is no " + name);
+            throw new Rejection(
+                    404, vendor == Vendor.AZURE ? "ContainerNotFound" : "NoSuchBucket", "There is no " + name);
         }
         return bucket;
     }
@@ -248,7 +250,10 @@ public final class StrictStore implements AutoCloseable {
                 serve(call);
             } catch (Rejection e) {
                 call.set("x-ms-error-code", e.code);
-                call.respond(e.status, "<Error>" + StrictCall.tag("Code", e.code) + StrictCall.tag("Message", String.valueOf(e.getMessage())) + "</Error>");
+                call.respond(
+                        e.status,
+                        "<Error>" + StrictCall.tag("Code", e.code)
+                                + StrictCall.tag("Message", String.valueOf(e.getMessage())) + "</Error>");
             }
             sentBytes.addAndGet(call.send());
         }
@@ -259,7 +264,8 @@ public final class StrictStore implements AutoCloseable {
             throw new Rejection(503, vendor == Vendor.AZURE ? "ServerBusy" : "ServiceUnavailable", "Try again.");
         }
         if (denied.test(call.line) || call.header("Authorization").isEmpty()) {
-            throw new Rejection(403, vendor == Vendor.AZURE ? "AuthorizationPermissionMismatch" : "AccessDenied", "Access Denied");
+            throw new Rejection(
+                    403, vendor == Vendor.AZURE ? "AuthorizationPermissionMismatch" : "AccessDenied", "Access Denied");
         }
         if (vendor == Vendor.AZURE) {
             azure.serve(call, bucket(call.bucket));
@@ -273,6 +279,7 @@ public final class StrictStore implements AutoCloseable {
         release();
         server.stop(0);
         threads.shutdown();
-        formerProperties.forEach((name, value) -> value.ifPresentOrElse(former -> System.setProperty(name, former), () -> System.clearProperty(name)));
+        formerProperties.forEach((name, value) ->
+                value.ifPresentOrElse(former -> System.setProperty(name, former), () -> System.clearProperty(name)));
     }
 }

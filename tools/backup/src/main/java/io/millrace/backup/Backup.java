@@ -14,6 +14,7 @@ import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.offline.DecidedTransactions;
 import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionPhase;
+import io.millrace.raft.checkpoint.FileHash;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -141,7 +142,7 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
         return folder.isEmpty() ? file : folder + "/" + file;
     }
 
-    private static Optional<byte[]> bytes(BackupPlace place, String file) throws IOException {
+    static Optional<byte[]> bytes(BackupPlace place, String file) throws IOException {
         Optional<InputStream> found = place.read(file);
         if (found.isEmpty()) {
             return Optional.empty();
@@ -151,7 +152,7 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
         }
     }
 
-    private static String hash(byte[] bytes) {
+    static String hash(byte[] bytes) {
         return HexFormat.of().formatHex(MessageDigests.sha256().digest(bytes));
     }
 
@@ -285,19 +286,39 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
                         "the backup is corrupt: no file of " + directory + " in " + manifestLocation()));
     }
 
-    /** Copies the files of a group into a directory, and verifies them. */
-    public void copy(BackupManifest.Group group, Path to, Narrator narrator) throws IOException {
+    /** Returns where a file of a group belongs in a directory. */
+    Path target(BackupManifest.Group group, StoredFile file, Path directory) {
         String prefix = "group-" + group.group() + "/";
+        Path target = directory
+                .resolve(file.name()
+                        .substring(Math.min(prefix.length(), file.name().length())))
+                .normalize();
+        if (!file.name().startsWith(prefix) || !target.startsWith(directory)) {
+            throw corrupt("'" + file.name() + "' in " + manifestLocation() + " is not a valid file name");
+        }
+        return target;
+    }
+
+    private static boolean isCopyOf(StoredFile file, Path path) throws IOException {
+        return Files.isRegularFile(path)
+                && Files.size(path) == file.bytes()
+                && HexFormat.of().formatHex(FileHash.of(path)).equals(file.sha256());
+    }
+
+    /** Copies the files of a group into a directory, and verifies them. Those that it has already are only verified. */
+    public void copy(BackupManifest.Group group, Path to, Narrator narrator) throws IOException {
         AtomicLong done = new AtomicLong();
         try (ProgressDisplay progress = narrator.bytes("group " + group.group())) {
             for (StoredFile file : group.files()) {
-                Path target = to.resolve(file.name().substring(prefix.length())).normalize();
-                if (!file.name().startsWith(prefix) || !target.startsWith(to)) {
-                    throw CommandFailure.refused("the backup is corrupt: '" + file.name() + "' in " + manifestLocation()
-                            + " is not a valid file name");
+                Path target = target(group, file, to);
+                if (isCopyOf(file, target)) {
+                    // The restore that wrote it may have been killed before it synced it.
+                    DurableFiles.sync(target);
+                } else {
+                    Files.createDirectories(target.resolveSibling("."));
+                    Files.deleteIfExists(target);
+                    DurableFiles.write(target, out -> copy(file, out));
                 }
-                Files.createDirectories(target.resolveSibling("."));
-                DurableFiles.write(target, out -> copy(file, out));
                 progress.update(done.addAndGet(file.bytes()), group.bytes(), "");
             }
         }

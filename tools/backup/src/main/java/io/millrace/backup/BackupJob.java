@@ -30,6 +30,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -63,16 +64,22 @@ public final class BackupJob {
 
     private final Map<Integer, BackupManifest.Origin> origins = new HashMap<>();
 
+    private Inherited inherited = Inherited.NOTHING;
     private volatile boolean isStopped;
     private volatile @Nullable BackupLease currentLease;
 
     /**
      * How a backup relates to the previous one.
      *
-     * @param full whether it reuses nothing
+     * @param full whether it reuses nothing of a complete backup
      * @param series whether it shares objects with other backups in a bucket
      */
     public record Options(boolean full, boolean series) {}
+
+    /** The names of the files that a backup has taken from the previous one without reading them, and the folder of that one. */
+    public record Inherited(String folder, Set<String> files) {
+        static final Inherited NOTHING = new Inherited("", Set.of());
+    }
 
     public BackupJob(
             String clusterName,
@@ -89,7 +96,7 @@ public final class BackupJob {
         began = Instant.ofEpochMilli(narrator.environment().time().wallMillis());
     }
 
-    /** Creates the backup. If that fails, the partial backup is deleted. */
+    /** Creates the backup. If that fails, only the files that the next one can reuse stay. */
     public Backup run() throws IOException {
         return run(new Options(false, false));
     }
@@ -101,10 +108,13 @@ public final class BackupJob {
         corrupt.ifPresent(backup -> narrator.say(backup.location() + " is corrupt, so its files are not reused"));
         Options options = new Options(wanted.full() || corrupt.isPresent(), wanted.series());
         String folder = NAME.format(began);
-        KeptFiles kept = before.filter(
-                        backup -> !options.full() && cluster.stoppedAt().isEmpty())
-                .map(Backup::kept)
-                .orElse(KeptFiles.NONE);
+        Reusable reusable =
+                cluster.stoppedAt().isEmpty() ? Reusable.find(place, before, options.full()) : Reusable.NOTHING;
+        KeptFiles kept = reusable.files();
+        if (!reusable.resumed().isEmpty()) {
+            narrator.say("resuming with " + Human.count(reusable.resumed().size(), "file") + " of "
+                    + String.join(", ", kept.unfinished()));
+        }
         try (BackupDraft draft = options.series()
                         ? place.beginInSeries(folder, kept, narrator::say)
                         : place.begin(folder, kept);
@@ -114,11 +124,26 @@ public final class BackupJob {
                 lease.abort();
             }
             lease.check();
-            BackupManifest manifest = copy(draft, lease, before, options);
+            BackupManifest manifest = copy(draft, lease, before, reusable, options);
             lease.confirm();
             Backup.finish(draft, manifest);
         }
+        deleteInterrupted(folder);
         return Backup.open(place, folder);
+    }
+
+    /** Nobody else may ever prune this place. The backup is good even if this fails. */
+    private void deleteInterrupted(String folder) {
+        try {
+            new PruneJob(place, false, narrator::say).deleteInterrupted(folder);
+        } catch (IOException | CommandFailure e) {
+            narrator.say("warning: the files of an interrupted backup are left: " + e.getMessage());
+        }
+    }
+
+    /** Returns what the backup has inherited, once {@link #run} has returned. */
+    public Inherited inherited() {
+        return inherited;
     }
 
     /** Releases the cluster's holds, and makes {@link #run} fail at its next step. Any thread may call this. */
@@ -130,7 +155,8 @@ public final class BackupJob {
         }
     }
 
-    private BackupManifest copy(BackupDraft draft, BackupLease lease, Optional<Backup> before, Options options)
+    private BackupManifest copy(
+            BackupDraft draft, BackupLease lease, Optional<Backup> before, Reusable reusable, Options options)
             throws IOException {
         List<StoredFile> files = new ArrayList<>();
         Metadata cut = metadata(draft, CUT);
@@ -148,15 +174,14 @@ public final class BackupJob {
         narrator.say("metadata: version " + image.version() + ", "
                 + Human.count(image.streams().size(), "stream") + ", "
                 + Human.count(image.openShardCount(), "open shard"));
+        Journal journal = new Journal(
+                draft, image.cluster().clusterId(), cluster.stoppedAt().isEmpty());
         List<BackupManifest.Group> groups = new ArrayList<>();
         try (NodeStorage storage = storage()) {
             for (GroupInfo group : image.groups().values()) {
-                BackupManifest.Origin earlier = before.filter(backup -> !options.full())
-                        .map(backup ->
-                                backup.manifest().origins().get(group.id().value()))
-                        .filter(origin -> !origin.node().isEmpty())
-                        .orElse(BackupManifest.Origin.NONE);
-                groups.add(group(draft, lease, image, group, earlier, storage));
+                BackupManifest.Origin earlier =
+                        reusable.origin(image.cluster().clusterId(), group.id().value());
+                groups.add(group(draft, journal, lease, image, group, earlier, storage));
             }
         }
         Metadata later = metadata(draft, LATER);
@@ -167,8 +192,14 @@ public final class BackupJob {
         }
         TierInfo tier = later.image().cluster().tier();
         objects.removeIf(TierBackup.needed(image, later.image(), groups).negate());
+        BackupManifest.Tier tiered = tier.exists()
+                ? new TierBackup(narrator).add(draft, journal, tier, began, List.copyOf(objects), tierToCopy, lease)
+                : null;
+        Set<String> unread = new HashSet<>(journal.reused());
+        unread.removeAll(reusable.resumed());
+        inherited = new Inherited(reusable.files().folder(), unread);
         return new BackupManifest(
-                origins.isEmpty() ? BackupManifest.FIRST_FORMAT : BackupManifest.FORMAT,
+                origins.isEmpty() && draft.shared().isEmpty() ? BackupManifest.FIRST_FORMAT : BackupManifest.FORMAT,
                 Version.current(),
                 cluster.stoppedAt().orElse(began).toString(),
                 image.cluster().clusterId(),
@@ -180,9 +211,7 @@ public final class BackupJob {
                 files,
                 ShardDigest.FORMAT,
                 groups,
-                tier.exists()
-                        ? new TierBackup(narrator).add(draft, tier, began, List.copyOf(objects), tierToCopy, lease)
-                        : null,
+                tiered,
                 origins,
                 draft.shared());
     }
@@ -229,6 +258,7 @@ public final class BackupJob {
 
     private BackupManifest.Group group(
             BackupDraft draft,
+            Journal journal,
             BackupLease lease,
             MetadataImage image,
             GroupInfo group,
@@ -239,7 +269,7 @@ public final class BackupJob {
             BackupManifest.Origin origin =
                     node.equals(earlier.node()) ? earlier : new BackupManifest.Origin(node, Map.of());
             try (ProgressDisplay display = narrator.bytes("group-" + group.id().value())) {
-                return new GroupCopy(group, checkpoint, draft, lease, display).run(image, origin, storage);
+                return new GroupCopy(group, checkpoint, draft, journal, lease, display).run(image, origin, storage);
             }
         };
         GroupCopy.Result copy;

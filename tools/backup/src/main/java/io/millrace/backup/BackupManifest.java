@@ -51,7 +51,7 @@ public record BackupManifest(
 
     static final int FORMAT = 2;
     static final String FILE = BackupPlace.MANIFEST;
-    static final String HASH_FILE = "manifest.json.sha256";
+    static final String HASH_FILE = BackupPlace.MANIFEST_HASH;
 
     public BackupManifest {
         files = List.copyOf(files);

@@ -2,9 +2,7 @@ package io.millrace.backup;
 
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.StoredFile;
-import io.millrace.objectstore.Content;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** Marks the backups that are known to be corrupt. They do not count among those to keep, and no later backup reuses their files. */
@@ -27,8 +25,7 @@ final class CorruptBackups {
             Optional<Backup> backup =
                     Backup.read(place, folder).filter(it -> it.files().contains(file));
             Optional<String> defect = backup.isPresent() ? backup.get().defectOf(file) : Optional.empty();
-            defect.ifPresent(
-                    text -> place.write(folder + MARK, Content.of((text + "\n").getBytes(StandardCharsets.UTF_8))));
+            defect.ifPresent(text -> place.mark(folder + MARK, text + "\n"));
         }
     }
 }

@@ -41,12 +41,10 @@ import java.util.stream.Collectors;
  */
 final class GroupCopy implements CheckpointCopy.Progress {
 
-    /** Record files are gathered until they exceed this size. */
-    private static final long BATCH_BYTES = 256L << 20;
-
     private final GroupInfo group;
     private final String part;
     private final BackupDraft draft;
+    private final Journal journal;
     private final BackupLease lease;
     private final ProgressDisplay display;
     private final CheckpointSource checkpoint;
@@ -68,11 +66,13 @@ final class GroupCopy implements CheckpointCopy.Progress {
             GroupInfo group,
             CheckpointSource checkpoint,
             BackupDraft draft,
+            Journal journal,
             BackupLease lease,
             ProgressDisplay display) {
         this.group = group;
         this.checkpoint = checkpoint;
         this.draft = draft;
+        this.journal = journal;
         this.lease = lease;
         this.display = display;
         part = "group-" + group.id().value();
@@ -88,7 +88,7 @@ final class GroupCopy implements CheckpointCopy.Progress {
         boolean byRows =
                 image.cluster().allows(FeatureLevels.PACKS) || names.stream().anyMatch(GroupStore::isPack);
         RecordFiles records = new RecordFiles(byRows ? names : List.of());
-        draft.discard(part);
+        journal.discard(part);
         Path gathered = draft.gather(part);
         CheckpointCopy.Copied copied = new CheckpointCopy(checkpoint, gathered, draft.earlier(part), this)
                 .run(checkpoint.files().stream()
@@ -132,7 +132,7 @@ final class GroupCopy implements CheckpointCopy.Progress {
             verified.put(file.name(), offsets);
             // The parts of a file that the earlier index did not use were never verified.
             Optional<StoredFile> reused = offsets <= earlier.verifiedOffsets().getOrDefault(file.name(), -1L)
-                    ? draft.reuse(part + "/" + file.name(), file.size())
+                    ? journal.reuse(part + "/" + file.name(), file.size())
                     : Optional.empty();
             if (reused.isPresent()) {
                 stored.add(reused.get());
@@ -141,19 +141,20 @@ final class GroupCopy implements CheckpointCopy.Progress {
             }
             batch.add(file);
             batchBytes += file.size();
-            if (batchBytes >= BATCH_BYTES) {
-                fetch(batch, index);
+            if (batchBytes >= Journal.batchBytes(totalBytes)) {
+                fetch(batch, index, records, earlier.node());
                 batch.clear();
                 batchBytes = 0;
             }
         }
         if (!batch.isEmpty()) {
-            fetch(batch, index);
+            fetch(batch, index, records, earlier.node());
         }
         return verified;
     }
 
-    private void fetch(List<Checkpoint.File> batch, CheckpointIndex index) throws IOException {
+    private void fetch(List<Checkpoint.File> batch, CheckpointIndex index, RecordFiles records, String node)
+            throws IOException {
         draft.checkRoom(batch.stream().mapToLong(Checkpoint.File::size).sum());
         Path gathered = draft.gather(part);
         List<StoredFile> files = new ArrayList<>();
@@ -162,8 +163,11 @@ final class GroupCopy implements CheckpointCopy.Progress {
                     part + "/" + file.name(), file.size(), checkpoint.fetch(file, gathered, this::copied)));
         }
         index.verify(gathered, batch.stream().map(Checkpoint.File::name).toList());
-        uploadedBytes += draft.keepReusable(part, files, this::advance);
+        uploadedBytes += draft.keepReusable(part, files, this::show);
         stored.addAll(files);
+        Map<String, Long> offsets =
+                batch.stream().map(Checkpoint.File::name).collect(Collectors.toMap(name -> name, records::offsetsIn));
+        journal.fetched(group.id().value(), new Origin(node, offsets), files);
     }
 
     @Override
@@ -179,6 +183,11 @@ final class GroupCopy implements CheckpointCopy.Progress {
 
     private void advance(long bytes) {
         lease.check();
+        show(bytes);
+    }
+
+    /** This does not end a stopped backup, so a batch that is being stored still reaches the journal. */
+    private void show(long bytes) {
         storedBytes += bytes;
         display.update(storedBytes, totalBytes, Human.bytes(fetchedBytes) + " fetched");
     }

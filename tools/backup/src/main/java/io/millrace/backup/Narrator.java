@@ -1,5 +1,6 @@
 package io.millrace.backup;
 
+import io.millrace.backup.place.Patience;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.env.Environment;
 
@@ -16,4 +17,9 @@ public interface Narrator {
 
     /** Returns a progress bar that counts bytes. It must be closed before the next line. */
     ProgressDisplay bytes(String label);
+
+    /** Returns the way in which the command waits for a failing store. */
+    default Patience patience() {
+        return new Patience(environment(), this::say);
+    }
 }

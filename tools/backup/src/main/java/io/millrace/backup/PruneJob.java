@@ -2,19 +2,22 @@ package io.millrace.backup;
 
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.KeptFiles;
+import io.millrace.backup.place.OldVersions;
 import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
-import io.millrace.objectstore.Content;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -28,14 +31,22 @@ import java.util.regex.Pattern;
  * <p>It can also delete the unfinished backups that a complete one has overtaken. Their commands were usually killed, but one may still
  * run, and must then fail. A backup writes the hash of its manifest, checks that its folder has exactly its own files, and writes the
  * manifest. The pruner first adds a file to the folder, and then looks for the hash. If there is none, that check is yet to come, and fails.
+ *
+ * <p>What a retention policy keeps is left for a later run. In a bucket with versioning, it finally destroys the old versions of what is
+ * older than all backups to keep. It leaves newer versions alone, because somebody may have deleted those files by mistake or in malice.
  */
 public final class PruneJob {
 
     private static final Pattern FOLDER = Pattern.compile("\\d{8}T\\d{6}Z");
+    /** The name of a file, with the folder of the backup that wrote it as its first group. */
+    private static final Pattern FILE = Pattern.compile("(?:" + BackupPlace.SHARED + ")?(" + FOLDER.pattern() + ")/.+");
+
     private static final Pattern DRAFT = Pattern.compile(FOLDER.pattern() + "\\..+");
 
     /** Tells a partly deleted backup from an unfinished one. */
-    private static final String PRUNED = "/pruned";
+    private static final String PRUNED = "/" + BackupPlace.PRUNED;
+
+    private static final String INTERRUPTED = "/" + BackupPlace.INTERRUPTED;
 
     private static final String MANIFEST = "/" + BackupManifest.FILE;
 
@@ -57,6 +68,7 @@ public final class PruneJob {
      * @param unfinished the folders without a manifest that are left
      * @param keptShared whether all shared files were kept because of those
      * @param overtaken whether they were kept for a folder that is older than a complete backup, so that its command has probably been killed
+     * @param locked the folders and shared files that a retention policy keeps
      */
     public record Result(
             List<String> deleted,
@@ -65,13 +77,29 @@ public final class PruneJob {
             long sharedBytes,
             List<String> unfinished,
             boolean keptShared,
-            boolean overtaken) {
+            boolean overtaken,
+            List<String> locked,
+            OldVersions.Swept versions) {
 
         public String summary(boolean dryRun) {
             return (dryRun ? "would delete " : "deleted ") + Human.count(deleted.size(), "backup")
                     + (deletedUnfinished > 0 ? ", " + Human.count(deletedUnfinished, "unfinished backup") : "")
                     + " and "
-                    + Human.count(sharedFiles, "shared file") + " of " + Human.bytes(sharedBytes);
+                    + Human.count(sharedFiles, "shared file") + " of " + Human.bytes(sharedBytes)
+                    + (locked.isEmpty()
+                            ? ""
+                            : "; a retention policy keeps " + locked.get(0)
+                                    + (locked.size() > 1 ? " and " + (locked.size() - 1) + " more" : "")
+                                    + " for a later run")
+                    + (versions.freedBytes() > 0
+                            ? "; freed " + Human.bytes(versions.freedBytes()) + " of noncurrent versions"
+                            : "")
+                    + (versions.lockedBytes() > 0
+                            ? "; " + Human.bytes(versions.lockedBytes()) + " of noncurrent versions are still locked"
+                            : "")
+                    + (versions.obstacle().isEmpty()
+                            ? ""
+                            : "; if the bucket has versioning, no space was freed: " + versions.obstacle());
         }
 
         /** Names the unfinished backups, of which there must be some. */
@@ -85,6 +113,28 @@ public final class PruneJob {
         this.place = place;
         this.dryRun = dryRun;
         this.progress = progress;
+    }
+
+    /** Returns whether a backup may have given a folder its name. */
+    static boolean isBackupOrDraft(String folder) {
+        return FOLDER.matcher(folder).matches() || DRAFT.matcher(folder).matches();
+    }
+
+    /** Deletes the unfinished backups before a complete one whose commands are known to have ended. Their shared files stay. */
+    void deleteInterrupted(String complete) throws IOException {
+        for (String folder : folders()) {
+            if (folder.compareTo(complete) < 0
+                    && place.exists(folder + INTERRUPTED)
+                    && !place.exists(folder + MANIFEST)) {
+                var unused = delete(folder);
+            }
+        }
+        for (String draft : drafts()) {
+            if (draft.compareTo(complete) < 0 && place.exists(draft + INTERRUPTED)) {
+                announce(draft);
+                place.deleteDraft(draft);
+            }
+        }
     }
 
     /** Rejects a number of backups to keep that is too small. */
@@ -137,73 +187,104 @@ public final class PruneJob {
             checkFiles(Backup.open(place, folder), shared);
         }
         old.addAll(complete.subList(0, firstKept));
-        List<String> deleted = List.copyOf(old);
+        List<String> deleted = new ArrayList<>(old);
         for (String folder : others) {
-            if (deleteUnfinished && folder.compareTo(newest) < 0 && abandon(folder, newest)) {
+            if (folder.compareTo(newest) < 0
+                    && (place.exists(folder + INTERRUPTED) || (deleteUnfinished && abandon(folder, newest)))) {
                 old.add(folder);
             }
         }
-        for (String folder : old) {
-            delete(folder);
-        }
         List<String> left = new ArrayList<>(others);
         left.removeAll(old);
-        for (String draft :
-                place.drafts().stream().filter(DRAFT.asMatchPredicate()).toList()) {
-            if (deleteUnfinished && draft.compareTo(newest) < 0) {
+        List<String> locked = new ArrayList<>();
+        Set<String> gone = new HashSet<>();
+        for (String folder : old) {
+            Deletion deletion = delete(folder);
+            if (deletion != Deletion.REFUSED) {
+                gone.add(folder);
+            }
+            if (deletion == Deletion.REFUSED || deletion == Deletion.BEGUN) {
+                locked.add(folder);
+            }
+            if (deletion == Deletion.ENDED_EARLIER) {
+                deleted.remove(folder);
+            }
+        }
+        deleted.removeAll(locked);
+        int deletedUnfinished = (int) others.stream()
+                .filter(folder -> gone.contains(folder) && !locked.contains(folder))
+                .count();
+        for (String draft : drafts()) {
+            if (draft.compareTo(newest) < 0 && (deleteUnfinished || place.exists(draft + INTERRUPTED))) {
                 announce(draft);
                 if (!dryRun) {
                     place.deleteDraft(draft);
                 }
-                old.add(draft);
+                deletedUnfinished++;
             } else {
                 left.add(draft);
             }
         }
+
         List<String> unfinished = new ArrayList<>();
+        Set<String> named = new HashSet<>();
         for (String folder : shared.isEmpty() ? List.<String>of() : folders()) {
-            if (!old.contains(folder)) {
+            if (!gone.contains(folder)) {
                 Optional<Backup> backup = Backup.read(place, folder);
                 if (backup.isPresent()) {
-                    backup.get().manifest().shared().values().forEach(shared::remove);
+                    named.addAll(backup.get().manifest().shared().values());
                 } else if (!isEmpty(folder)) {
                     unfinished.add(folder);
                 }
             }
         }
-        if (!unfinished.isEmpty()) {
-            return new Result(
-                    deleted,
-                    old.size() - deleted.size(),
-                    0,
-                    0,
-                    unfinished,
-                    true,
-                    unfinished.get(0).compareTo(newest) < 0);
+        shared.keySet().removeIf(file -> !unfinished.isEmpty() || named.contains(file));
+        if (!dryRun) {
+            deleteShared(shared, locked);
         }
-        if (!dryRun && !shared.isEmpty()) {
-            progress.accept("deleting " + Human.count(shared.size(), "shared file"));
-            shared.keySet().forEach(place::delete);
-            shared.keySet().stream()
-                    .map(file -> file.substring(0, file.indexOf('/', BackupPlace.SHARED.length()) + 1))
-                    .filter(folder -> !folder.isEmpty())
-                    .distinct()
-                    .forEach(place::deleteEmptyFolders);
-        }
+        OldVersions.Swept versions = dryRun || kept.size() < keep
+                ? OldVersions.Swept.NOTHING
+                : place.oldVersions().sweep(file -> isUnwanted(file, kept.get(0), named));
         return new Result(
                 deleted,
-                old.size() - deleted.size(),
+                deletedUnfinished,
                 shared.size(),
                 shared.values().stream().mapToLong(Long::longValue).sum(),
-                left,
-                false,
-                false);
+                unfinished.isEmpty() ? left : unfinished,
+                !unfinished.isEmpty(),
+                !unfinished.isEmpty() && unfinished.get(0).compareTo(newest) < 0,
+                locked,
+                versions);
+    }
+
+    /** Moves the files that a retention policy keeps from the map to the list. */
+    private void deleteShared(Map<String, Long> shared, List<String> locked) {
+        if (!shared.isEmpty()) {
+            progress.accept("deleting " + Human.count(shared.size(), "shared file"));
+        }
+        for (String file : List.copyOf(shared.keySet())) {
+            if (!place.deleteUnlessLocked(file)) {
+                shared.remove(file);
+                locked.add(file);
+            }
+        }
+        shared.keySet().stream()
+                .map(file -> file.substring(0, file.indexOf('/', BackupPlace.SHARED.length()) + 1))
+                .filter(folder -> !folder.isEmpty())
+                .distinct()
+                .forEach(place::deleteEmptyFolders);
+    }
+
+    /** Returns whether no backup to keep can need an old version of a file, even if its current one is forged. */
+    private static boolean isUnwanted(String file, String oldestKept, Set<String> named) {
+        Matcher name = FILE.matcher(file);
+        return name.matches() && name.group(1).compareTo(oldestKept) < 0 && !named.contains(file);
     }
 
     /** Makes sure that an unfinished backup stays so, and returns whether that has succeeded. */
     private boolean abandon(String folder, String newest) {
         if (!dryRun && !place.exists(folder + HASH)) {
-            place.write(folder + ABANDONED, Content.of(new byte[0]));
+            place.mark(folder + ABANDONED, "");
         }
         boolean mayFinish = place.exists(folder + HASH)
                 && Duration.between(began(folder), began(newest)).compareTo(MANIFEST_DELAY) < 0;
@@ -223,6 +304,10 @@ public final class PruneJob {
         return place.folders().stream().filter(FOLDER.asMatchPredicate()).toList();
     }
 
+    private List<String> drafts() throws IOException {
+        return place.drafts().stream().filter(DRAFT.asMatchPredicate()).toList();
+    }
+
     private void checkFiles(Backup backup, Map<String, Long> shared) {
         Map<String, Long> own = place.files(backup.folder() + "/");
         KeptFiles kept = backup.kept();
@@ -240,15 +325,40 @@ public final class PruneJob {
         progress.accept((dryRun ? "would delete " : "deleting ") + place.locate(folder));
     }
 
-    private void delete(String folder) throws IOException {
-        announce(folder);
-        if (!dryRun) {
-            place.write(folder + PRUNED, Content.of(new byte[0]));
-            place.delete(folder + MANIFEST);
-            place.files(folder + "/").keySet().stream()
-                    .filter(file -> !file.equals(folder + PRUNED))
-                    .forEach(place::delete);
-            place.deleteFolder(folder);
+    /** How far a retention policy has let the deletion of a folder get. */
+    private enum Deletion {
+        /** The backup is still complete. */
+        REFUSED,
+        /** Some of its files are left. */
+        BEGUN,
+        /** At most its mark is left. */
+        ENDED,
+        /** Only its mark was left before. */
+        ENDED_EARLIER
+    }
+
+    /** The files of a folder have about the same age, so this ends at the first one that is locked. */
+    private Deletion delete(String folder) throws IOException {
+        if (place.files(folder + "/").keySet().equals(Set.of(folder + PRUNED))) {
+            if (!dryRun) {
+                place.deleteFolder(folder);
+            }
+            return Deletion.ENDED_EARLIER;
         }
+        announce(folder);
+        if (dryRun) {
+            return Deletion.ENDED;
+        }
+        place.mark(folder + PRUNED, "");
+        if (!place.deleteUnlessLocked(folder + MANIFEST)) {
+            return Deletion.REFUSED;
+        }
+        for (String file : place.files(folder + "/").keySet()) {
+            if (!file.equals(folder + PRUNED) && !place.deleteUnlessLocked(file)) {
+                return Deletion.BEGUN;
+            }
+        }
+        place.deleteFolder(folder);
+        return Deletion.ENDED;
     }
 }

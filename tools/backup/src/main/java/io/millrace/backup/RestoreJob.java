@@ -28,6 +28,7 @@ import io.millrace.node.replica.offline.ShardCorrections;
 import io.millrace.node.replica.repair.ShardDigest;
 import io.millrace.node.replica.repair.ShardDigestResult;
 import io.millrace.node.replica.state.ShardView;
+import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.raft.log.RestoredGroups;
 import io.millrace.server.config.Role;
@@ -41,6 +42,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -87,7 +89,7 @@ public final class RestoreJob {
     }
 
     /**
-     * Runs the restore. If that fails, the directory is emptied again.
+     * Runs the restore. If it is killed, or fails for another reason than a corrupt backup, the next one keeps the files that it has copied.
      *
      * @param acceptsLoss whether to go on although the tier lacks objects of the backup
      * @param gap the number of offsets that each open shard skips, or 0 for the default
@@ -105,9 +107,11 @@ public final class RestoreJob {
                 ? new TierBackup(narrator).restore(backup, tier, config, acceptsLoss)
                 : List.of();
         Path dir = config.data().dir();
-        try (DataDirectory directory = DataDirectory.open(dir, self)) {
+        try (DataDirectory directory = DataDirectory.openForRestore(dir, self)) {
+            // The first check was made without the lock, and another restore may have finished since.
+            checkEmpty();
             directory.restoreBegins();
-            boolean complete = false;
+            keepOnly(mine);
             try (NodeStorage storage = NodeStorage.forTool(narrator.environment())) {
                 RestoredGroups begin = new RestoredGroups(dir.resolve(RAFT));
                 for (BackupManifest.Group group : mine) {
@@ -122,15 +126,14 @@ public final class RestoreJob {
                 MissingObjects.write(dir, missing);
                 DurableFiles.syncNames(dir);
                 directory.joined(provisionalId(gap), self);
-                complete = true;
-            } finally {
-                if (!complete) {
-                    FileTree.delete(dir.resolve(GROUPS));
-                    FileTree.delete(dir.resolve(METADATA));
-                    FileTree.delete(dir.resolve(RAFT));
+            } catch (CommandFailure e) {
+                if (!(e.getCause() instanceof ObjectStoreException)) {
+                    keepOnly(List.of());
+                    directory.restoreEnds();
                 }
-                directory.restoreEnds();
+                throw e;
             }
+            directory.restoreEnds();
         }
         narrator.result("restored " + Human.count(mine.size(), "replica")
                 + (config.has(Role.CONTROLLER) ? " and the metadata" : "") + " to " + dir + " for node " + self
@@ -141,6 +144,45 @@ public final class RestoreJob {
                     + ". To run an earlier version, restore the backup with that version instead.");
         }
         tellOfClosedKeys(restored.image());
+    }
+
+    /** Deletes what an earlier restore has made, except the files that some groups of this backup may have too. */
+    private void keepOnly(List<BackupManifest.Group> groups) throws IOException {
+        Path dir = config.data().dir();
+        FileTree.delete(dir.resolve(METADATA));
+        FileTree.delete(dir.resolve(RAFT));
+        Set<Path> wanted = new HashSet<>();
+        for (BackupManifest.Group group : groups) {
+            Path files = OfflineReplica.filesIn(directoryOf(group));
+            group.files().forEach(file -> wanted.add(backup.target(group, file, files)));
+        }
+
+        for (Path left : restoredPaths()) {
+            if (Files.isDirectory(left) ? isEmpty(left) : !wanted.contains(left)) {
+                Files.delete(left);
+            }
+        }
+    }
+
+    private static boolean isEmpty(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.findAny().isEmpty();
+        }
+    }
+
+    /** Returns the files and directories of the groups, each directory after its contents. */
+    private List<Path> restoredPaths() throws IOException {
+        Path groups = config.data().dir().toAbsolutePath().normalize().resolve(GROUPS);
+        if (!Files.isDirectory(groups)) {
+            return List.of();
+        }
+        try (Stream<Path> all = Files.walk(groups)) {
+            return all.sorted(Comparator.reverseOrder()).toList();
+        }
+    }
+
+    private Path directoryOf(BackupManifest.Group group) {
+        return config.data().dir().toAbsolutePath().normalize().resolve(GROUPS).resolve("group-" + group.group());
     }
 
     /** Everything else works without these keys, so they are no reason to reject the restore. */
@@ -203,12 +245,14 @@ public final class RestoreJob {
 
     private void checkEmpty() throws IOException {
         Path dir = config.data().dir();
-        if (!Files.isDirectory(dir)) {
+        if (!Files.isDirectory(dir) || DataDirectory.isPartlyRestored(dir)) {
             return;
         }
         try (Stream<Path> entries = Files.list(dir)) {
             List<String> found = entries.map(entry -> String.valueOf(entry.getFileName()))
-                    .filter(name -> !name.equals("lost+found") && !name.equals("millrace.lock"))
+                    .filter(name -> !name.equals("lost+found")
+                            && !name.equals("millrace.lock")
+                            && !name.equals(TierBackup.SCRATCH_FILE))
                     .sorted()
                     .toList();
             if (!found.isEmpty()) {
@@ -220,6 +264,9 @@ public final class RestoreJob {
 
     private void checkSpace(long bytes) throws IOException {
         long free = freeBytes(config.data().dir().toAbsolutePath());
+        for (Path restored : restoredPaths()) {
+            free += Files.size(restored);
+        }
         if (free < bytes) {
             throw CommandFailure.refused("data.dir " + config.data().dir() + " has " + Human.bytes(free) + " free, but "
                     + Human.bytes(bytes) + " are needed");
@@ -239,7 +286,7 @@ public final class RestoreJob {
     private void restore(BackupManifest.Group group, RestoredMetadata.Restored restored, NodeStorage storage)
             throws IOException {
         GroupId id = new GroupId(group.group());
-        Path dir = config.data().dir().resolve(GROUPS).resolve("group-" + id.value());
+        Path dir = directoryOf(group);
         OfflineReplica replica = new OfflineReplica(id, dir, storage);
         backup.copy(group, replica.files(), narrator);
         compare(group, replica);

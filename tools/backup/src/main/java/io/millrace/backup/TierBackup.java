@@ -22,6 +22,7 @@ import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.FileContent;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
+import io.millrace.objectstore.RetryingStore;
 import io.millrace.proto.storage.v1.CatalogMetadata;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.server.config.ServerConfig;
@@ -51,6 +52,9 @@ import java.util.stream.Stream;
 
 /** Adds the tier to a backup, verifies it, and restores it (ADR 0098). Nothing here deletes or overwrites an object. */
 public final class TierBackup {
+    /** The file in data.dir through which a restore puts an object back. */
+    static final String SCRATCH_FILE = "tier-object";
+
     private static final String ROWS = "tier-objects";
     private static final String COPIES = "tier";
 
@@ -81,6 +85,7 @@ public final class TierBackup {
     /** Lists the stored objects in a backup, and copies them from {@code source} if that is present. */
     BackupManifest.Tier add(
             BackupDraft draft,
+            Journal journal,
             TierInfo tier,
             Instant began,
             List<ObjectRow> rows,
@@ -97,21 +102,27 @@ public final class TierBackup {
         if (source.isPresent()) {
             try (TierConnection connection = connect(source.get());
                     ProgressDisplay progress = narrator.bytes("tier")) {
-                GuardedStore.requireMarker(connection.store(), tier.marker());
-                Substitutes substitutes =
-                        new Substitutes(connection.store(), TierOwners.read(connection.store(), tier.marker()));
+                ObjectStore store = patient(connection);
+                GuardedStore.requireMarker(store, tier.marker());
+                Substitutes substitutes = new Substitutes(store, TierOwners.read(store, tier.marker()));
                 long all = bytes(rows);
                 long done = 0;
+                List<StoredFile> batch = new ArrayList<>();
                 for (ObjectRow row : rows) {
                     lease.check();
                     Optional<ObjectRow> found =
-                            connection.store().exists(ObjectNames.key(row)) ? Optional.of(row) : substitutes.of(row);
+                            store.exists(ObjectNames.key(row)) ? Optional.of(row) : substitutes.of(row);
                     if (TierComparison.mustExist(row) || found.isPresent()) {
-                        copies.add(copy(draft, connection.store(), row, found.orElse(row)));
+                        copies.add(copy(draft, journal, store, row, found.orElse(row), batch));
+                    }
+                    if (batch.stream().mapToLong(StoredFile::bytes).sum() >= Journal.batchBytes(all)) {
+                        journal.fetched(JournalEntry.TIER, BackupManifest.Origin.NONE, batch);
+                        batch.clear();
                     }
                     done += row.getBytes();
                     progress.update(done, all, "");
                 }
+                journal.fetched(JournalEntry.TIER, BackupManifest.Origin.NONE, batch);
             }
         }
         Instant keptUntil = began.plus(tier.deleteAfter());
@@ -132,7 +143,13 @@ public final class TierBackup {
     }
 
     /** The copy of a substitute is named as a revision, so that it is found in a place that has no other objects. */
-    private static StoredFile copy(BackupDraft draft, ObjectStore store, ObjectRow named, ObjectRow source)
+    private static StoredFile copy(
+            BackupDraft draft,
+            Journal journal,
+            ObjectStore store,
+            ObjectRow named,
+            ObjectRow source,
+            List<StoredFile> fetched)
             throws IOException {
         ObjectRow row = source.equals(named)
                 ? named
@@ -146,7 +163,7 @@ public final class TierBackup {
                         .build();
         String key = ObjectNames.key(row);
         // An object never changes, because an erasure writes another revision.
-        Optional<StoredFile> reused = draft.reuse(COPIES + "/" + key, row.getBytes());
+        Optional<StoredFile> reused = journal.reuse(COPIES + "/" + key, row.getBytes());
         if (reused.isPresent()) {
             return reused.get();
         }
@@ -165,6 +182,7 @@ public final class TierBackup {
         StoredFile stored = new StoredFile(
                 COPIES + "/" + key, Files.size(file), HexFormat.of().formatHex(digest.digest()));
         draft.keepReusable(COPIES, List.of(stored), bytes -> {});
+        fetched.add(stored);
         return stored;
     }
 
@@ -174,9 +192,10 @@ public final class TierBackup {
         List<ObjectRow> rows = rows(backup, tier);
         MetadataImage image = backup.metadata().latest().image();
         try (TierConnection connection = connect(place)) {
+            ObjectStore store = patient(connection);
             return TierComparison.of(
-                    connection.store(),
-                    TierOwners.read(connection.store(), tier.marker()).withAncestors(writers(backup, rows)),
+                    store,
+                    TierOwners.read(store, tier.marker()).withAncestors(writers(backup, rows)),
                     backup.manifest().clusterId(),
                     () -> rows,
                     row -> true,
@@ -204,7 +223,7 @@ public final class TierBackup {
         }
         Place place = config.tier().place().orElseThrow();
         try (TierConnection connection = connect(place)) {
-            ObjectStore store = connection.store();
+            ObjectStore store = patient(connection);
             TierComparison found = compare(backup, tier, place, false);
             if (tier.copied()) {
                 requireUnused(store, tier, found, place);
@@ -304,7 +323,7 @@ public final class TierBackup {
     private static void fill(
             Backup backup, BackupManifest.Tier tier, TierComparison found, ObjectStore store, Path scratch)
             throws IOException {
-        Path file = Files.createDirectories(scratch).resolve("tier-object");
+        Path file = Files.createDirectories(scratch).resolve(SCRATCH_FILE);
         boolean empty = !store.exists(tier.marker());
 
         for (StoredFile copy : tier.copies()) {
@@ -325,6 +344,10 @@ public final class TierBackup {
                 }
             }
         }
+    }
+
+    private ObjectStore patient(TierConnection connection) {
+        return new RetryingStore(connection.store(), narrator.patience());
     }
 
     private TierConnection connect(Place place) {

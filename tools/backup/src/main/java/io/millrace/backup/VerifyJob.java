@@ -1,11 +1,13 @@
 package io.millrace.backup;
 
+import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.objectstore.Place;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,9 +20,43 @@ import java.util.Optional;
  */
 public record VerifyJob(Optional<Place> tierPlace, boolean readTier, boolean marks, Narrator narrator) {
 
+    /** Has the number of the round in which a backup was verified. */
+    private static final String VERIFIED = "/verified";
+
+    /** An inherited file is read once in so many rounds. */
+    static final int ROUNDS = 30;
+
     /** Throws a {@link CommandFailure} that names the first file or object that is missing or corrupt. */
     public void run(Backup backup) throws IOException {
-        List<StoredFile> files = backup.files();
+        verify(backup, backup.files());
+    }
+
+    /**
+     * Like {@link #run}, for a backup that was just made. Of the files that it has inherited from a verified backup, this reads only those
+     * whose turn it is.
+     */
+    public void runOnNew(Backup backup, BackupJob.Inherited inherited) throws IOException {
+        Optional<Integer> last =
+                inherited.files().isEmpty() ? Optional.empty() : round(backup.place(), inherited.folder());
+        int round = last.map(before -> (before + 1) % ROUNDS).orElse(0);
+        verify(
+                backup,
+                backup.files().stream()
+                        .filter(file -> last.isEmpty()
+                                || !inherited.files().contains(file.name())
+                                || Math.floorMod(file.sha256().hashCode(), ROUNDS) == round)
+                        .toList());
+        backup.place().mark(backup.folder() + VERIFIED, round + "\n");
+    }
+
+    private static Optional<Integer> round(BackupPlace place, String folder) throws IOException {
+        return Backup.bytes(place, folder + VERIFIED)
+                .map(bytes -> new String(bytes, StandardCharsets.UTF_8).strip())
+                .filter(text -> text.matches("\\d{1,2}"))
+                .map(Integer::valueOf);
+    }
+
+    private void verify(Backup backup, List<StoredFile> files) throws IOException {
         long total = files.stream().mapToLong(StoredFile::bytes).sum();
         long done = 0;
         try (ProgressDisplay progress = narrator.bytes("verifying")) {
@@ -40,8 +76,10 @@ public record VerifyJob(Optional<Place> tierPlace, boolean readTier, boolean mar
         if (tier != null && !tier.copied() && tier.rows().bytes() > 0) {
             verifyTier(backup, tier);
         }
+        int others = backup.files().size() - files.size();
         narrator.result(Human.count(files.size(), "file") + " of " + backup.location() + " verified, "
-                + Human.bytes(total) + ", created " + backup.manifest().created());
+                + Human.bytes(total) + ", created " + backup.manifest().created()
+                + (others > 0 ? "; the other " + others + " were verified with earlier backups" : ""));
     }
 
     private void verifyTier(Backup backup, BackupManifest.Tier tier) throws IOException {

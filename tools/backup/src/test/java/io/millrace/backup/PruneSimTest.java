@@ -7,19 +7,14 @@ import io.millrace.backup.place.BackupDraft;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.KeptFiles;
 import io.millrace.backup.place.MemoryPlace;
-import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.terminal.CommandFailure;
-import io.millrace.common.hash.MessageDigests;
 import io.millrace.testkit.Seeds;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
@@ -27,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,7 +74,7 @@ class PruneSimTest {
             backUp(place, true, List.of(1));
             assertThat(prune(place, 1).deletedUnfinished()).isEqualTo(1);
 
-            add(slow, 2);
+            TestBackups.add(slow, new Journal(slow, "", true), 2);
             assertThatThrownBy(() -> slow.finish(BackupManifest.FILE, new byte[0]))
                     .hasMessageContaining("--keep");
         }
@@ -95,6 +91,45 @@ class PruneSimTest {
                     }
                 })
                 .hasMessageContaining("20260101T");
+    }
+
+    /** The pruner runs between any two requests of the backup, and may delete the unfinished one whose journal that has read. */
+    @Test
+    void aBackupThatResumesAnotherNamesNoFileThatAPrunerDeletes() throws IOException {
+        deletesUnfinished = true;
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        int resumed = 0;
+        for (int step = 0, calls = 1; step < calls; step++) {
+            objects.clear();
+            backUp(place, true, List.of(1));
+            String unfinished = "20300101T000000Z";
+            try (BackupDraft draft = place.beginInSeries(unfinished, KeptFiles.NONE, line -> {})) {
+                TestBackups.add(draft, new Journal(draft, "", true), 2);
+            }
+            AtomicInteger call = new AtomicInteger();
+            int chosen = step;
+            List<String> doomed = new ArrayList<>();
+            BackupPlace watched = new MemoryPlace(
+                    objects,
+                    () -> {
+                        if (call.getAndIncrement() == chosen) {
+                            // A pruner has marked the folder, and has found no other. It deletes the files later.
+                            objects.put(unfinished + "/" + BackupPlace.PRUNED, new byte[0]);
+                            if (place.files("20300102T000000Z/").isEmpty()) {
+                                doomed.addAll(place.files(BackupPlace.SHARED + unfinished)
+                                        .keySet());
+                            }
+                        }
+                    },
+                    scratch);
+            resumed += TestBackups.backUp(watched, "20300102T000000Z", true, List.of(2))
+                    .files()
+                    .size();
+            doomed.forEach(objects::remove);
+            check(place, step);
+            calls = call.get();
+        }
+        assertThat(resumed).isPositive();
     }
 
     @Test
@@ -229,49 +264,7 @@ class PruneSimTest {
     private void backUp(BackupPlace place, boolean series, List<Integer> packs) throws IOException {
         String folder =
                 BackupJob.NAME.format(Instant.parse("2026-01-01T00:00:00Z").plusSeconds(backups++));
-        KeptFiles before =
-                Backup.newestAtHand(place, line -> {}).map(Backup::kept).orElse(KeptFiles.NONE);
-        try (BackupDraft draft =
-                series ? place.beginInSeries(folder, before, line -> {}) : place.begin(folder, before)) {
-            List<StoredFile> files = new ArrayList<>();
-            if (packs.contains(4)) {
-                add(draft, 0);
-                draft.discard("group-1");
-            }
-            for (int pack : packs) {
-                files.add(add(draft, pack));
-            }
-            Backup.finish(
-                    draft,
-                    new BackupManifest(
-                            BackupManifest.FORMAT,
-                            "",
-                            "",
-                            "",
-                            "",
-                            8,
-                            1,
-                            new BackupManifest.Positions(1, 1),
-                            files,
-                            1,
-                            List.of(),
-                            null,
-                            Map.of(),
-                            draft.shared()));
-        }
-    }
-
-    private static StoredFile add(BackupDraft draft, int pack) throws IOException {
-        byte[] bytes = {(byte) pack};
-        StoredFile file = new StoredFile(
-                "group-1/pack-" + pack,
-                1,
-                HexFormat.of().formatHex(MessageDigests.sha256().digest(bytes)));
-        if (draft.reuse(file.name(), 1).isEmpty()) {
-            Files.write(Files.createDirectories(draft.gather("group-1")).resolve("pack-" + pack), bytes);
-            draft.keepReusable("group-1", List.of(file), sent -> {});
-        }
-        return file;
+        TestBackups.backUp(place, folder, series, packs);
     }
 
     /** A command on a thread of its own. The semaphores order all access to its fields. */

@@ -68,6 +68,11 @@ public final class OfflineReplica {
         return Files.createDirectories(directory.resolve(DATABASE));
     }
 
+    /** Returns the {@link #files} of a server's directory of a group, without making anything. */
+    public static Path filesIn(Path directory) {
+        return directory.resolve(DATABASE);
+    }
+
     /** Takes over the files of a checkpoint that lie in another directory and stay as they are; most become second names. */
     public void adopt(Path checkpoint) throws IOException {
         CheckpointFiles.fill(files(), new DirectoryCheckpoint(checkpoint, LogPosition.NONE, () -> {}), disk());

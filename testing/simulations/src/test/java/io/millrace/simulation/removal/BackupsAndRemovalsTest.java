@@ -5,16 +5,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.backup.salvage.Salvage;
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.RunningBackups;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.removal.RemovalRules;
+import io.millrace.controller.balance.MovePorts;
+import io.millrace.controller.balance.MoveRunner;
+import io.millrace.controller.command.BalanceCommands;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.TierCommands;
+import io.millrace.node.replica.PackingReplica;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.replica.state.ReplicaHolds;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.tier.ObjectNames;
+import io.millrace.node.tierstate.TierRows;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.BackupHold;
@@ -23,13 +32,17 @@ import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.MoveShards;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.server.tier.PlaceProbe;
+import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -301,6 +314,81 @@ class BackupsAndRemovalsTest {
         new Erasure(cluster, ledger, Ledger.TIERED, "<late>").finish();
         assertThat(cluster.objectsWith("<late>")).isEmpty();
         assertThat(cluster.objectsWith("<only copy>")).hasSize(1);
+    }
+
+    @Test
+    void aRestoredClusterKeepsTheUploadThatTheLostOneFinishedAfterTheBackup() throws IOException {
+        List<Supplier<?>> late = new ArrayList<>();
+        cluster.faults = commit -> {
+            if (TierRows.planned(
+                            group.replica().tier().shard(ledger.shard(partition).uid()))
+                    .isEmpty()) {
+                return commit.get();
+            }
+            late.add(commit);
+            throw new MillraceException(ErrorCode.OUTCOME_UNKNOWN, "The response was lost.");
+        };
+        Erasure erasure = erasure();
+        env.runUntil("a replacement is planned and written", () -> erasure.poll() || !late.isEmpty());
+        SimulatedBackups.Taken taken = backups.take(false);
+        var unused = late.get(0).get();
+        cluster.faults = Supplier::get;
+        erasure.finish();
+        backups.restore(taken, cluster.tier, false);
+        cluster.close();
+        cluster = new SimulatedCluster(env, RemovalRules.STANDARD, directory.resolve("rehearsal"), cluster.tier);
+        cluster.commit(TierCommands.takeOver());
+
+        new Erasure(cluster, ledger, Ledger.TIERED, "<absent>").finish();
+
+        assertThat(cluster.read(Ledger.TIERED, 0)).hasSize(30);
+    }
+
+    @Test
+    void anErasureReachesTheFinalLogFilesOfTheFormerGroupAfterACrash() throws IOException {
+        Ledger.Partition local = ledger.partitions.get(2);
+        SimulatedGroup former = cluster.group(ledger.shard(local).group());
+        for (int i = 0; i < 20; i++) {
+            ledger.write(local, false, "<secret>", "<neighbor " + i + "-".repeat(200) + ">");
+            // These keep the files in use when the partition has left.
+            ledger.partitions
+                    .subList(0, 2)
+                    .forEach(other -> ledger.write(other, false, "-".repeat(250), "-".repeat(250)));
+        }
+        former.stores().forEach(PackingReplica::cutLog);
+        former.stores().forEach(PackingReplica::finishRound);
+        MoveRunner moves = new MoveRunner(new MovePorts(
+                env,
+                Runnable::run,
+                cluster::image,
+                () -> true,
+                request -> {
+                    SimulatedGroup target = cluster.group(new GroupId(request.getGroup()));
+                    return cluster.server(target.leader()).moves.run(target.replica(), request);
+                },
+                command -> CompletableFuture.completedFuture(cluster.commit(command)),
+                version -> true));
+        cluster.commit(BalanceCommands.move(ledger.view(local).streamUid(), 0, 3 - former.id.value()));
+        env.runUntil("the move ends", () -> {
+            moves.tick();
+            return cluster.image().balance().moves().isEmpty();
+        });
+        cluster.start(former.leader());
+        assertThat(ledger.shard(local).group()).isNotEqualTo(former.id);
+        assertThat(FileSearch.filesWith(directory, "<secret>"))
+                .anyMatch(file -> file.toString().matches(".*group-" + former.id.value() + "/db/entries/.*\\.log"));
+        cluster.purgesFiles = true;
+
+        new Erasure(cluster, ledger, Ledger.COMPACTED, "<secret>").finish();
+
+        assertThat(FileSearch.filesWith(directory, "<secret>")).isEmpty();
+        for (NodeId node : SimulatedCluster.NODES) {
+            cluster.start(node);
+        }
+        assertThat(FileSearch.filesWith(directory, "<secret>"))
+                .as("after a power failure")
+                .isEmpty();
+        ledger.check(cluster, ledger.now(), "the cluster");
     }
 
     @Test

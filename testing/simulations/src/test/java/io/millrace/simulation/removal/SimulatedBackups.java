@@ -18,6 +18,7 @@ import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.Committed;
+import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.controller.MetadataStateMachine;
@@ -30,6 +31,8 @@ import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
 import io.millrace.raft.checkpoint.CheckpointCopy.CopiedFile;
+import io.millrace.raft.checkpoint.CheckpointSource;
+import io.millrace.raft.checkpoint.FileHash;
 import io.millrace.raft.checkpoint.LocalCheckpoint;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
@@ -44,11 +47,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** Runs the real backup and restore against a {@link SimulatedCluster}, which goes on working between their calls. */
 final class SimulatedBackups implements BackupSource, Narrator, Environment {
     /** Runs between the copies. */
     Runnable meanwhile = () -> {};
+
+    /** Sees each file that is fetched from a replica, and may corrupt it. */
+    Consumer<Path> onFetch = file -> {};
+
+    /** Runs when a backup asks for a repair. */
+    Runnable onRepair = () -> {
+        throw new AssertionError("A checkpoint is corrupt.");
+    };
 
     final List<String> results = new ArrayList<>();
 
@@ -177,7 +189,32 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
             throws IOException {
         meanwhile.run();
         try (Checkpoint checkpoint = cluster.group(group).replica().checkpoint()) {
-            return copier.copy("n1", new LocalCheckpoint(checkpoint));
+            return copier.copy("n1", new Watched(new LocalCheckpoint(checkpoint), onFetch));
+        }
+    }
+
+    private record Watched(CheckpointSource source, Consumer<Path> onFetch) implements CheckpointSource {
+        @Override
+        public LogPosition position() {
+            return source.position();
+        }
+
+        @Override
+        public List<Checkpoint.File> files() {
+            return source.files();
+        }
+
+        @Override
+        public String fetch(Checkpoint.File file, Path directory, LongConsumer onBytes) throws IOException {
+            var unused = source.fetch(file, directory, onBytes);
+            onFetch.accept(directory.resolve(file.name()));
+            // A replica hashes what its disk returns.
+            return HexFormat.of().formatHex(FileHash.of(directory.resolve(file.name())));
+        }
+
+        @Override
+        public String hash(Checkpoint.File file) throws IOException {
+            return source.hash(file);
         }
     }
 
@@ -192,7 +229,7 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
 
     @Override
     public void repair(MetadataImage image, GroupId group) {
-        throw new AssertionError("The checkpoint of " + group + " is corrupt.");
+        onRepair.run();
     }
 
     @Override

@@ -85,6 +85,9 @@ final class SimulatedCluster implements AutoCloseable {
     double diskFill;
     boolean controllersRespond = true;
 
+    /** Whether an erasure also cuts the logs and rewrites the files of the replicas. */
+    boolean purgesFiles;
+
     private final Path directory;
     private final MetadataStateMachine metadata;
     private final Map<GroupId, SimulatedGroup> groups = new TreeMap<>();

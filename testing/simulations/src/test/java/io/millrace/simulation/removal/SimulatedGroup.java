@@ -68,6 +68,10 @@ final class SimulatedGroup {
         return stores.get(node).rig.replica;
     }
 
+    PackingReplica store(NodeId node) {
+        return stores.get(node);
+    }
+
     Collection<PackingReplica> stores() {
         return stores.values();
     }
@@ -136,7 +140,7 @@ final class SimulatedGroup {
 
         @Override
         public LogStatus status() {
-            return new LogStatus(index(), index(), index(), 0, 0, 0);
+            return new LogStatus(index(), index(), index(), store(node).firstLogIndex(), 0, 0);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.millrace.simulation.removal;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -12,6 +13,7 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
+import io.millrace.common.grpc.Reply;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
@@ -31,6 +33,7 @@ import io.millrace.node.job.clean.Cleaner;
 import io.millrace.node.job.clean.CleanerSettings;
 import io.millrace.node.job.erase.ErasureApi;
 import io.millrace.node.job.erase.ErasureSteps;
+import io.millrace.node.job.erase.PurgeApi;
 import io.millrace.node.job.erase.ReplicaPurger;
 import io.millrace.node.job.hold.HoldExpiry;
 import io.millrace.node.job.move.MoveApi;
@@ -48,12 +51,18 @@ import io.millrace.node.reader.FrozenReads;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.PackingReplica;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.throttle.DiskWatermarks;
 import io.millrace.node.throttle.ReplicaDisk;
 import io.millrace.node.throttle.Throttles;
 import io.millrace.node.tier.TierPlace;
 import io.millrace.node.tier.TierSettings;
+import io.millrace.proto.internal.v1.ErasureState;
+import io.millrace.proto.internal.v1.PurgeReplicaRequest;
+import io.millrace.proto.internal.v1.PurgeReplicaResponse;
+import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.proto.storage.v1.Nothing;
 import io.millrace.server.tier.GuardedStore;
 import io.millrace.server.tier.TierOwnership;
 import io.prometheus.client.CollectorRegistry;
@@ -83,6 +92,7 @@ final class SimulatedServer implements ClusterView, MetadataFreshness, Environme
     private final JobRunner jobs = new JobRunner(this).register(registry);
     private final Tier tier;
     private final Cleaner cleaner;
+    private final PurgeApi purges;
     private final Server server;
     private boolean stopped;
 
@@ -127,10 +137,9 @@ final class SimulatedServer implements ClusterView, MetadataFreshness, Environme
                 this, this, peers, () -> new AuditSettings(1 << 20, Duration.ofSeconds(30)), soon, soon, registry);
         cleaner = new Cleaner(this, this, this, rewriter, () -> CLEANER, auditor::isComparing, jobs, registry);
         moves = new MoveSteps(new FrozenPeers(this, peers), group -> true, time(), now);
-        // The replicas purge their logs at random, and ReclaimPowerCutTest covers what an erasure does to their files.
-        ReplicaPurger purger = (replica, erased, state) -> new ReplicaPurger.Step(state, "");
+        purges = new PurgeApi(this, keys, time());
         erasures = new ErasureApi(
-                context, new ErasureSteps(context, this, rewriter, purger, tier, () -> CLEANER, registry), soon);
+                context, new ErasureSteps(context, this, rewriter, this::purge, tier, () -> CLEANER, registry), soon);
 
         String name = InProcessServerBuilder.generateName();
         server = InProcessServerBuilder.forName(name)
@@ -162,6 +171,39 @@ final class SimulatedServer implements ClusterView, MetadataFreshness, Environme
                 INTERVAL,
                 new HoldExpiry(this, this, time(), () -> DiskWatermarks.DEFAULTS, jobs, registry)::run);
         jobs.repeat(JobKind.CLEANER, soon, INTERVAL, cleaner::step);
+    }
+
+    /** The simulated log has no terms that close its files, so this cuts it directly. */
+    private ReplicaPurger.Step purge(GroupReplica replica, List<ByteString> keys, ErasureState state) {
+        if (!cluster.purgesFiles) {
+            return new ReplicaPurger.Step(state, "");
+        }
+        SimulatedGroup group = cluster.group(replica.group());
+        if (state.getThroughIndex() == 0) {
+            GroupCommand nothing = GroupCommand.newBuilder()
+                    .setNothing(Nothing.getDefaultInstance())
+                    .build();
+            long index = group.commit(nothing).position().index();
+            group.commit(nothing);
+            group.stores().forEach(PackingReplica::cutLog);
+            return new ReplicaPurger.Step(
+                    state.toBuilder().setThroughIndex(index).build(), "The logs are cut.");
+        }
+        PurgeReplicaRequest request = PurgeReplicaRequest.newBuilder()
+                .setGroup(group.id.value())
+                .setStreamUid(state.getStreamUid())
+                .setThroughIndex(state.getThroughIndex())
+                .setStart(true)
+                .addAllKeys(keys)
+                .build();
+        StringBuilder activities = new StringBuilder();
+        for (NodeId node : SimulatedCluster.NODES) {
+            CompletableFuture<PurgeReplicaResponse> response =
+                    Reply.to(observer -> cluster.server(node).purges.purgeReplica(request, observer));
+            activities.append(response.join().getActivity());
+            group.store(node).finishRound();
+        }
+        return new ReplicaPurger.Step(state, activities.toString());
     }
 
     List<String> problems() {

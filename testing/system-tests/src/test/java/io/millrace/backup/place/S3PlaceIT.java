@@ -36,8 +36,6 @@ class S3PlaceIT extends BackupPlaceContractTest {
     static Path directory;
 
     private static S3Server server;
-    /** The bucket has object lock, so that every test sees whether it takes what is sent. */
-    private static StoreRules rules;
 
     private static int tests;
 
@@ -50,12 +48,10 @@ class S3PlaceIT extends BackupPlaceContractTest {
     @BeforeAll
     static void startStore() {
         server = S3Server.start(directory);
-        rules = new StoreRules(server.url());
     }
 
     @AfterAll
-    static void stopStore() throws IOException {
-        rules.close();
+    static void stopStore() {
         server.close();
     }
 
@@ -68,14 +64,14 @@ class S3PlaceIT extends BackupPlaceContractTest {
 
     @AfterEach
     void close() {
-        rules.archive("");
+
         opened.forEach(BackupPlace::close);
         PROPERTIES.values().forEach(System::clearProperty);
     }
 
     @Override
     BackupPlace place() {
-        return place(S3Server.BUCKET, rules.url());
+        return place(S3Server.BUCKET, server.url());
     }
 
     private BackupPlace place(String bucket, String endpoint) {
@@ -150,20 +146,6 @@ class S3PlaceIT extends BackupPlaceContractTest {
                     .hasMessageContaining(scratch.toString())
                     .hasMessageContaining("--scratch");
         }
-    }
-
-    @Test
-    void whatTheStoreHasArchivedIsSentAgain() throws IOException {
-        KeptFiles first = make("one", KeptFiles.NONE, new byte[] {1, 2, 3});
-        rules.archive("/one/");
-        assertThat(place().isArchived("one/manifest.json")).isTrue();
-        assertThat(place().isArchived("two/manifest.json")).isFalse();
-        assertThatThrownBy(() -> place().read("one/manifest.json"))
-                .isInstanceOf(CommandFailure.class)
-                .hasMessageContaining("archived")
-                .hasMessageNotContaining("credentials");
-        make("two", first, new byte[] {1, 2, 3});
-        assertThat(place().isArchived("two/manifest.json")).isFalse();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.millrace.testkit.Await;
 import io.millrace.testkit.Azurite;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.S3Server;
+import io.millrace.testkit.StrictStore;
 import io.millrace.testkit.Tool;
 import io.millrace.testkit.cluster.TestCluster;
 import io.millrace.testkit.cluster.TestClusterBuilder;
@@ -108,6 +109,49 @@ class IncrementalBackupIT {
     void aContainerInAzureHasThemToo() throws IOException {
         try (Azurite azurite = Azurite.start(directory, "backups")) {
             checkBucket(azurite.address("backups/prod"));
+        }
+    }
+
+    /** From the moment of its death, a command reaches the store no more, so it cannot clean up either. */
+    @Test
+    void aBackupAndARestoreThatDieThreeTimesTransferLittleMoreThanOnce() throws IOException {
+        try (StrictStore store = new StrictStore(StrictStore.Vendor.GOOGLE, directory, "backups")) {
+            storeOptions = store.options();
+            String place = store.address("backups/prod");
+            start(1);
+            put(600);
+            long quarter = 1000L * RECORD_BYTES / 4;
+            for (int death = 1; death <= 3; death++) {
+                long limit = death * quarter;
+                store.deny(line -> store.receivedBytes() > limit);
+                assertThatThrownBy(() -> backUp(place)).hasMessageContaining("denied");
+            }
+            store.deny(line -> false);
+            long fetchedLast = backUp(place, "--keep", "1");
+            long size;
+            try (BackupPlace backups = TestPlaces.open(place, storeOptions)) {
+                assertThat(backups.folders()).hasSize(1);
+                size = Backup.open(backups).manifest().bytes();
+            }
+            assertThat(store.receivedBytes()).isBetween(size, size * 12 / 10);
+            assertThat(3 * quarter + fetchedLast).isLessThan(size * 12 / 10);
+
+            cluster.close();
+            cluster = builder("restored", 1).prepare();
+            long sent = store.sentBytes();
+            for (int death = 1; death <= 3; death++) {
+                long limit = sent + death * quarter;
+                store.deny(line -> store.sentBytes() > limit);
+                assertThatThrownBy(() -> run("restore", "--config", settings(0), "--from", place))
+                        .hasMessageContaining("denied");
+            }
+            store.deny(line -> false);
+            run("restore", "--config", settings(0), "--from", place);
+            assertThat(store.sentBytes() - sent).isBetween(size, size * 12 / 10);
+            cluster.start();
+            assertThat(cluster.streams().read(STREAM))
+                    .map(record -> hash(record.data()))
+                    .isEqualTo(written);
         }
     }
 
@@ -230,10 +274,13 @@ class IncrementalBackupIT {
     /** Returns the bytes that the command says it has fetched. */
     private long backUp(String place, String... options) throws IOException {
         Await.until("a new name for the backup", () -> Instant.now().getEpochSecond() > lastBackupSecond);
-        String output =
-                run(Stream.concat(Stream.of("backup", "--config", settings(0), "--to", place), Stream.of(options))
-                        .toArray(String[]::new));
-        lastBackupSecond = Instant.now().getEpochSecond();
+        String output;
+        try {
+            output = run(Stream.concat(Stream.of("backup", "--config", settings(0), "--to", place), Stream.of(options))
+                    .toArray(String[]::new));
+        } finally {
+            lastBackupSecond = Instant.now().getEpochSecond();
+        }
         Matcher copied = Pattern.compile("of which ([\\d.]+) (\\w)").matcher(output);
         assertThat(copied.find()).as(output).isTrue();
         return (long) (Double.parseDouble(copied.group(1))

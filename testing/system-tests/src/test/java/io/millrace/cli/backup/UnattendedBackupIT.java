@@ -4,15 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.backup.Backup;
 import io.millrace.backup.place.BackupPlace;
-import io.millrace.backup.place.StoreRules;
 import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.Commands;
 import io.millrace.client.ClusterDescription;
 import io.millrace.testkit.Await;
-import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
-import io.millrace.testkit.S3Server;
-import io.millrace.testkit.Tool;
+import io.millrace.testkit.StrictStore;
 import io.millrace.testkit.cluster.TestCluster;
 import io.millrace.testkit.cluster.TestClusterBuilder;
 import java.io.IOException;
@@ -23,7 +20,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -35,29 +31,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a timer does to a tiered cluster, night after night. The bucket rejects checksum headers. */
-@Needs(Tool.NODE)
+/** What a timer does to a tiered cluster, night after night.  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UnattendedBackupIT {
 
     private static final String STREAM = "orders";
     private static final int RECORDS = 20;
-    private static final Map<String, String> CREDENTIALS = Map.of(
-            "aws.accessKeyId", S3Server.CREDENTIALS.get("AWS_ACCESS_KEY_ID"),
-            "aws.secretAccessKey", S3Server.CREDENTIALS.get("AWS_SECRET_ACCESS_KEY"));
 
     private Path directory;
     private TestCluster cluster;
-    private S3Server s3;
-    private StoreRules rules;
+
+    private StrictStore store;
     private String settings;
     private long lastBackupSecond;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws IOException {
         directory = temporary;
-        CREDENTIALS.forEach(System::setProperty);
-        s3 = S3Server.start(Files.createDirectories(directory.resolve("s3")));
+
         cluster = builder("original").start();
         settings = settings("original", cluster);
         cluster.streams().create(STREAM);
@@ -101,18 +92,16 @@ class UnattendedBackupIT {
     @AfterAll
     void stop() {
         cluster.close();
-        s3.close();
-        CREDENTIALS.keySet().forEach(System::clearProperty);
     }
 
     @BeforeEach
-    void startRules() {
-        rules = new StoreRules(s3.url());
+    void startStore() throws IOException {
+        store = new StrictStore(StrictStore.Vendor.AMAZON, directory, "backups");
     }
 
     @AfterEach
-    void stopRules() throws IOException {
-        rules.close();
+    void stopStore() {
+        store.close();
     }
 
     @Test
@@ -120,7 +109,7 @@ class UnattendedBackupIT {
         String to = "s3://backups/six";
         String[] options = {"--incremental", "--with-tier", "--keep", "2"};
         assertThat(backUp(to, options)).startsWith("0: ").contains(" verified");
-        assertThat(rules.requests("PUT", "/tier/"))
+        assertThat(store.requests("PUT", "/tier/"))
                 .as("uploads of tiered objects")
                 .isNotEmpty();
         Optional<ClusterDescription.Backup> first = lastBackup();
@@ -129,20 +118,20 @@ class UnattendedBackupIT {
         try (Program killed = backUpUntil("/metadata-later/", to, "--incremental", "--with-tier", "--full")) {
             killed.kill();
         }
-        rules.release();
-        rules.deny("/manifest.json ");
+        store.release();
+        store.deny(line -> line.startsWith("PUT") && line.endsWith("/manifest.json "));
         assertThat(backUp(to, options)).startsWith("1: ").contains("denied");
-        rules.deny("");
+        store.deny(line -> false);
         assertThat(lastBackup()).isEqualTo(first);
         try (BackupPlace place = open(to)) {
             assertThat(backups(place)).as("the first and the killed one").hasSize(2);
             assertThat(run("prune-backups", "--from", to, "--keep", "2")).contains("--delete-unfinished");
 
-            rules.forgetRequests();
+            store.forgetRequests();
             for (int run = 0; run < 3; run++) {
                 assertThat(backUp(to, options)).startsWith("0: ").doesNotContain("are unfinished", "warning");
             }
-            assertThat(rules.requests("PUT", "/tier/"))
+            assertThat(store.requests("PUT", "/tier/"))
                     .as("uploads and copies of tiered objects")
                     .isEmpty();
             assertThat(lastBackup().orElseThrow().place())
@@ -177,7 +166,7 @@ class UnattendedBackupIT {
                     "the cluster is released while the store still hangs",
                     () -> runningBackups() < running,
                     stopped::logTail);
-            rules.release();
+            store.release();
 
             assertThat(stopped.exitCode(Await.LIMIT)).isEqualTo(143);
             assertThat(place.files("")).as(stopped.output()).isEmpty();
@@ -187,16 +176,16 @@ class UnattendedBackupIT {
     @Test
     void sharedFilesAreLockedAsLongAsTheBackupThatNamesThem() throws IOException {
         String to = "s3://backups/locked";
-        Instant first = Instant.parse("2040-01-01T00:00:00Z");
-        rules.lockUntil(first);
+        Duration retention = Duration.ofDays(30);
+        store.retain("backups", retention);
+        store.letCopiesKeepLocks();
         assertThat(backUp(to, "--incremental", "--with-tier")).startsWith("0: ");
         try (BackupPlace place = open(to)) {
-            for (int days : List.of(29, 30)) {
-                boolean isDenied = days == 30;
+            for (boolean isDenied : List.of(false, true)) {
                 Backup before = Backup.open(place);
-                Instant until = first.plus(Duration.ofDays(days));
-                rules.lockUntil(until);
-                rules.deny(isDenied ? "?retention" : "");
+                store.advance(Duration.ofDays(1));
+                Instant until = store.now().plus(retention);
+                store.deny(line -> isDenied && line.startsWith("PUT") && line.contains("?retention"));
 
                 String output = backUp(to, "--incremental", "--with-tier");
 
@@ -208,10 +197,10 @@ class UnattendedBackupIT {
                         .isNotEqualTo(isDenied);
                 assertThat(made.manifest().shared().values())
                         .isNotEmpty()
-                        .allSatisfy(file -> assertThat(rules.lockOf("/backups/locked/" + file))
+                        .allSatisfy(file -> assertThat(store.lockOf("backups", "locked/" + file))
                                 .isEqualTo(until));
                 assertThat(place.files(made.folder() + "/").keySet())
-                        .allSatisfy(file -> assertThat(rules.lockOf("/backups/locked/" + file))
+                        .allSatisfy(file -> assertThat(store.lockOf("backups", "locked/" + file))
                                 .isEqualTo(until));
             }
         }
@@ -274,22 +263,22 @@ class UnattendedBackupIT {
     }
 
     private BackupPlace open(String location) {
-        return TestPlaces.open(location, List.of("--s3-endpoint", s3.url()));
+        return TestPlaces.open(location, List.of("--s3-endpoint", store.url()));
     }
 
     /** Starts a backup in a process of its own, and returns once the store is holding back one of its uploads. */
     private Program backUpUntil(String upload, String to, String... options) {
-        rules.hold(upload);
+        store.hold(upload);
         List<String> command = new ArrayList<>(List.of(
                 ProcessHandle.current().info().command().orElse("java"),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path")));
-        CREDENTIALS.forEach((name, value) -> command.add("-D" + name + "=" + value));
+        StrictStore.PROPERTIES.forEach((name, value) -> command.add("-D" + name + "=" + value));
         command.add("io.millrace.server.MillraceMain");
         command.addAll(List.of(withStore(backupWords(to, options))));
         Program program = Program.start(directory.resolve("backup.log"), Path.of("."), command);
-        Await.until("the upload is held", () -> rules.isHolding() || !program.isAlive(), program::logTail);
+        Await.until("the upload is held", () -> store.isHolding() || !program.isAlive(), program::logTail);
         assertThat(program.isAlive()).as(program.output()).isTrue();
         lastBackupSecond = Instant.now().getEpochSecond();
         return program;
@@ -311,7 +300,7 @@ class UnattendedBackupIT {
         return Stream.of(
                         List.of("cluster"),
                         List.of(words),
-                        List.of("--s3-endpoint", rules.url(), "--s3-region", "us-east-1"))
+                        List.of("--s3-endpoint", store.url(), "--s3-region", "us-east-1"))
                 .flatMap(List::stream)
                 .toArray(String[]::new);
     }

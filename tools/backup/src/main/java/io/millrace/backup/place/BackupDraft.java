@@ -11,7 +11,7 @@ import java.util.function.LongConsumer;
 
 /**
  * A backup that is being made. It becomes one with its last file, in one step: until then nobody takes it for one, and when it is
- * closed before, nothing of it stays. One thread.
+ * closed before, only the files in its journal stay. One thread.
  */
 public interface BackupDraft extends AutoCloseable {
 
@@ -45,6 +45,17 @@ public interface BackupDraft extends AutoCloseable {
     /** Takes over a file of the previous backup without reading it. Returns empty if it is missing, archived or of another size. */
     Optional<StoredFile> reuse(String file, long bytes) throws IOException;
 
+    /** Returns the name in the place of a file that {@link #keepReusable} has stored. */
+    String locate(StoredFile file);
+
+    /**
+     * Adds an entry to the journal, from which a later backup learns what it can reuse if this one is interrupted.
+     *
+     * @param name unique in this draft
+     * @param files those that the entry describes, which {@link #keepReusable} has stored
+     */
+    void journal(String name, byte[] entry, List<StoredFile> files) throws IOException;
+
     /** Removes all files of a part, so that it can be copied again. */
     void discard(String part) throws IOException;
 
@@ -59,7 +70,7 @@ public interface BackupDraft extends AutoCloseable {
     /** Adds the last file, which makes it a backup. */
     void finish(String file, byte[] bytes) throws IOException;
 
-    /** Removes all of it unless it was finished. */
+    /** Unless it was finished, removes all of it but the journal and the files in that. */
     @Override
     void close() throws IOException;
 }

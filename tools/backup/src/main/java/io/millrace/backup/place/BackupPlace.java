@@ -8,6 +8,7 @@ import io.millrace.objectstore.Problem;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,21 @@ public abstract class BackupPlace implements AutoCloseable {
 
     /** The file that makes a folder a complete backup. */
     public static final String MANIFEST = "manifest.json";
+
+    /** The file with the hash of the manifest, which is written just before that. */
+    public static final String MANIFEST_HASH = MANIFEST + ".sha256";
+
+    /** The first file of an unfinished backup. */
+    public static final String STARTED = "started";
+
+    /** Marks an unfinished backup whose command has ended. */
+    public static final String INTERRUPTED = "interrupted";
+
+    /** Marks a backup whose deletion has begun. It is deleted last. */
+    public static final String PRUNED = "pruned";
+
+    /** The folder in a backup that has the entries of its journal. */
+    public static final String JOURNAL = "journal/";
 
     /** The prefix of the files that the backups of an incremental series share. */
     public static final String SHARED = "shared-records/";
@@ -64,9 +80,11 @@ public abstract class BackupPlace implements AutoCloseable {
         return translate(() -> store.read(parent + file)).map(TranslatingStream::new);
     }
 
-    /** Deletes a folder with all its files. */
+    /** Deletes a folder with all its files, except those that the store's retention policy keeps. */
     public void deleteFolder(String folder) throws IOException {
-        files(folder + "/").keySet().forEach(this::delete);
+        for (String file : files(folder + "/").keySet()) {
+            var unused = deleteUnlessLocked(file);
+        }
         deleteEmptyFolders(folder + "/");
     }
 
@@ -127,9 +145,33 @@ public abstract class BackupPlace implements AutoCloseable {
         run(() -> store.write(prefix + file, contents, ObjectStore.Traits.NONE));
     }
 
-    /** Copies a file within the store, and returns false if the source is missing or archived. */
+    /** Writes a file unless it exists, because some stores forbid replacing one. */
+    public void mark(String file, String text) {
+        if (!exists(file)) {
+            write(file, Content.of(text.getBytes(StandardCharsets.UTF_8)));
+        }
+    }
+
+    /** Copies a file within the store, and returns false if the source is missing or archived, or the target is locked. */
     boolean copy(String source, String file) {
-        return translate(() -> store.copy(prefix + source, prefix + file));
+        try {
+            return store.copy(prefix + source, prefix + file);
+        } catch (ObjectStoreException e) {
+            if (e.problem() == Problem.LOCKED) {
+                return false;
+            }
+            throw failure(e);
+        }
+    }
+
+    /** Returns the noncurrent versions of its files. */
+    public OldVersions oldVersions() {
+        return new OldVersions(store, prefix);
+    }
+
+    /** See {@link ObjectStore#deleteUnlessLocked}. */
+    public boolean deleteUnlessLocked(String file) {
+        return translate(() -> store.deleteUnlessLocked(prefix + file));
     }
 
     /** Unlike the other methods, this throws an {@link ObjectStoreException}. See {@link ObjectStore#lock}. */

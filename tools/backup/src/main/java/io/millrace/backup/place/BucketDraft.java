@@ -14,18 +14,21 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
  * A {@link BackupDraft} in a bucket. Files are gathered in a local directory, one part at a time. Files that the previous backup contains
  * are copied within the store, and the others are uploaded. In a series, reusable files lie below
- * {@link BackupPlace#SHARED} and are only named again.
+ * {@link BackupPlace#SHARED} and are only named again. An object is never replaced with other contents, because the store may forbid
+ * that, and a later backup may have read the journal that describes it.
  */
 final class BucketDraft implements BackupDraft {
 
-    private static final String STARTED = "started";
+    private static final String STARTED = BackupPlace.STARTED;
 
     private final BackupPlace place;
     private final String folder;
@@ -44,6 +47,15 @@ final class BucketDraft implements BackupDraft {
     private final boolean series;
     private final Map<String, String> shared = new HashMap<>();
     private final Map<String, Long> kept = new HashMap<>();
+    /** The key of each file of this backup, by its name. */
+    private final Map<String, String> keys = new HashMap<>();
+
+    /** The hash of each key that must get no other contents. */
+    private final Map<String, String> taken = new HashMap<>();
+
+    /** The keys that stay if this backup is interrupted: its journal, and the files in that. */
+    private final Set<String> journaled = new HashSet<>();
+
     private final ReusedLocks locks;
     private boolean complete;
 
@@ -69,6 +81,7 @@ final class BucketDraft implements BackupDraft {
             earlierByName.put(file.name(), file);
         }
         available = before.files().isEmpty() ? new HashMap<>() : list(before.folder(), before.shared());
+        before.unfinished().forEach(other -> available.putAll(place.files(other + "/")));
         directory = ScratchDirectory.in(scratch.directory());
     }
 
@@ -89,8 +102,13 @@ final class BucketDraft implements BackupDraft {
     private BucketDraft start() throws IOException {
         try {
             write(STARTED, new byte[0]);
-            if (series && !before.files().isEmpty() && !place.exists(before.folder() + "/" + BackupPlace.MANIFEST)) {
+            if (series && !before.folder().isEmpty() && !place.exists(before.folder() + "/" + BackupPlace.MANIFEST)) {
                 available.clear();
+            }
+            for (String other : before.unfinished()) {
+                if (series && !isStillUnfinished(other)) {
+                    available.keySet().removeIf(key -> key.startsWith(BackupPlace.SHARED + other + "/"));
+                }
             }
             return this;
         } catch (RuntimeException e) {
@@ -103,13 +121,22 @@ final class BucketDraft implements BackupDraft {
         }
     }
 
+    /** A pruner keeps all shared files for such a folder. The checks are in the order of a folder's states, so they miss no change. */
+    private boolean isStillUnfinished(String other) {
+        return !place.exists(other + "/" + BackupPlace.MANIFEST)
+                && !place.exists(other + "/" + BackupPlace.PRUNED)
+                && place.exists(other + "/" + STARTED);
+    }
+
     private Map<String, Long> list(String backup, Map<String, String> itsShared) {
         Map<String, Long> found = new HashMap<>();
         if (!itsShared.isEmpty()) {
             found.putAll(place.files(BackupPlace.SHARED));
             found.keySet().retainAll(new HashSet<>(itsShared.values()));
         }
-        found.putAll(place.files(backup + "/"));
+        if (!backup.isEmpty()) {
+            found.putAll(place.files(backup + "/"));
+        }
         return found;
     }
 
@@ -121,7 +148,7 @@ final class BucketDraft implements BackupDraft {
         }
         String source = before.locate(file);
         boolean inPlace = series && source.startsWith(BackupPlace.SHARED) && locks.share(source);
-        String key = inPlace ? source : reusablePrefix() + name;
+        String key = inPlace ? source : freeKey(reusablePrefix(), file);
         if (inPlace ? place.isArchived(source) : !locks.copy(source, key)) {
             return Optional.empty();
         }
@@ -138,11 +165,32 @@ final class BucketDraft implements BackupDraft {
         return (series ? BackupPlace.SHARED : "") + folder + "/";
     }
 
+    /** A second copy of a part may come from another replica, whose files have the same names. */
+    private String freeKey(String prefix, StoredFile file) {
+        String key = prefix + file.name();
+        return taken.getOrDefault(key, file.sha256()).equals(file.sha256()) ? key : key + "." + file.sha256();
+    }
+
     private void note(StoredFile file, String key) {
         kept.put(key, file.bytes());
-        if (key.startsWith(BackupPlace.SHARED)) {
+        keys.put(file.name(), key);
+        taken.put(key, file.sha256());
+        if (!key.equals(folder + "/" + file.name())) {
             shared.put(file.name(), key);
         }
+    }
+
+    @Override
+    public String locate(StoredFile file) {
+        return Objects.requireNonNull(keys.get(file.name()));
+    }
+
+    @Override
+    public void journal(String name, byte[] entry, List<StoredFile> files) {
+        // A write that fails may still take effect, and then a later backup may rely on the files.
+        files.forEach(file -> journaled.add(locate(file)));
+        journaled.add(folder + "/" + BackupPlace.JOURNAL + name);
+        write(BackupPlace.JOURNAL + name, entry);
     }
 
     @Override
@@ -152,16 +200,19 @@ final class BucketDraft implements BackupDraft {
 
     @Override
     public void discard(String part) throws IOException {
-        String prefix = part + "/";
-        for (String key : List.copyOf(kept.keySet())) {
-            if (key.startsWith(folder + "/" + prefix) || key.startsWith(reusablePrefix() + prefix)) {
-                place.delete(key);
-                kept.remove(key);
-            }
-        }
-        for (String name : List.copyOf(shared.keySet())) {
-            if (name.startsWith(prefix)) {
-                kept.remove(shared.remove(name));
+        for (String name : List.copyOf(keys.keySet())) {
+            if (name.startsWith(part + "/")) {
+                String key = Objects.requireNonNull(keys.remove(name));
+                shared.remove(name);
+                if (key.startsWith(BackupPlace.SHARED)) {
+                    // A later backup may name it, so only a pruner deletes it.
+                    kept.remove(key);
+                } else if (place.deleteUnlessLocked(key)) {
+                    kept.remove(key);
+                    if (!journaled.contains(key)) {
+                        taken.remove(key);
+                    }
+                }
             }
         }
         FileTree.delete(gather(part));
@@ -196,7 +247,7 @@ final class BucketDraft implements BackupDraft {
     private long store(String prefix, String part, List<StoredFile> files, LongConsumer onBytes) throws IOException {
         long sent = 0;
         for (StoredFile file : files) {
-            String name = prefix + file.name();
+            String name = freeKey(prefix, file);
             String source = there.get(file.sha256());
             if (source == null || !isAvailable(source, file.bytes()) || !locks.copy(source, name)) {
                 place.write(name, new FileContent(gather(file.name()), file.bytes(), Optional.of(file.sha256())));
@@ -245,11 +296,22 @@ final class BucketDraft implements BackupDraft {
     @Override
     public void close() throws IOException {
         directory.close();
-        if (!complete) {
+        if (complete) {
+            return;
+        }
+        if (journaled.isEmpty()) {
             if (series) {
                 place.deleteFolder(BackupPlace.SHARED + folder);
             }
             place.deleteFolder(folder);
+            return;
+        }
+        place.mark(folder + "/" + BackupPlace.INTERRUPTED, "");
+        journaled.add(folder + "/" + STARTED);
+        for (String key : kept.keySet()) {
+            if (key.startsWith(folder + "/") && !journaled.contains(key) && !place.deleteUnlessLocked(key)) {
+                return;
+            }
         }
     }
 }

@@ -1,9 +1,11 @@
 package io.millrace.backup.place;
 
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Remedies;
 import io.millrace.objectstore.StoreConnection;
 import java.io.IOException;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * A {@link BackupPlace} in an S3 bucket or an Azure container. Objects cannot be renamed, so a backup has its final name from the start, and is complete once its
@@ -16,8 +18,15 @@ final class BucketPlace extends BackupPlace {
     private final Scratch scratch;
 
     /** @param scratch where files are gathered before they are uploaded */
-    BucketPlace(StoreConnection connection, Remedies remedies, BucketAddress address, Scratch scratch) {
-        super(translate(() -> connection.bucket(address.bucket(), remedies)), address.prefix());
+    BucketPlace(
+            StoreConnection connection,
+            Remedies remedies,
+            BucketAddress address,
+            Scratch scratch,
+            UnaryOperator<ObjectStore> retries) {
+        super(
+                address.view(retries.apply(translate(() -> connection.bucket(address.bucket(), remedies)))),
+                address.prefix());
         this.connection = connection;
         this.address = address;
         this.scratch = scratch;

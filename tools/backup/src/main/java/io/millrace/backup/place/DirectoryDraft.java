@@ -6,6 +6,7 @@ import io.millrace.common.file.FileTree;
 import io.millrace.objectstore.Content;
 import io.millrace.raft.checkpoint.CheckpointCopy.Earlier;
 import io.millrace.raft.checkpoint.CheckpointCopy.KnownFile;
+import io.millrace.raft.checkpoint.FileHash;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -13,22 +14,31 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** A {@link BackupDraft} in a directory. Files are gathered in place, and those of the previous backup are hard-linked. */
 final class DirectoryDraft implements BackupDraft {
 
     /** Exists until the backup is finished. Without it, the directory has been deleted and made again by a later write. */
-    private static final String STARTED = "started";
+    private static final String STARTED = BackupPlace.STARTED;
 
     private final BackupPlace place;
     private final Path partial;
     private final Path finished;
     private final Map<String, KnownFile> known = new HashMap<>();
+    private final Set<Path> journaled = new HashSet<>();
+
+    /** The command of an unfinished backup may still run, and replace a file after it has described it. */
+    private final Set<Path> unfinished = new HashSet<>();
+
     private boolean complete;
 
     private DirectoryDraft(BackupPlace place, Path partial, Path finished) {
@@ -51,6 +61,7 @@ final class DirectoryDraft implements BackupDraft {
                 .forEach(file -> draft.known.put(
                         key(file.name(), file.bytes()),
                         new KnownFile(finished.resolveSibling(before.locate(file)), file.sha256())));
+        before.unfinished().forEach(folder -> draft.unfinished.add(finished.resolveSibling(folder)));
         return draft;
     }
 
@@ -84,10 +95,26 @@ final class DirectoryDraft implements BackupDraft {
             Path target = partial.resolve(file);
             Files.createDirectories(Objects.requireNonNull(target.getParent()));
             DurableFiles.linkOrCopy(source.path(), target);
+            if (unfinished.stream().anyMatch(source.path()::startsWith)
+                    && !HexFormat.of().formatHex(FileHash.of(target)).equals(source.sha256())) {
+                Files.delete(target);
+                return Optional.empty();
+            }
             return Optional.of(new StoredFile(file, bytes, source.sha256()));
         } catch (NoSuchFileException deleted) {
             return Optional.empty();
         }
+    }
+
+    @Override
+    public String locate(StoredFile file) {
+        return partial.getFileName() + "/" + file.name();
+    }
+
+    @Override
+    public void journal(String name, byte[] entry, List<StoredFile> files) {
+        write(BackupPlace.JOURNAL + name, entry);
+        files.forEach(file -> journaled.add(partial.resolve(file.name())));
     }
 
     @Override
@@ -110,6 +137,8 @@ final class DirectoryDraft implements BackupDraft {
 
     @Override
     public void finish(String file, byte[] bytes) throws IOException {
+        FileTree.delete(partial.resolve(BackupPlace.JOURNAL));
+        journaled.clear();
         DurableFiles.syncNames(partial);
         write(file, bytes);
         if (!Files.deleteIfExists(partial.resolve(STARTED))) {
@@ -123,8 +152,22 @@ final class DirectoryDraft implements BackupDraft {
 
     @Override
     public void close() throws IOException {
-        if (!complete) {
-            FileTree.delete(partial);
+        if (complete) {
+            return;
         }
+        if (journaled.isEmpty() || !Files.exists(partial.resolve(STARTED))) {
+            FileTree.delete(partial);
+            return;
+        }
+        try (Stream<Path> all = Files.walk(partial)) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                if (!journaled.contains(file)
+                        && !file.equals(partial.resolve(STARTED))
+                        && !file.startsWith(partial.resolve(BackupPlace.JOURNAL))) {
+                    Files.delete(file);
+                }
+            }
+        }
+        write(BackupPlace.INTERRUPTED, new byte[0]);
     }
 }

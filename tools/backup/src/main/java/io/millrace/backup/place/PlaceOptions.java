@@ -1,10 +1,13 @@
 package io.millrace.backup.place;
 
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Problem;
+import io.millrace.objectstore.RetryingStore;
 import io.millrace.objectstore.S3Connection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 
@@ -15,6 +18,14 @@ public final class PlaceOptions {
 
     @Mixin
     private final S3Options s3 = new S3Options();
+
+    private UnaryOperator<ObjectStore> retries = UnaryOperator.identity();
+
+    /** Makes the places that are opened from now on wait for a store that fails for a while. */
+    public PlaceOptions waiting(RetryingStore.Waiter waiter) {
+        retries = store -> new RetryingStore(store, waiter);
+        return this;
+    }
 
     /**
      * Opens a place to read.
@@ -44,12 +55,18 @@ public final class PlaceOptions {
                         + "; write a directory, s3://BUCKET/PREFIX or azure://ACCOUNT/CONTAINER/PREFIX. For other stores, such as"
                         + " Google Cloud Storage, use s3:// with --s3-endpoint");
             }
+            if (location.contains("?as-of=") && !Files.isDirectory(Path.of(location))) {
+                throw CommandFailure.usage(
+                        "as-of is only for s3:// and azure://, because a directory keeps no versions");
+            }
             return new DirectoryPlace(Path.of(location));
         }
         BucketAddress address = BucketAddress.parse(location);
         return address.account()
-                .map(account -> new BucketPlace(account.connect(), PlaceOptions::azureRemedy, address, scratch))
-                .orElseGet(() -> new BucketPlace(new S3Connection(s3.settings()), S3Options::remedy, address, scratch));
+                .map(account ->
+                        new BucketPlace(account.connect(), PlaceOptions::azureRemedy, address, scratch, retries))
+                .orElseGet(() ->
+                        new BucketPlace(new S3Connection(s3.settings()), S3Options::remedy, address, scratch, retries));
     }
 
     /** Returns whether a location is in an object store, and not a directory. */

@@ -64,4 +64,17 @@ class BucketAddressTest {
     void otherPlacesAreDirectories() {
         assertThat(new PlaceOptions().open("/backups/prod").locate("")).isEqualTo("/backups/prod");
     }
+
+    @Test
+    void aTimeMayStandAnywhereAmongTheOptions() {
+        assertThat(BucketAddress.parse("s3://backups/prod/?as-of=2026-07-01T14:00:00+02:00")
+                        .locate("one"))
+                .isEqualTo("s3://backups/prod/one?as-of=2026-07-01T12:00:00Z");
+        assertThat(BucketAddress.parse("azure://account/backups?as-of=2026-07-01T12:00:00Z&credential=key"))
+                .hasToString("azure://account/backups?credential=key&as-of=2026-07-01T12:00:00Z");
+        assertThatThrownBy(() -> BucketAddress.parse("s3://backups?as-of=yesterday"))
+                .hasMessageContaining("'yesterday'");
+        assertThatThrownBy(() -> new PlaceOptions().open("/backups?as-of=2026-07-01T12:00:00Z"))
+                .hasMessageContaining("keeps no versions");
+    }
 }
