@@ -17,6 +17,7 @@ import io.millrace.controller.liveness.NodeReport;
 import io.millrace.controller.placement.LeaderBalancer;
 import io.millrace.controller.publish.ImageFollower;
 import io.millrace.controller.publish.ImagePublisher;
+import io.millrace.controller.status.FailedPruning;
 import io.millrace.controller.status.Finding;
 import io.millrace.controller.status.Finding.Kind;
 import io.millrace.proto.storage.v1.MetadataEntry;
@@ -112,7 +113,9 @@ record ControllerFace(
                         Kind.BALANCER.ofAll(balancer.report().imbalances()),
                         Kind.PLACEMENT.ofAll(duties.imbalances()),
                         controller.purger().findings(image()),
-                        controller.overdueBackup().stream().toList())
+                        controller.overdueBackup().stream().toList(),
+                        FailedPruning.of(image().cluster().backupHistory()).stream()
+                                .toList())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -95,6 +95,22 @@ class LastBackupTest {
     }
 
     @Test
+    void failedPruningWarnsUntilTheNextBackupButNotBeforeTheUpgradeIsFinalized() {
+        cluster.madeAtLevel(FeatureLevels.FAILED_PRUNING - 1).ready();
+        BackupAnnouncement failed =
+                success(now(), "/backups").toBuilder().setPruningFailed(true).build();
+        assertThat(announce(failed)).isTrue();
+        assertThat(cluster.findings(1)).isEmpty();
+
+        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
+        assertThat(announce(failed)).isTrue();
+        assertThat(cluster.findings(1)).isEqualTo(Map.of("warning pruning", 1.0));
+
+        assertThat(announce(success(now(), "/backups"))).isTrue();
+        assertThat(cluster.findings(1)).isEmpty();
+    }
+
+    @Test
     void anOverdueBackupLeavesTheClusterHealthy() {
         overdue();
 

@@ -163,17 +163,26 @@ public final class BackupCommand implements Callable<Integer> {
             if (keep != null) {
                 verify(made, job.inherited(), config, narrator);
             }
-            record(made, cluster, narrator);
-            if (keep != null) {
-                PruneJob.Result pruned =
-                        new PruneJob(place, false, narrator::say).run(keep, true, Optional.of(made.folder()));
-                narrator.result(pruned.summary(false));
-                if (!pruned.unfinished().isEmpty()) {
-                    narrator.result(pruned.leftovers());
+            boolean pruningFailed = true;
+            try {
+                if (keep != null) {
+                    prune(made, keep, narrator);
                 }
+                pruningFailed = false;
+            } finally {
+                record(made, pruningFailed, cluster, narrator);
             }
         } finally {
             callbacks.shutdownNow();
+        }
+    }
+
+    private static void prune(Backup made, int keep, Narrator narrator) throws IOException {
+        PruneJob.Result pruned =
+                new PruneJob(made.place(), false, narrator::say).run(keep, true, Optional.of(made.folder()));
+        narrator.result(pruned.summary(false));
+        if (!pruned.unfinished().isEmpty()) {
+            narrator.result(pruned.leftovers());
         }
     }
 
@@ -201,7 +210,8 @@ public final class BackupCommand implements Callable<Integer> {
     }
 
     /** The backup is good even if the cluster has become unavailable, and then its alert fires. */
-    private static void record(Backup made, BackupSource cluster, Narrator narrator) throws IOException {
+    private static void record(Backup made, boolean pruningFailed, BackupSource cluster, Narrator narrator)
+            throws IOException {
         try {
             if (!cluster.announce(BackupAnnouncement.newBuilder()
                     .setPhase(BackupPhase.BACKUP_PHASE_SUCCEEDED)
@@ -209,6 +219,7 @@ public final class BackupCommand implements Callable<Integer> {
                     .setSizeBytes(
                             made.files().stream().mapToLong(StoredFile::bytes).sum())
                     .setPlace(made.location())
+                    .setPruningFailed(pruningFailed)
                     .build())) {
                 narrator.say(
                         "warning: the cluster has not recorded this backup as its last one, which needs a finalized upgrade");

@@ -31,7 +31,10 @@ public final class BackupCommands {
                     .build());
         }
         return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.LAST_BACKUP)
+                .setFeatureLevel(
+                        announcement.getPruningFailed() && cluster.allows(FeatureLevels.FAILED_PRUNING)
+                                ? FeatureLevels.FAILED_PRUNING
+                                : FeatureLevels.LAST_BACKUP)
                 .setAnnounceBackup(announcement.toBuilder().setPlace(printable(announcement.getPlace())))
                 .build();
     }
@@ -79,15 +82,18 @@ public final class BackupCommands {
         boolean isRecorded = announcement.getPhase() == BackupPhase.BACKUP_PHASE_SUCCEEDED
                 && entry.getFeatureLevel() >= FeatureLevels.LAST_BACKUP;
         return Outcome.done(
-                MetadataRecords.cluster(isRecorded ? withSuccess(cluster, announcement, stamp.nowMillis()) : cluster));
+                MetadataRecords.cluster(isRecorded ? withSuccess(cluster, entry, stamp.nowMillis()) : cluster));
     }
 
     /** The start comes from the caller's clock. If that is ahead, it must not postpone the alert. */
-    private static ClusterInfo withSuccess(ClusterInfo cluster, BackupAnnouncement announcement, long nowMillis) {
+    private static ClusterInfo withSuccess(ClusterInfo cluster, MetadataEntry entry, long nowMillis) {
+        BackupAnnouncement announcement = entry.getAnnounceBackup();
         SuccessfulBackup success = SuccessfulBackup.newBuilder()
                 .setStartedMillis(Math.min(announcement.getStartedMillis(), nowMillis))
                 .setSizeBytes(announcement.getSizeBytes())
                 .setPlace(announcement.getPlace())
+                .setPruningFailed(
+                        announcement.getPruningFailed() && entry.getFeatureLevel() >= FeatureLevels.FAILED_PRUNING)
                 .build();
         return cluster.withBackupHistory(cluster.backupHistory().after(success, nowMillis));
     }

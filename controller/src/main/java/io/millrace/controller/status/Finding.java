@@ -46,6 +46,7 @@ public record Finding(Kind kind, String text) {
         PLACEMENT(Level.WARNING),
         EARLY_PURGE(Level.WARNING),
         BACKUP(Level.WARNING),
+        PRUNING(Level.WARNING),
         RESTORE(Level.WARNING),
         DELETED_STREAMS(Level.NOTE);
 

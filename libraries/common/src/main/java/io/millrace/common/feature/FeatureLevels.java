@@ -290,6 +290,9 @@ public final class FeatureLevels {
     /** A policy can limit destinations. An older server would take that condition key for absent. */
     public static final int DESTINATION_CONDITIONS = 10;
 
+    /** The record of the last backup says whether its pruning has failed. */
+    public static final int FAILED_PRUNING = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -152,6 +153,23 @@ class UnattendedBackupIT {
             }
             assertThat(place.files(BackupPlace.SHARED).keySet()).hasSameElementsAs(named);
         }
+    }
+
+    @Test
+    void theStatusWarnsOfFailedPruningAndABusyStoreIsWaitedFor() {
+        String to = "s3://backups/unpruned";
+        assertThat(backUp(to, "--keep", "1")).startsWith("0: ");
+        store.deny(line -> line.startsWith("DELETE"));
+
+        assertThat(backUp(to, "--keep", "1")).startsWith("1: ").contains("denied");
+
+        assertThat(Commands.millrace(cluster, "cluster", "status")).contains("failed to delete the old ones");
+        store.deny(line -> false);
+        // That is more often than the SDK tries by itself.
+        AtomicInteger rejections = new AtomicInteger(5);
+        store.beBusy(line -> line.startsWith("PUT") && line.contains("/group-1/") && rejections.getAndDecrement() > 0);
+        assertThat(backUp(to, "--keep", "1")).startsWith("0: ").contains("trying again in 1 s", "deleted 2 backups");
+        assertThat(Commands.millrace(cluster, "cluster", "status")).doesNotContain("failed to delete");
     }
 
     @Test
