@@ -2,6 +2,7 @@ package io.millrace.delivery.sink;
 
 import io.millrace.objectstore.Place;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,9 +56,14 @@ public final class ReservedFolders {
     private static List<String> series(String backup) {
         String parent = backup.replaceFirst("[^/]*/*$", "");
         Matcher url = STORE_URL.matcher(parent);
-        return url.matches()
-                ? below(List.of(BUCKETS), url.group(1))
-                : below(List.of(FILES), real(Path.of(parent)).toString());
+        if (url.matches()) {
+            return below(List.of(BUCKETS), url.group(1));
+        }
+        try {
+            return below(List.of(FILES), real(Path.of(parent)).toString());
+        } catch (InvalidPathException ofAnotherMachine) {
+            return below(List.of(FILES), parent);
+        }
     }
 
     /** Returns the position of a bucket, for {@link #owner}. */

@@ -131,4 +131,11 @@ class PlacesTest {
                             .hasMessageContaining(owner + ";"));
         }
     }
+
+    @Test
+    void aBackupWhosePathThisMachineCannotRepresentStopsNoOutput() {
+        assertThat(ReservedFolders.of(Optional.empty(), Optional.of("/\uD800/20270101T000000Z"))
+                        .owner(ReservedFolders.root(Place.parse("/srv"), "lake"), "x"))
+                .isEmpty();
+    }
 }
