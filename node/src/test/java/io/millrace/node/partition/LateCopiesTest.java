@@ -37,19 +37,19 @@ class LateCopiesTest {
         }
     }
 
-    /** The fenced producer has never written to the second partition, so only the coordinator can reject it there. */
+    /** A shard knows neither an old epoch that has never written to it, nor whether a higher one is real. */
     @Test
-    void aWriteOfAnOldEpochDoesNotJoinTheOpenTransactionOfTheNewOne(@TempDir Path directory) throws IOException {
+    void aWriteOfAnotherEpochDoesNotJoinTheOpenTransaction(@TempDir Path directory) throws IOException {
         try (PartitionRig rig =
                 new PartitionRig(directory, PartitionRig.settings(DataPlaneSettings.DEFAULTS.batcher()))) {
             rig.node.cluster.learn(MetadataRecords.cluster(
                     new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.TRANSACTIONS)));
-            for (int epoch : new int[] {1, 0}) {
+            for (int epoch : new int[] {1, 0, 2}) {
                 int asked = rig.node.coordinator.joins.size();
                 rig.send(AppendBatchesRequest.newBuilder()
                         .setTransactionalId("app")
                         .addBatches(PartitionRig.to(
-                                1 - epoch,
+                                epoch == 0 ? 1 : 0,
                                 PartitionRig.withChecksum(
                                         PartitionRig.idempotent(1, epoch, 0, 1).putShort(21, TRANSACTIONAL))))
                         .build());
@@ -60,7 +60,8 @@ class LateCopiesTest {
                     join.complete(
                             JoinTransactionResponse.newBuilder().setNumber(2).build());
                 } else {
-                    join.completeExceptionally(new MillraceException(ErrorCode.PRODUCER_FENCED, "The epoch is old."));
+                    join.completeExceptionally(
+                            new MillraceException(ErrorCode.PRODUCER_FENCED, "The epoch is not current."));
                 }
 
                 assertThat(rig.response().getResults(0).getError())

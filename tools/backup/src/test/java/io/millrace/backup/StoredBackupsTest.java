@@ -119,6 +119,18 @@ class StoredBackupsTest implements Narrator {
                 .allMatch(key -> key.endsWith("pack-7") && vendor != Vendor.AZURE);
     }
 
+    @Test
+    void aBackupThatIsStillLockedKeepsItsUnlockedSharedFiles() throws IOException {
+        start(Vendor.GOOGLE, false, 2);
+        backUp(1);
+        String locked = backUp(1);
+        String newest = backUp(2);
+
+        assertThat(prune(1).locked()).containsExactly(locked);
+
+        assertThat(verifyAll(place)).containsExactly(locked, newest);
+    }
+
     @ParameterizedTest
     @CsvSource({"AMAZON, true, 2", "GOOGLE, false, 2"})
     void aPrunerMayCrashAtEachStep(Vendor vendor, boolean hasVersioning, int lockedDays) throws IOException {

@@ -342,6 +342,17 @@ class BackupsAndRemovalsTest {
         new Erasure(cluster, ledger, Ledger.TIERED, "<absent>").finish();
 
         assertThat(cluster.read(Ledger.TIERED, 0)).hasSize(30);
+        List<String> needed = cluster.objectsWith("<kept>");
+        TierRows rows = cluster.group(group.id).replica().tier();
+        assertThat(hasAbandoned(rows)).isTrue();
+        env.runUntil("the abandoned upload is forgotten", () -> !hasAbandoned(rows));
+        assertThat(cluster.objectsWith("<kept>")).isEqualTo(needed);
+    }
+
+    private static boolean hasAbandoned(TierRows rows) {
+        List<ObjectRow> retired = new ArrayList<>();
+        rows.visitRetired("first", retired::add);
+        return retired.stream().anyMatch(ObjectRow::getAbandoned);
     }
 
     @Test
