@@ -109,6 +109,17 @@ public final class SealingKeys {
                 .toList();
     }
 
+    /**
+     * Seals a secret that replaces another. An unchanged one keeps its sealed form, so that an update without changes restarts
+     * nothing.
+     */
+    public StoredSecret.Sealed replace(
+            String owner, Optional<? extends StoredSecret> stored, String secret, RandomSource random) {
+        return stored.filter(it -> hasSealed(it) && open(owner, it).equals(Optional.of(secret)))
+                .map(StoredSecret.Sealed.class::cast)
+                .orElseGet(() -> seal(owner, secret, random));
+    }
+
     /** Whether the first key, the one that seals now, has sealed it. */
     public boolean hasSealed(StoredSecret stored) {
         return stored instanceof StoredSecret.Sealed sealed

@@ -79,8 +79,9 @@ public final class Decodings {
             }
             next.setSealedPassword(stored.getSealedPassword());
         } else if (!given.getPassword().isEmpty()) {
-            next.setSealedPassword(OptionCodec.state(keys.seal(name(owner), given.getPassword(), random))
-                    .toByteString());
+            next.setSealedPassword(
+                    OptionCodec.state(keys.replace(name(owner), secret(stored), given.getPassword(), random))
+                            .toByteString());
         }
         return next.build();
     }

@@ -70,8 +70,9 @@ public final class EndpointKeys {
             }
             http.setSealedAccessKey(before.getSealedAccessKey());
         } else if (!key.isEmpty()) {
-            http.setSealedAccessKey(
-                    OptionCodec.state(sealing.get().seal(name(id), key, random)).toByteString());
+            StoredSecret.Sealed secret =
+                    sealing.get().replace(name(id), present.flatMap(EndpointKeys::secret), key, random);
+            http.setSealedAccessKey(OptionCodec.state(secret).toByteString());
         }
         return given.toBuilder().setHttp(http.clearAccessKey()).build();
     }

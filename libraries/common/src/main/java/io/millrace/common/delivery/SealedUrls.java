@@ -45,11 +45,7 @@ public final class SealedUrls {
                         .map(attribute -> attribute.getValue() + "\n")
                         .collect(Collectors.joining())
                 + given.getHttp().getUrl();
-        SealingKeys keys = sealing.get();
-        StoredSecret.Sealed secret = secret(stored)
-                .filter(keys::hasSealed)
-                .filter(before -> keys.open(owner(id), before).equals(Optional.of(text)))
-                .orElseGet(() -> keys.seal(owner(id), text, random));
+        StoredSecret.Sealed secret = sealing.get().replace(owner(id), secret(stored), text, random);
         DeliverySpec.Builder spec = EndpointUrls.hidden(given).toBuilder();
         spec.getHttpBuilder().setSealedUrl(OptionCodec.state(secret).toByteString());
         return spec.build();

@@ -55,12 +55,8 @@ public final class FunctionSecrets {
                     Decodings.sealed(owner(id), given.getDecoding(), stored.getDecoding(), sealing.get(), random));
         }
         if (hasClearUrl(given) && cluster.allows(FeatureLevels.SEALED_FUNCTIONS)) {
-            // An unchanged URL keeps its sealed form, so that an update without changes restarts nothing.
-            boolean isSame = open(urlOwner(id), stored.getSealedUrl(), sealing.get())
-                    .filter(given.getUrl()::equals)
-                    .isPresent();
             spec.setUrl(EndpointUrls.hidden(given.getUrl()))
-                    .setSealedUrl(isSame ? stored.getSealedUrl() : seal(urlOwner(id), given.getUrl()));
+                    .setSealedUrl(replace(urlOwner(id), stored.getSealedUrl(), given.getUrl()));
         }
         if (given.getAuthorization().equals(EndpointKeys.HIDDEN)) {
             FunctionSpec before = withUrl(id, stored).orElse(stored);
@@ -71,7 +67,7 @@ public final class FunctionSecrets {
             }
             spec.setSealedAuthorization(stored.getSealedAuthorization());
         } else if (!given.getAuthorization().isEmpty()) {
-            spec.setSealedAuthorization(seal(owner(id), given.getAuthorization()));
+            spec.setSealedAuthorization(replace(owner(id), stored.getSealedAuthorization(), given.getAuthorization()));
         }
         return spec.build();
     }
@@ -172,6 +168,11 @@ public final class FunctionSecrets {
 
     private ByteString seal(String owner, String value) {
         return OptionCodec.state(sealing.get().seal(owner, value, random)).toByteString();
+    }
+
+    private ByteString replace(String owner, ByteString stored, String value) {
+        return OptionCodec.state(sealing.get().replace(owner, secret(stored), value, random))
+                .toByteString();
     }
 
     private static Optional<String> open(String owner, ByteString sealed, SealingKeys keys) {
