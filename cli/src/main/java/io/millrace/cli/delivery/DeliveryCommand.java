@@ -231,10 +231,7 @@ public final class DeliveryCommand {
                                 cluster.deliveries().describeRemote(made.name()))
                         .report(connection, "Delivery '" + made.name() + "'", "delivery update");
             }
-            // One that somebody has paused is no failure, but one that has failed still is.
-            return made.status() == Status.PAUSED
-                    ? output.print(json(made), () -> List.of(line(made)))
-                    : settled(connection, output, wait, cluster, made);
+            return settled(connection, output, wait, cluster, made);
         });
     }
 
@@ -258,13 +255,15 @@ public final class DeliveryCommand {
         }
     }
 
-    /** Waits for the look at the bucket, unless nobody is there to take it. */
+    /** Waits for the look at the bucket, unless nobody is there to take it. An earlier failure is checked again. */
     private static int settled(
             ConnectionOptions connection,
             OutputOption output,
             WaitOptions wait,
             Cluster cluster,
-            DeliveryDescription begun) {
+            DeliveryDescription found) {
+        DeliveryDescription begun =
+                found.status() == Status.FAILED ? cluster.deliveries().resume(found.name()) : found;
         DeliveryDescription now = wait.isWanted()
                 ? wait.waiting(connection)
                         .until(
@@ -273,7 +272,8 @@ public final class DeliveryCommand {
                                         .filter(it -> !isWaiting(it)))
                 : begun;
         output.print(json(now), () -> List.of(line(now)));
-        return wait.isWanted() && now.status() != Status.ACTIVE ? ExitCode.REFUSED : ExitCode.OK;
+        boolean isAsWanted = now.status() == Status.ACTIVE || now.status() == Status.PAUSED;
+        return isAsWanted || !wait.isWanted() ? ExitCode.OK : ExitCode.REFUSED;
     }
 
     /** One that gives a reason waits for somebody who does not come. */

@@ -38,6 +38,9 @@ final class DeliveryDifferences {
                 .of("--freshness", objects, present.destination(), ObjectDestination::freshness)
                 .of("--message", wanted.decoding(), present.decoding(), it -> it.map(RecordDecoding::message));
         DecodeOptions.compare(all, wanted.decoding(), present.decoding());
+        if (wanted.remote().isEmpty() && remote.isPresent()) {
+            all.of("--bucket", "the destination", "only for failed or staged records");
+        }
         wanted.remote().ifPresent(destination -> {
             if (remote.isPresent() && remote.get().getClass() == destination.getClass()) {
                 compare(all, destination, remote.get());

@@ -216,13 +216,16 @@ public final class FunctionCommand {
         });
     }
 
+    /** Waits for the check by a server. An earlier failure is checked again, because its cause may be gone. */
     private static int settled(
             ConnectionOptions connection,
             OutputOption output,
             WaitOptions wait,
             Cluster cluster,
-            FunctionDescription changed)
+            FunctionDescription found)
             throws IOException {
+        FunctionDescription changed =
+                found.status() == Status.FAILED ? cluster.functions().resume(found.name()) : found;
         if (!wait.isWanted()) {
             return print(output, changed);
         }

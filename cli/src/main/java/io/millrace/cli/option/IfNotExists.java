@@ -39,7 +39,8 @@ public final class IfNotExists {
      * @return the resource that existed, or empty if it was created
      */
     public <T> Optional<T> createOrFind(Runnable create, Supplier<T> describe) {
-        Optional<T> existing = find(describe);
+        // A caller may be allowed to create what it cannot describe.
+        Optional<T> existing = find(describe, true);
         if (existing.isPresent()) {
             return existing;
         }
@@ -48,7 +49,7 @@ public final class IfNotExists {
             return Optional.empty();
         } catch (MillraceException e) {
             // Another caller may have been faster.
-            Optional<T> other = e.code() == ErrorCode.RESOURCE_IN_USE ? find(describe) : Optional.empty();
+            Optional<T> other = e.code() == ErrorCode.RESOURCE_IN_USE ? find(describe, false) : Optional.empty();
             return Optional.of(other.orElseThrow(() -> e));
         }
     }
@@ -61,15 +62,15 @@ public final class IfNotExists {
                 .orElseGet(() -> new Outcome<>(created.get(0), false));
     }
 
-    private <T> Optional<T> find(Supplier<T> describe) {
+    private <T> Optional<T> find(Supplier<T> describe, boolean toleratesDenial) {
         try {
             return wanted ? Optional.of(describe.get()) : Optional.empty();
         } catch (MillraceException e) {
-            // A caller may be allowed to create what it cannot describe.
-            return switch (e.code()) {
-                case RESOURCE_NOT_FOUND, RESOURCE_IN_USE, ACCESS_DENIED -> Optional.empty();
-                default -> throw e;
-            };
+            boolean isAbsent = e.code() == ErrorCode.RESOURCE_NOT_FOUND || e.code() == ErrorCode.RESOURCE_IN_USE;
+            if (isAbsent || (toleratesDenial && e.code() == ErrorCode.ACCESS_DENIED)) {
+                return Optional.empty();
+            }
+            throw e;
         }
     }
 

@@ -64,6 +64,21 @@ final class LineRules {
         checkValues(line.name(), line.arguments());
     }
 
+    /**
+     * Returns whether a line about a delivery or function should not wait for the servers' check. If the check failed, the run would
+     * never reach the update that repairs it.
+     */
+    static boolean leavesCheckToLaterLine(Parsed line, List<Parsed> later) {
+        String kind = line.words().get(0);
+        String name =
+                Set.of("delivery", "function").contains(kind) ? line.arguments().matchedPositionalValue(0, "") : "";
+        return !name.isEmpty()
+                && !line.arguments().hasMatchedOption("--wait")
+                && later.stream()
+                        .anyMatch(it -> it.name().equals(kind + " update")
+                                && name.equals(it.arguments().matchedPositionalValue(0, "")));
+    }
+
     private static void checkCommand(String name) {
         if (name.equals("access-key create")) {
             throw CommandFailure.usage("'access-key create' would print its secret to the log, and add a key each"

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -70,9 +71,10 @@ public final class RunCommand implements Callable<Integer> {
                 connection.endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(","));
         PrintStream err = connection.terminal().err();
         int mistakes = 0;
+        List<Parsed> checked = new ArrayList<>();
         for (Line line : lines) {
             try {
-                check(line, endpoints);
+                checked.add(check(line, endpoints));
             } catch (CommandFailure mistake) {
                 err.println(mistake.getMessage());
                 mistakes++;
@@ -89,8 +91,11 @@ public final class RunCommand implements Callable<Integer> {
                 connection.terminal().out(),
                 err,
                 () -> connection.context().connector().apply(connection));
-        for (Line line : lines) {
-            Parsed command = parser.parse(line, context, endpoints);
+        for (int i = 0; i < lines.size(); i++) {
+            Line line = lines.get(i);
+            boolean isSuperseded =
+                    LineRules.leavesCheckToLaterLine(checked.get(i), checked.subList(i + 1, lines.size()));
+            Parsed command = parser.parse(isSuperseded ? withoutWaiting(line) : line, context, endpoints);
             // The other words stay out of the log.
             connection.remark(line.place() + ": " + command.name());
             int exitCode = command.execute();
@@ -105,8 +110,14 @@ public final class RunCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
+    private static Line withoutWaiting(Line line) {
+        List<String> words = new ArrayList<>(line.words());
+        words.add(2, "--no-wait");
+        return new Line(line.place(), words);
+    }
+
     /** Runs a command up to the point where it connects. By then it has checked its options and read its files. */
-    private void check(Line line, String endpoints) {
+    private Parsed check(Line line, String endpoints) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         PrintStream captured = new PrintStream(output, true, UTF_8);
         AtomicBoolean connects = new AtomicBoolean();
@@ -127,6 +138,7 @@ public final class RunCommand implements Callable<Integer> {
                             ? "the command does nothing; remove --help"
                             : output.toString(UTF_8).strip().replaceFirst("^millrace: ", ""));
         }
+        return command;
     }
 
     /** The lines get no variables, which could name another cluster, and no terminal, at which they would ask questions. */

@@ -3,8 +3,11 @@ package io.millrace.cli.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.Commands;
+import io.millrace.client.NewAccessKey;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,8 +55,11 @@ class RunCommandIT {
             schema put orders-value ./order.avsc
             schema config orders-value --compatibility full
             delivery create archive --stream orders --bucket archive --from 15m --freshness 1m --compression gzip
-            function create mailer --queue mail --url http://127.0.0.1:9/hook --authorization-file ./secrets/shop/password --batch-size 5
+            function create mailer --queue mail --url http://PORT/hook --authorization-file ./secrets/shop/password --batch-size 5
             """.lines().toList();
+
+    /** Holds a port that refuses connections. Lines call its address PORT. */
+    private static final Socket CLOSED = new Socket();
 
     private static TestCluster cluster;
 
@@ -61,16 +67,22 @@ class RunCommandIT {
     Path directory;
 
     @BeforeAll
-    static void start(@TempDir Path data) {
+    static void start(@TempDir Path data) throws IOException {
+        CLOSED.bind(new InetSocketAddress("127.0.0.1", 0));
         cluster = TestCluster.builder(data)
                 .secured()
-                .setting("delivery.allowed-hosts", "http://127.0.0.1:9")
+                .setting("delivery.allowed-hosts", "http://" + closedPort())
                 .start();
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws IOException {
         cluster.close();
+        CLOSED.close();
+    }
+
+    private static String closedPort() {
+        return "127.0.0.1:" + CLOSED.getLocalPort();
     }
 
     @BeforeEach
@@ -106,20 +118,26 @@ class RunCommandIT {
                         "Ran 31 commands");
         assertThat(state()).isEqualTo(before);
 
-        String[] updates = {"delivery update archive --freshness 2m", "function update mailer --batch-window 1s"};
+        String[] updates = {
+            "delivery update archive --freshness 2m",
+            "function update mailer --batch-window 1s --authorization-file ./secrets/shop/password"
+        };
         assertThat(run(updates)).startsWith("0: ");
+        before = state();
         assertThat(run(updates)).startsWith("0: ");
+        assertThat(state()).isEqualTo(before);
 
         millrace("delivery pause archive");
         millrace("function pause mailer");
+        assertThat(run(updates)).startsWith("0: ").contains("PAUSED");
         before = state();
         assertThat(run(
                         "stream create orders --shards 1 --retention 1d --tag team=web --tag new=yes",
                         "topic create visits --partitions 5 --config retention.ms=1000",
                         "queue create mail --max-receives 4 --ordered",
                         "user create shop --policy Consumer --group shops",
-                        "delivery create archive --stream orders --bucket other --opensearch http://127.0.0.1:9",
-                        "function create mailer --queue mail --url http://127.0.0.1:9/" + SECRET + " --batch-size 6"))
+                        "delivery create archive --stream orders --bucket other --opensearch http://PORT",
+                        "function create mailer --queue mail --url http://PORT/" + SECRET + " --batch-size 6"))
                 .startsWith("0: ")
                 .doesNotContain(SECRET)
                 .satisfies(output -> assertThat(output.lines().filter(line -> line.startsWith("Warning: ")))
@@ -160,7 +178,7 @@ class RunCommandIT {
     void aFailedDeliveryFailsEveryRunAtItsLine() throws IOException {
         String[] lines = {
             "stream create logs",
-            "delivery create search --stream logs --bucket failed --opensearch http://127.0.0.1:9 --index a",
+            "delivery create search --stream logs --bucket failed --opensearch http://PORT --index a",
             "stream create later"
         };
         assertThat(run(lines)).startsWith("1: ").contains("a.millrace:2 failed");
@@ -168,6 +186,57 @@ class RunCommandIT {
         lines[1] = lines[1].replace("--index a", "--index b");
         assertThat(run(lines)).startsWith("1: ").contains("a.millrace:2 failed", "--index is a, not b");
         assertThat(millrace("stream list")).contains("logs").doesNotContain("later");
+
+        assertThat(run("delivery create search --stream logs --bucket failed"))
+                .contains("--bucket is only for failed or staged records, not the destination");
+        millrace("delivery pause search");
+        String update = "delivery update search --access-key-file ./secrets/shop/password";
+        assertThat(run(update)).startsWith("0: ");
+        String before = millrace("delivery describe search");
+        assertThat(run(update)).startsWith("0: ");
+        assertThat(millrace("delivery describe search")).contains("version").isEqualTo(before);
+        Files.writeString(directory.resolve("secrets/shop/password"), "another");
+        assertThat(run(update)).startsWith("0: ");
+        assertThat(millrace("delivery describe search")).isNotEqualTo(before);
+    }
+
+    @Test
+    void aFailedDeliveryRecoversWhenItsCauseIsFixed() throws IOException {
+        Path obstacle =
+                Files.createFile(Files.createDirectories(cluster.delivered()).resolve("blocked"));
+        String[] lines = {"stream create audit", "delivery create trail --stream audit --bucket blocked"};
+        assertThat(run(lines)).startsWith("1: ").contains("is FAILED");
+
+        Files.delete(obstacle);
+        assertThat(run(lines)).startsWith("0: ").contains("is ACTIVE");
+    }
+
+    @Test
+    void aLaterUpdateRepairsAFailedFunction() throws IOException {
+        String queue = "queue create jobs";
+        String create = "function create worker --queue jobs --url https://PORT";
+        assertThat(run(queue, create)).startsWith("1: ").contains("FAILED");
+        assertThat(run(queue, create, "function update worker --batch-size 2"))
+                .startsWith("1: ")
+                .contains("a.millrace:3 failed");
+
+        assertThat(run(queue, create + " --no-wait")).startsWith("0: ").contains("UPDATING");
+        assertThat(run(queue, create, "function update worker --url http://PORT"))
+                .startsWith("0: ")
+                .contains("ACTIVE");
+    }
+
+    @Test
+    void aRepetitionNamesThePermissionThatItLacks() throws IOException {
+        cluster.client().access().putPolicy("creator", """
+                {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "kinesis:CreateStream", "Resource": "*"}}""");
+        NewAccessKey key = cluster.key("creator", "creator");
+        assertThat(run("stream create hidden")).startsWith("0: ");
+        String[] command = {
+            "run", directory.toString(), "--access-key", key.key().id() + ":" + key.secret()
+        };
+
+        assertThat(Commands.millrace(cluster, command)).startsWith("1: ").contains("kinesis:DescribeStream");
     }
 
     @Test
@@ -193,7 +262,7 @@ class RunCommandIT {
                         "user create a --password SECRET                    | there is no option --password;",
                         "user create a --password=SECRET                    | there is no option --password;",
                         "user create a SECRET                               | too many arguments",
-                        "function create a --queue a --url http://a:SECRET@127.0.0.1:9 | a URL contains a password",
+                        "function create a --queue a --url http://a:SECRET@PORT | a URL contains a password",
                         "function create a --queue a --handler a --authorization-file SECRET | the file for --authorization-file")
                 .map(row -> List.of(row.replace("SECRET", SECRET).split(" +\\| ")))
                 .toList();
@@ -217,7 +286,8 @@ class RunCommandIT {
     }
 
     private String run(String... lines) throws IOException {
-        Files.write(directory.resolve("a.millrace"), List.of(lines));
+        Files.writeString(
+                directory.resolve("a.millrace"), String.join("\n", lines).replace("PORT", closedPort()));
         return millrace("run " + directory);
     }
 
