@@ -69,9 +69,9 @@ final class DeliveryRole implements AutoCloseable {
         DeliveryArns names =
                 new DeliveryArns(config.gateway().region(), config.gateway().accountId());
         SealedUrls urls = new SealedUrls(sealing, context.environment().random("delivery-urls"));
-        Supplier<ReservedFolders> reserved = () -> ReservedFolders.of(
+        Supplier<ReservedFolders> reserved = ReservedFolders.following(
                 config.tier().place(),
-                image.get().cluster().backupHistory().last().map(SuccessfulBackup::getPlace));
+                () -> image.get().cluster().backupHistory().last().map(SuccessfulBackup::getPlace));
         engine = new DeliveryEngine(
                 new DeliveryEngine.Settings(
                         config.delivery().places(),

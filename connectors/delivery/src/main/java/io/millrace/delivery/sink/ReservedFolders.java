@@ -8,8 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The folders of the tier and of backups, which the outputs of users must leave alone although the server's credentials reach them.
@@ -44,7 +47,7 @@ public final class ReservedFolders {
      *
      * @param lastBackup the path or URL of a backup, whose whole series is reserved
      */
-    public static ReservedFolders of(Optional<Place> tier, Optional<String> lastBackup) {
+    static ReservedFolders of(Optional<Place> tier, Optional<String> lastBackup) {
         List<Rule> rules = new ArrayList<>();
         tier.ifPresent(place -> rules.add(new Rule(root(place, place.bucket()), CLUSTER_ID, "the cluster's tier")));
         lastBackup
@@ -64,6 +67,24 @@ public final class ReservedFolders {
         } catch (InvalidPathException ofAnotherMachine) {
             return below(List.of(FILES), parent);
         }
+    }
+
+    /**
+     * Returns the current folders. Paths are resolved only after a new backup, because a mount of the tier or of backups that hangs
+     * must not hold up the outputs in other places.
+     */
+    public static Supplier<ReservedFolders> following(Optional<Place> tier, Supplier<Optional<String>> lastBackup) {
+        record Resolved(Optional<String> backup, ReservedFolders folders) {}
+        AtomicReference<@Nullable Resolved> last = new AtomicReference<>();
+        return () -> {
+            Optional<String> backup = lastBackup.get();
+            Resolved known = last.get();
+            if (known == null || !known.backup().equals(backup)) {
+                known = new Resolved(backup, of(tier, backup));
+                last.set(known);
+            }
+            return known.folders();
+        };
     }
 
     /** Returns the position of a bucket, for {@link #owner}. */

@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +132,18 @@ class PlacesTest {
                             .hasMessageContaining("is reserved for")
                             .hasMessageContaining(owner + ";"));
         }
+    }
+
+    @Test
+    void pathsAreResolvedAgainOnlyAfterAnotherBackup() {
+        AtomicReference<String> backup = new AtomicReference<>("s3://lake/old/20270101T000000Z");
+        Supplier<ReservedFolders> reserved =
+                ReservedFolders.following(Optional.empty(), () -> Optional.of(backup.get()));
+        assertThat(reserved.get()).isSameAs(reserved.get());
+
+        backup.set("s3://lake/new/20270102T000000Z");
+        List<String> root = ReservedFolders.root(Place.parse("amazon:eu-west-1"), "lake");
+        assertThat(reserved.get().owner(root, "new/shared-records/x")).isPresent();
     }
 
     @Test
