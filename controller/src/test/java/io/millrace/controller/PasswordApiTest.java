@@ -12,6 +12,7 @@ import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AlterPasswordsRequest;
 import io.millrace.proto.api.v1.Identity;
 import io.millrace.proto.api.v1.PutIdentityRequest;
+import io.millrace.proto.api.v1.PutPolicyRequest;
 import io.millrace.proto.api.v1.PutRoleRequest;
 import io.millrace.proto.api.v1.ScramCredential;
 import io.millrace.proto.storage.v1.PasswordState;
@@ -100,6 +101,21 @@ class PasswordApiTest {
                         .setIdentity(role)
                         .build()))
                 .hasMessageContaining("use PutRole");
+    }
+
+    @Test
+    void aPolicyThatLimitsDestinationsWaitsUntilTheUpgradeIsFinalized() {
+        cluster.madeAtLevel(FeatureLevels.DESTINATION_CONDITIONS - 1).ready();
+        String document = """
+                {"Version": "2012-10-17", "Statement": {"Effect": "Deny", "Action": "*", "Resource": "*",
+                 "Condition": {"ForAnyValue:StringNotLike": {"%s": "s3://team-*"}}}}""";
+        PutPolicyRequest.Builder request = PutPolicyRequest.newBuilder().setName("limited");
+
+        var unused = access().putPolicy(
+                        request.setDocument(document.formatted("aws:TagKeys")).build());
+        assertThatThrownBy(() -> access().putPolicy(request.setDocument(document.formatted("Millrace:DESTINATIONS"))
+                        .build()))
+                .hasMessageContaining("finalize-upgrade");
     }
 
     private PasswordState stored() {

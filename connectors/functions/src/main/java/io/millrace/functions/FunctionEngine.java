@@ -232,7 +232,7 @@ public final class FunctionEngine implements AutoCloseable {
 
     /** A version or alias after the name is ignored. */
     private URI named(String handler) {
-        String name = handler.replaceFirst(".*:function:", "").replaceFirst(":.*", "");
+        String name = Functions.handlerName(handler);
         return settings.handlers().stream()
                 .filter(candidate -> candidate.name().equals(name))
                 .map(NamedFunction::url)

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.delivery.Deliveries;
+import io.millrace.common.function.Functions;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.WaitingRecords.Waiting;
 import io.millrace.workers.http.Endpoint;
@@ -61,7 +62,7 @@ public record FunctionCalls(List<NamedFunction> functions, EndpointCalls calls) 
      * @throws IllegalArgumentException when the operator has none of that name
      */
     public URI url(String function) {
-        String name = NamedFunction.nameOf(function);
+        String name = Functions.handlerName(function);
         return functions.stream()
                 .filter(it -> it.name().equals(name))
                 .findFirst()

@@ -8,9 +8,13 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
+import io.millrace.proto.api.v1.IcebergTable;
 import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Definitions of deliveries, in the words of the public API. */
 public final class Deliveries {
@@ -24,7 +28,15 @@ public final class Deliveries {
     /** Beginning of the names of the streams that hold direct puts. */
     public static final String OWN_STREAM_PREFIX = "firehose.";
 
+    private static final Pattern TABLE_BUCKET = Pattern.compile("arn:[^:]*:s3tables:[^:]*:[^:]*:bucket/(.+)");
+
     private Deliveries() {}
+
+    /** Returns the bucket for a new table, if a caller of Amazon's APIs has named one in place of a catalog. */
+    public static Optional<String> tableBucket(IcebergTable table) {
+        Matcher arn = TABLE_BUCKET.matcher(table.getCatalogArn());
+        return arn.matches() ? Optional.of(arn.group(1)) : Optional.empty();
+    }
 
     /** All of them, by name. */
     public static List<Delivery> in(MetadataImage image) {

@@ -30,6 +30,11 @@ public final class Functions {
 
     private Functions() {}
 
+    /** Returns the name in {@code delivery.functions} to which a name or the ARN of a Lambda function refers, with or without a version. */
+    public static String handlerName(String function) {
+        return function.replaceFirst(".*:function:", "").replaceFirst(":.*", "");
+    }
+
     /** Finds a function by its name or, failing that, by its ID. */
     public static Optional<DefinitionState> find(Definitions definitions, String nameOrId) {
         return definitions

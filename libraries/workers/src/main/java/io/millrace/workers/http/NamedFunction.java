@@ -15,9 +15,6 @@ public record NamedFunction(String name, URI url) {
 
     private static final Pattern FORM = Pattern.compile("([a-zA-Z0-9_-]{1,64})\\s*=\\s*(https?://\\S+)");
 
-    /** AWS Lambda: arn:aws:lambda:REGION:ACCOUNT:function:NAME, and a version behind it. */
-    private static final Pattern ARN = Pattern.compile("arn:[^:]*:lambda:[^:]*:[^:]*:function:([^:]+)(?::.*)?");
-
     /**
      * Reads one.
      *
@@ -34,12 +31,6 @@ public record NamedFunction(String name, URI url) {
         }
         throw new IllegalArgumentException("'" + written + "' is not a function definition; write"
                 + " NAME=https://functions.example.com/clean, with letters, digits," + " '-' and '_' in NAME");
-    }
-
-    /** The name in what users write, which may be the ARN of a Lambda function. */
-    public static String nameOf(String function) {
-        Matcher arn = ARN.matcher(function);
-        return arn.matches() ? arn.group(1) : function;
     }
 
     /** As it was written. */

@@ -1,5 +1,6 @@
 package io.millrace.delivery.destination.iceberg;
 
+import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.RandomSource;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.TableException;
@@ -34,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 final class PostgresCatalog implements TableCatalog {
 
     private static final String DEFAULT_NAME = "millrace";
-    private static final Pattern TABLE_BUCKET = Pattern.compile("arn:[^:]*:s3tables:[^:]*:[^:]*:bucket/(.+)");
     private static final Pattern VERSION = Pattern.compile(".*/(\\d{1,9})-[^/]*");
     private static final String THIS_TABLE = " WHERE catalog_name = ? AND table_namespace = ? AND table_name = ?";
     /** Concurrent statements would fail on each other's new tables without the lock. */
@@ -70,8 +70,7 @@ final class PostgresCatalog implements TableCatalog {
         this.context = context;
         random = context.environment().random("iceberg-metadata");
         catalogName = settings.warehouse().isEmpty() ? DEFAULT_NAME : settings.warehouse();
-        Matcher tableBucket = TABLE_BUCKET.matcher(table.options().getCatalogArn());
-        defaultBucket = tableBucket.matches() ? tableBucket.group(1) : bucket;
+        defaultBucket = Deliveries.tableBucket(table.options()).orElse(bucket);
         files = new TableFiles(context.places(), table.deliveryId(), false);
     }
 
