@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.client.ClientIdQuota;
 import io.millrace.client.ConsumerGroup;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.client.GroupReset;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.MillraceClientBuilder;
@@ -243,6 +244,10 @@ class QuotasIT {
                             .errorCode())
                     .isEqualTo(Errors.POLICY_VIOLATION.code());
             assertThatThrownBy(() -> client.groups().importLeases("second", List.of()))
+                    .hasMessageContaining("The quota of groups for user/maker is 1");
+            assertThatThrownBy(() -> client.groups()
+                            .resetOrCreate(
+                                    "second", Map.of("made", StartPosition.latest()), GroupReset.Clock.ARRIVAL, false))
                     .hasMessageContaining("The quota of groups for user/maker is 1");
 
             client.groups().deleteGroup("first");

@@ -212,10 +212,14 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
 
     @Override
     public void resetGroupOffsets(ResetGroupOffsetsRequest request, StreamObserver<ResetGroupOffsetsResponse> caller) {
-        calls.readLater(GroupServiceGrpc.getResetGroupOffsetsMethod(), request, caller, this::resetOffsets);
+        // The reset continues on another thread, which does not know the caller.
+        String creator = Creators.ofGroups(Callers.current(), backend.image());
+        calls.readLater(
+                GroupServiceGrpc.getResetGroupOffsetsMethod(), request, caller, it -> resetOffsets(it, creator));
     }
 
-    private CompletableFuture<ResetGroupOffsetsResponse> resetOffsets(ResetGroupOffsetsRequest request) {
+    private CompletableFuture<ResetGroupOffsetsResponse> resetOffsets(
+            ResetGroupOffsetsRequest request, String creator) {
         String name = request.getGroupName();
         Optional<KafkaGroup> kafka = kafkaGroup(name);
         boolean isNew = kafka.isEmpty() && backend.state().group(name).isEmpty();
@@ -232,7 +236,7 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
         targets.checkStreams(backend.image());
         long now = time.wallMillis();
         return kafka.map(group -> resetPartitions(group, targets))
-                .orElseGet(() -> isNew ? create(name, targets) : resetShards(name, targets, now))
+                .orElseGet(() -> isNew ? create(name, targets, creator) : resetShards(name, targets, now))
                 .thenApply(
                         report -> report.addAllWarnings(targets.warnings(backend.image(), report.getChangesList(), now))
                                 .build());
@@ -249,8 +253,8 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
         }));
     }
 
-    private CompletableFuture<ResetGroupOffsetsResponse.Builder> create(String name, ResetTargets targets) {
-        String creator = Creators.ofGroups(Callers.current(), backend.image());
+    private CompletableFuture<ResetGroupOffsetsResponse.Builder> create(
+            String name, ResetTargets targets, String creator) {
         return KafkaGroupApi.withMillraceErrors(() -> new KafkaGroupResets(
                         backend, search, KafkaGroup.empty(KafkaGroupRequests.groupName(name)), targets)
                 .reset(List.of(), creator)
