@@ -10,12 +10,15 @@ import io.millrace.client.ConsumerGroup;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StartPosition;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.MirrorName;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.ClusterGroupConfigs;
 import io.millrace.mirror.Imports;
 import io.millrace.mirror.cluster.Mirror;
 import io.millrace.mirror.cluster.MirrorRun;
+import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ReportMirrorRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestSettings;
@@ -31,12 +34,15 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -173,7 +179,11 @@ class MirrorIT {
         east.streams().create("held-out");
         AtomicLong nanos = new AtomicLong();
         Map<String, Long> lags = new HashMap<>();
-        MirrorRun run = new MirrorRun(mirror("held", nanos, lags));
+        MirrorRun run = new MirrorRun(mirror("held", nanos, request -> {
+            if (request instanceof ReportMirrorRequest report) {
+                lags.put(report.getStreamName(), report.getLagMillis());
+            }
+        }));
         try (var blocker = east.kafka()
                         .producer(Map.of("transactional.id", "blocker", "transaction.timeout.ms", 600_000));
                 RawClient source = new RawClient(east.config(0).kafka().port());
@@ -225,15 +235,63 @@ class MirrorIT {
         }
     }
 
-    /** Returns a mirror of the streams with a prefix, whose durations the test controls, and which notes the lags that it reports. */
-    private Mirror mirror(String prefix, AtomicLong nanos, Map<String, Long> lags) {
+    @Test
+    void offsetsWaitForAStreamWithAnOutageButNotForOneThatHasStopped() throws Exception {
+        east.streams().create("faulty-in");
+        east.streams().create("faulty-out");
+        AtomicReference<ErrorCode> fault = new AtomicReference<>(ErrorCode.UNAVAILABLE);
+        MirrorRun run = new MirrorRun(mirror("faulty", new AtomicLong(), request -> {
+            if (request instanceof ImportBlocksRequest blocks
+                    && blocks.getStreamName().equals("faulty-out")) {
+                throw new MillraceException(Objects.requireNonNull(fault.get()), "The import has failed.");
+            }
+        }));
+        put(east, "faulty-in", "input");
+        put(east, "faulty-out", "output");
+        try (RawClient source = new RawClient(east.config(0).kafka().port());
+                Admin copy = west.kafka().admin(Map.of())) {
+            source.send(Requests.commit("waiting", "faulty-in", 0, 1, ""), 8);
+
+            assertThat(run.catchUp().problems()).containsOnlyKeys("faulty-out");
+            assertThat(copy.listConsumerGroupOffsets("waiting")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .isEmpty();
+
+            fault.set(ErrorCode.ACCESS_DENIED);
+            assertThat(run.catchUp().problems()).containsOnlyKeys("faulty-out");
+            assertThat(copy.listConsumerGroupOffsets("waiting")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void positionsThatHaveWaitedSayNothingAboutLaterShards() throws Exception {
+        east.streams().create("split");
+        put(east, "split", "a");
+        assertThat(consumeUpTo(east, "split", "a")).containsExactly("a");
+        MirrorRun run = new MirrorRun(mirror("split", new AtomicLong(), request -> {}));
+        Await.until("the positions are read", () -> run.round(true).caughtUp());
+        scale(east, "split", 2);
+        put(east, "split", "b");
+        assertThat(toWest("run", "split", "--once")).startsWith("0:");
+
+        assertThat(run.round(false).problems()).isEmpty();
+        assertThat(force(west, "split")).startsWith("0:");
+
+        put(west, "split", "c");
+        assertThat(consumeUpTo(west, "split", "c")).containsExactly("b", "c");
+    }
+
+    /** Returns a mirror of the streams with a prefix, whose durations the test controls, and which shows its requests to the copies. */
+    private Mirror mirror(String prefix, AtomicLong nanos, Consumer<Object> requests) {
         ClusterCalls real = ClusterCalls.of(west.client());
         ClusterCalls.Transport observed = new ClusterCalls.Transport() {
             @Override
             public <Q, A> A idempotent(MethodDescriptor<Q, A> method, Q request) {
-                if (request instanceof ReportMirrorRequest report) {
-                    lags.put(report.getStreamName(), report.getLagMillis());
-                }
+                requests.accept(request);
                 return real.call(method, request);
             }
 
@@ -415,7 +473,7 @@ class MirrorIT {
         put(east, "orders", "a");
         scale(east, "orders", 2);
         put(east, "orders", "b");
-        assertThat(consumeUpTo(east, "b")).containsExactly("a", "b");
+        assertThat(consumeUpTo(east, "orders", "b")).containsExactly("a", "b");
         put(east, "orders", "c");
         assertThat(toWest("run", "orders", "--once")).startsWith("0:");
         assertThatThrownBy(() -> put(west, "orders", "x")).hasMessageContaining("is a mirror");
@@ -439,14 +497,14 @@ class MirrorIT {
         scale(east, "orders", 1);
         put(east, "orders", "stale");
         put(west, "orders", "d");
-        assertThat(consumeUpTo(west, "d")).containsExactly("c", "d");
+        assertThat(consumeUpTo(west, "orders", "d")).containsExactly("c", "d");
         assertThat(toEast("run", "orders", "--once")).startsWith("1:").contains("mirror rejoin orders");
         assertThat(toEast("rejoin", "orders")).startsWith("0:").contains("orders.diverged-1");
         put(west, "orders", "e");
         assertThat(toEast("promote", "orders")).startsWith("0:");
 
         assertThatThrownBy(() -> put(west, "orders", "x")).hasMessageContaining("is a mirror");
-        assertThat(consumeUpTo(east, "e")).containsExactly("e");
+        assertThat(consumeUpTo(east, "orders", "e")).containsExactly("e");
         assertThat(east.streams().texts("orders", ReaderOptions.polling())).containsExactly("a", "b", "c", "d", "e");
         assertThat(east.streams().texts("orders.diverged-1", ReaderOptions.polling()))
                 .containsExactly("never copied", "stale");
@@ -605,26 +663,22 @@ class MirrorIT {
         assertThat(toWest("promote", "schemas")).startsWith("0:");
     }
 
-    private static List<String> consumeUpTo(TestCluster cluster, String last) throws Exception {
+    private static List<String> consumeUpTo(TestCluster cluster, String stream, String last) throws Exception {
+        String group = "workers-of-" + stream;
         List<String> seen = new CopyOnWriteArrayList<>();
-        try (ConsumerGroup unused = cluster.client().consumerGroup("workers").stream(
-                        "orders", StartPosition.trimHorizon())
+        try (ConsumerGroup unused = cluster.client().consumerGroup(group).stream(stream, StartPosition.trimHorizon())
                 .failoverTime(Duration.ofMinutes(2))
                 .start(record -> seen.add(new String(record.data(), UTF_8)))) {
             Await.until(
                     "the group has stored its checkpoint",
                     LIMIT,
                     () -> seen.contains(last)
-                            && cluster.client().groups().groupLag("workers").records() == 0,
+                            && cluster.client().groups().groupLag(group).records() == 0,
                     seen::toString);
         }
         Await.until(
                 "the worker has left",
-                () -> cluster.client()
-                        .groups()
-                        .describeGroup("workers")
-                        .workers()
-                        .isEmpty());
+                () -> cluster.client().groups().describeGroup(group).workers().isEmpty());
         return seen;
     }
 

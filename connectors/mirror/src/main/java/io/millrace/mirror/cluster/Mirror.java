@@ -197,8 +197,14 @@ public final class Mirror {
     /** Reads the positions of the consumers of some copies' sources. */
     HeldPositions readPositions(List<StreamState> copies) {
         return new HeldPositions(
-                new Positions(source, destination, settings.kclStreams(), copies),
+                new Positions(source, destination, settings.kclStreams(), copies, false),
                 context.time().monotonicNanos());
+    }
+
+    /** Copies the positions of sources that are read-only and complete, and returns what has failed, by stream. */
+    Map<String, String> copyLastPositions(List<StreamState> copies) {
+        return new Positions(source, destination, settings.kclStreams(), copies, true)
+                .store(copies, groupConfigs, context.notices());
     }
 
     /** Stores positions that wait for no stream, and returns what has failed, by stream. */

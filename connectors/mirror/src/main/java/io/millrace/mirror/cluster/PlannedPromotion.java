@@ -60,7 +60,7 @@ public final class PlannedPromotion {
                 streams,
                 "is complete, and its open transactions have ended",
                 step -> !step.source().layout().getSuccessor().isEmpty() && step.isEqual()));
-        require(() -> mirror.store(mirror.readPositions(complete), complete, mirror.context.notices()));
+        require(() -> mirror.copyLastPositions(complete));
         require(() -> mirror.copySchemas(complete, false));
         complete.forEach(copy -> mirror.destination.promote(copy.layout(), copy.ends(), 0));
         streams.forEach(stream -> waits.untilReady(mirror.destination, stream));

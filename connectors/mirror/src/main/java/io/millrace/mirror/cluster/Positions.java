@@ -20,6 +20,7 @@ import io.millrace.proto.api.v1.GroupSummary;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.KafkaOffset;
+import io.millrace.proto.api.v1.LayoutShard;
 import io.millrace.proto.api.v1.LeaseDescription;
 import io.millrace.proto.api.v1.LeasePosition;
 import io.millrace.proto.api.v1.ListGroupsRequest;
@@ -53,6 +54,7 @@ final class Positions {
 
     private final ClusterCalls source;
     private final ClusterCalls destination;
+    private final boolean last;
     private final Map<String, StreamLayout> layouts = new TreeMap<>();
     private final List<GroupSummary> originals;
     private final List<Group> groups = new ArrayList<>();
@@ -61,8 +63,13 @@ final class Positions {
     /** @param store stores the group's positions in the copies of its streams */
     private record Group(String name, List<String> streams, Consumer<List<StreamState>> store) {}
 
-    /** Reads the positions in the sources of some copies. A transient failure is thrown. */
-    Positions(Site source, Site destination, Map<String, String> kclStreams, List<StreamState> copies) {
+    /**
+     * Reads the positions in the sources of some copies. A transient failure is thrown.
+     *
+     * @param last whether these are the final positions of a planned promotion
+     */
+    Positions(Site source, Site destination, Map<String, String> kclStreams, List<StreamState> copies, boolean last) {
+        this.last = last;
         this.source = source.calls();
         this.destination = destination.calls();
         copies.forEach(copy -> layouts.put(copy.name(), copy.layout()));
@@ -98,7 +105,14 @@ final class Positions {
             Optional<CreateTableRequest> table = table(group);
             if (table.isPresent()) {
                 List<Attributes> items = LeaseTableCopy.items(source, table.get());
-                return copies -> new LeaseTableCopy(destination, table.get(), copies).copy(items);
+                return copies -> {
+                    List<StreamState> valid = copies.stream()
+                            .filter(copy -> !areObsolete(copy.name()))
+                            .toList();
+                    if (!valid.isEmpty()) {
+                        new LeaseTableCopy(destination, table.get(), valid).copy(items);
+                    }
+                };
             }
             DescribeGroupResponse described = source.call(
                     GroupServiceGrpc.getDescribeGroupMethod(),
@@ -235,12 +249,12 @@ final class Positions {
                         .build());
             }
         }
-        Set<String> replaced = changes.stream()
+        Set<String> obsolete = changes.stream()
                 .map(KafkaOffset::getTopicName)
                 .distinct()
-                .filter(this::isReplacedAtTheSource)
+                .filter(this::areObsolete)
                 .collect(Collectors.toSet());
-        changes.removeIf(offset -> replaced.contains(offset.getTopicName()));
+        changes.removeIf(offset -> obsolete.contains(offset.getTopicName()));
         destination.commit(CommitOffsetsRequest.newBuilder()
                 .setGroupName(fetch.getGroupName())
                 .setGeneration(-1)
@@ -253,11 +267,16 @@ final class Positions {
         return Objects.requireNonNull(layouts.get(stream));
     }
 
-    /** Positions are read by name, so this is asked after they were read. The next step of the copy reports the problem. */
-    private boolean isReplacedAtTheSource(String stream) {
+    /**
+     * Returns whether the source has been replaced or handed over since the positions were read. They are read by the stream's name, and
+     * nothing may overwrite the final ones of a promotion, so this is asked just before they are stored.
+     */
+    private boolean areObsolete(String stream) {
         return new Site(source)
                 .find(stream)
                 .filter(original -> Histories.areRelated(original, copy(stream)))
+                .filter(original ->
+                        last || (original.getSuccessor().isEmpty() && !Histories.isNewer(original, copy(stream))))
                 .isEmpty();
     }
 
@@ -271,7 +290,7 @@ final class Positions {
                     .filter(lease -> lease.getStreamName().equals(copy.name()))
                     .collect(Collectors.toMap(
                             lease -> ShardId.parse(lease.getShardId()).number(), lease -> lease));
-            if (leases.isEmpty() || isReplacedAtTheSource(copy.name())) {
+            if (leases.isEmpty() || areObsolete(copy.name())) {
                 continue;
             }
             ImportCheckpointsRequest.Builder request =
@@ -279,8 +298,15 @@ final class Positions {
             group.getStreamsList().stream()
                     .filter(stream -> stream.getStreamName().equals(copy.name()))
                     .forEach(request::setStream);
+            Set<Integer> older = copy(copy.name()).getShardsList().stream()
+                    .map(LayoutShard::getNumber)
+                    .collect(Collectors.toSet());
             for (int shard : copy.shards().keySet()) {
-                // A shard that has expired at the source has nothing left for the group.
+                // A shard without a lease has expired at the source, unless it was opened after the positions were
+                // read.
+                if (!leases.containsKey(shard) && !older.contains(shard)) {
+                    continue;
+                }
                 LeaseDescription lease = leases.getOrDefault(
                         shard, LeaseDescription.newBuilder().setCheckpoint(END).build());
                 reached(copy, shard, lease.getCheckpoint())

@@ -42,7 +42,7 @@ class PositionsTest {
 
     @Test
     void positionsAreCopiedForTheCopyThatWasRead() {
-        copyFrom("east/1", COPY);
+        copyFrom(COPY, COPY);
 
         assertThat(written).hasExactlyElementsOfTypes(CommitOffsetsRequest.class, ImportCheckpointsRequest.class);
         assertThat(((CommitOffsetsRequest) written.get(0)).getOffsets(0).getStreamUid())
@@ -51,20 +51,36 @@ class PositionsTest {
 
     @Test
     void thoseOfASourceThatWasCreatedAgainAreNot() {
-        copyFrom("east/2", COPY);
+        copyFrom(
+                COPY.toBuilder()
+                        .setLineage(Lineage.newBuilder().setOrigin("east/2"))
+                        .build(),
+                COPY);
 
         assertThat(written).isEmpty();
     }
 
     @Test
     void theyAreNotStoredInACopyThatWasReplacedWhileTheyWaited() {
-        copyFrom("east/1", COPY.toBuilder().setStreamUid(8).build());
+        copyFrom(COPY, COPY.toBuilder().setStreamUid(8).build());
 
         assertThat(written).isEmpty();
     }
 
-    private void copyFrom(String origin, StreamLayout later) {
-        ClusterCalls source = cluster(request -> ofSource(request, origin));
+    @Test
+    void theyDoNotOverwriteThoseOfAPromotionThatBeganWhileTheyWaited() {
+        copyFrom(COPY.toBuilder().setSuccessor("west").build(), COPY);
+        copyFrom(
+                COPY.toBuilder()
+                        .setLineage(COPY.getLineage().toBuilder().setPromotions(2))
+                        .build(),
+                COPY);
+
+        assertThat(written).isEmpty();
+    }
+
+    private void copyFrom(StreamLayout original, StreamLayout later) {
+        ClusterCalls source = cluster(request -> ofSource(request, original));
         ClusterCalls destination = cluster(request -> {
             if (request instanceof CommitOffsetsRequest || request instanceof ImportCheckpointsRequest) {
                 written.add(request);
@@ -72,14 +88,18 @@ class PositionsTest {
             return null;
         });
         Positions positions = new Positions(
-                new Site(source), new Site(destination), Map.of(), List.of(new StreamState(COPY, Map.of(), Map.of())));
+                new Site(source),
+                new Site(destination),
+                Map.of(),
+                List.of(new StreamState(COPY, Map.of(), Map.of())),
+                false);
         List<StreamState> copies = List.of(new StreamState(later, Map.of(), Map.of()));
 
         assertThat(positions.store(copies, new GroupConfigMirror(source, destination), notice -> {}))
                 .isEmpty();
     }
 
-    private static @Nullable Message ofSource(Object request, String origin) {
+    private static @Nullable Message ofSource(Object request, StreamLayout original) {
         if (request instanceof ListGroupsRequest) {
             GroupSummary group = GroupSummary.newBuilder()
                     .setGroupName("g")
@@ -98,15 +118,13 @@ class PositionsTest {
                     .addLeases(LeaseDescription.newBuilder().setStreamName("s").setShardId("shardId-000000000000"))
                     .build();
         } else if (request instanceof DescribeLayoutRequest) {
-            return COPY.toBuilder()
-                    .setLineage(Lineage.newBuilder().setOrigin(origin))
-                    .build();
+            return original;
         }
         return null;
     }
 
     /** Where the function has no response, the response is empty. MirrorIT has real clusters. */
-    private static ClusterCalls cluster(Function<Object, @Nullable Message> responses) {
+    static ClusterCalls cluster(Function<Object, @Nullable Message> responses) {
         return new ClusterCalls(new ClusterCalls.Transport() {
             @Override
             public <Q, A> A idempotent(MethodDescriptor<Q, A> method, Q request) {
