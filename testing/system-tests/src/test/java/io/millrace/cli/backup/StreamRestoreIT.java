@@ -407,6 +407,23 @@ class StreamRestoreIT {
     }
 
     @Test
+    void anInterruptedRestoreKeepsTheGapThatItHasBegun() throws Exception {
+        String place = backUpOneRecord("growing");
+        cluster.streams().put("growing", "key", "a", "b");
+        // The changes are the creation, the records and the gap.
+        assertThatThrownBy(() -> restoreObserved("growing", "grown", place, request -> {}, atChange(3, () -> {
+                    throw new Crash();
+                })))
+                .isInstanceOf(Crash.class);
+        cluster.streams().put("growing", "key", "c");
+
+        assertThat(restore("growing", place, "--as", "grown", "--gap", "9"))
+                .startsWith("1: ")
+                .contains("a gap of 2 offsets");
+        assertThat(restore("growing", place, "--as", "grown")).startsWith("0: ").contains("skip 2 offsets");
+    }
+
+    @Test
     void overlappingDeletionIsNeverASuccess() throws Exception {
         String place = backUpOneRecord("dropped");
         String name = "dropped-back";

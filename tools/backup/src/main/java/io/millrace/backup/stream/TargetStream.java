@@ -16,9 +16,11 @@ import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
 import io.millrace.proto.api.v1.ImportState;
+import io.millrace.proto.api.v1.ListDeletedStreamsRequest;
 import io.millrace.proto.api.v1.ListStreamsRequest;
 import io.millrace.proto.api.v1.ListStreamsResponse;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
+import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.api.v1.StreamLayout;
 import io.millrace.proto.api.v1.StreamSummary;
@@ -103,7 +105,8 @@ public final class TargetStream {
 
     /**
      * Returns the streams that have continued the offsets of a backup: the original under its present name, and its earlier restores.
-     * The list is empty if the cluster no longer has the original, or if the caller may not look at them all.
+     * The list is empty if the cluster no longer has the original, if a deleted stream may be one of them, or if the caller may not look
+     * at them all.
      */
     List<State> successors(long originalUid, State restored) {
         try {
@@ -122,7 +125,9 @@ public final class TargetStream {
                                     layout, imports.describe(layout.getStreamName(), layout.getStreamUid()))));
                 }
             }
-            return found.stream().anyMatch(state -> state.layout().getStreamUid() == originalUid) ? found : List.of();
+            boolean hasOriginal =
+                    found.stream().anyMatch(state -> state.layout().getStreamUid() == originalUid);
+            return hasOriginal && !hasDeletedNamesake(originalUid) ? found : List.of();
         } catch (MillraceException e) {
             if (e.code() != ErrorCode.ACCESS_DENIED) {
                 throw e;
@@ -130,6 +135,16 @@ public final class TargetStream {
             notices.accept("The gap gets its safe size, because the original cannot be measured: " + e.getMessage());
             return List.of();
         }
+    }
+
+    /** The readers of this name may have positions from an earlier restore, which cannot be measured once it is deleted. */
+    private boolean hasDeletedNamesake(long originalUid) {
+        return patiently(() -> Optional.of(calls.call(
+                        OperationsServiceGrpc.getListDeletedStreamsMethod(),
+                        ListDeletedStreamsRequest.getDefaultInstance())))
+                .getStreamsList()
+                .stream()
+                .anyMatch(deleted -> deleted.getStreamName().equals(name) && deleted.getStreamUid() > originalUid);
     }
 
     private List<StreamSummary> streams() {
