@@ -205,6 +205,8 @@ restore:
   nodeMap: {}
   # Restores although objects of the backup are missing from the tier. Their records are lost unless the objects are put back.
   acceptMissingRecords: false
+  # The offsets that each open shard skips; 0 means over a billion. Choose more than any shard can have received since the backup.
+  gap: 0
 
 # Sends the logs of all containers to a stream. It runs in the namespace NAMESPACE-agent, which the chart creates.
 agent:

@@ -110,6 +110,9 @@ spec:
             {{- if .Values.restore.acceptMissingRecords }}
             - --accept-missing-records
             {{- end }}
+            {{- with .Values.restore.gap }}
+            - --gap={{ int64 . }}
+            {{- end }}
             {{- range $old, $new := .Values.restore.nodeMap }}
             - {{ printf "--node-map=%s=%s" $old $new | quote }}
             {{- end }}

@@ -68,7 +68,7 @@
 {{- $section := splitList "." $key | first }}
 {{- $options := get $v $section }}
 {{- if not $place }}
-{{- if or $options.existingClaim $options.envSecret $options.nodeMap $options.acceptMissingRecords $options.keep $options.incremental $options.withTier ($options.serviceAccount).enabled }}
+{{- if or $options.existingClaim $options.envSecret $options.nodeMap $options.acceptMissingRecords $options.gap $options.keep $options.incremental $options.withTier ($options.serviceAccount).enabled }}
 {{- fail (printf "the values in '%s' have no effect without %s" $section $key) }}
 {{- end }}
 {{- else if eq (contains "://" $place) (not (empty $options.existingClaim)) }}

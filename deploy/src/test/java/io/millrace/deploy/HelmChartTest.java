@@ -296,7 +296,7 @@ class HelmChartTest {
                 settings: {limits.leases-per-cluster: 2000000, gateway.allowed-origins: ["https://a.test", "https://b.test"]}
                 envSecrets: [more]
                 backup: {schedule: "0 2 * * *", to: "s3://new/orders", envSecret: s3}
-                restore: {from: "s3://old/orders", envSecret: s3, nodeMap: {n1: millrace-0}}
+                restore: {from: "s3://old/orders", envSecret: s3, nodeMap: {n1: millrace-0}, gap: 50000000}
                 monitoring: {labels: {release: prometheus}}
                 """);
         List<Manifest> chart = Helm.render(
@@ -314,6 +314,8 @@ class HelmChartTest {
 
         PodTemplate pod = new PodTemplate(Manifest.find(chart, "StatefulSet", "millrace-node"), "millrace-node-0");
         assertThat(pod.container().get("image")).isEqualTo("millrace:20261225");
+        assertThat(Manifest.find(chart, "StatefulSet", "millrace").content().toString())
+                .contains("--gap=50000000,");
         Map<String, String> environment = pod.environment(pod.container(), reference -> "sixteen-characters");
         assertThat(environment).containsEntry("MILLRACE_LIMITS_LEASES_PER_CLUSTER", "2000000");
         ServerConfig config = ConfigLoader.load(environment);
@@ -351,6 +353,7 @@ class HelmChartTest {
                 "backup.schedule=@daily,backup.to=a,backup.existingClaim=c,backup.incremental=true | only for a bucket",
                 "backup.schedule=@daily,backup.to=s3://b,backup.withTier=true | without tier.place",
                 "restore.envSecret=s3                              | without restore.from",
+                "restore.gap=1000                                  | without restore.from",
                 "restore.from=../tmp,restore.existingClaim=c       | without '..'",
                 "restore.from=s3://b/,backup.to=s3://b,backup.schedule=@daily | new location",
                 "loadBalancer.enabled=true,authentication=false    | requires authentication=true",
