@@ -15,12 +15,14 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataRecords;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitioning;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.metadata.TopicInfo;
 import io.millrace.common.metadata.TopicRecords;
+import io.millrace.common.record.BatchBlocks;
 import io.millrace.node.DataPlaneSettings;
 import io.millrace.node.fake.FakeLog;
 import io.millrace.node.fake.ManualEnvironment;
@@ -32,6 +34,9 @@ import io.millrace.node.write.BatcherSettings;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.AppendBatchesResponse;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
+import io.millrace.proto.api.v1.ImportBlocksRequest;
+import io.millrace.proto.api.v1.ImportServiceGrpc;
+import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.api.v1.ListPartitionOffsetsRequest;
 import io.millrace.proto.api.v1.PartitionAppend;
 import io.millrace.proto.api.v1.PartitionBatch;
@@ -43,6 +48,7 @@ import io.millrace.proto.api.v1.PartitionServiceGrpc;
 import io.millrace.proto.api.v1.PartitionTrim;
 import io.millrace.proto.api.v1.TrimPartitionsRequest;
 import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.proto.storage.v1.MirrorStreamState;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -96,6 +102,7 @@ final class PartitionRig implements AutoCloseable {
         server = InProcessServerBuilder.forName(name)
                 .addService(node.plane.partitionService())
                 .addService(node.plane.erasureService())
+                .addService(node.plane.importService())
                 .build()
                 .start();
         channel = InProcessChannelBuilder.forName(name).build();
@@ -186,6 +193,34 @@ final class PartitionRig implements AutoCloseable {
                 TopicRecords.partition(
                         Samples.STREAM_UID, new PartitionInfo(0, ReplicaRig.GROUP, links, OptionalLong.empty())),
                 TopicRecords.partition(Samples.STREAM_UID, PartitionInfo.startingWith(1, SECOND)));
+    }
+
+    /** Makes the first shard a copy, imports a batch of one record, and promotes the stream. */
+    void promoteWith(ByteBuffer batch) {
+        fence(1, true);
+        ImportBlocksRequest.Builder request = ImportBlocksRequest.newBuilder()
+                .setStreamName(Samples.STREAM)
+                .setStreamUid(Samples.STREAM_UID)
+                .setProducersFrom(0)
+                .setToOffset(1);
+        request.addBlocksBuilder()
+                .setArrivalMillis(1)
+                .setBlock(ByteString.copyFrom(BatchBlocks.finish(BatchBlocks.allocate(batch), batch.remaining())));
+        var unused = ImportServiceGrpc.newBlockingStub(channel).importBlocks(request.build());
+        fence(2, false);
+        node.cluster.learn(MirrorStreams.record(MirrorStreamState.newBuilder()
+                .setStreamUid(Samples.STREAM_UID)
+                .setLineage(Lineage.newBuilder().setPromotions(1).putPromotedAt(0, 1))));
+    }
+
+    private void fence(long epoch, boolean mirror) {
+        GroupCommand.Builder command = GroupCommand.newBuilder();
+        command.getReshardBuilder()
+                .addFenceShardUids(FIRST.uid())
+                .getFenceBuilder()
+                .setEpoch(epoch)
+                .setMirror(mirror);
+        apply(command.build());
     }
 
     /** Returns a batch without keys that has a record of this size for each timestamp. */

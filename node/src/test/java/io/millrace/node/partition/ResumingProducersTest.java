@@ -8,6 +8,7 @@ import static io.millrace.proto.api.v1.PartitionError.PARTITION_ERROR_OUT_OF_ORD
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.batch.RecordBatch;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
@@ -110,6 +111,32 @@ class ResumingProducersTest {
         assertThat(send(50)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
         assertThat(send(50)).isEqualTo(PARTITION_ERROR_NONE);
         assertThat(send(60)).isEqualTo(PARTITION_ERROR_OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.MIRRORED_PRODUCERS - 1, FeatureLevels.MIRRORED_PRODUCERS})
+    void aCopyStoresWhoWroteItsBatchesOnceTheUpgradeIsFinalized(int level) {
+        rig.node.cluster.learn(MetadataRecords.cluster(CLUSTER.withFeatureLevel(level)));
+        rig.promoteWith(idempotent(RecordBatch.FIRST_RANDOM_PRODUCER_ID, 0, 0, 1));
+        rig.restart();
+
+        assertThat(rig.append(idempotent(RecordBatch.FIRST_RANDOM_PRODUCER_ID, 0, 0, 1))
+                        .getBaseOffset())
+                .isEqualTo(level == FeatureLevels.MIRRORED_PRODUCERS ? 0 : 1);
+    }
+
+    @Test
+    void aRequestOfACopiedProducerIsRetriedAsAWhole() {
+        long id = RecordBatch.FIRST_RANDOM_PRODUCER_ID;
+        rig.node.cluster.learn(MetadataRecords.cluster(CLUSTER.withFeatureLevel(FeatureLevels.MIRRORED_PRODUCERS)));
+        rig.promoteWith(idempotent(id, 0, 0, 1));
+
+        for (PartitionError expected : List.of(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER, PARTITION_ERROR_NONE)) {
+            rig.send(to(0, idempotent(id, 0, 5, 1)), to(1, idempotent(id, 0, 0, 1)));
+            assertThat(rig.response().getResultsList())
+                    .extracting(result -> result.getError())
+                    .containsExactly(expected, expected);
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.millrace.client.ReaderOptions;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestSettings;
 import io.millrace.testkit.cluster.TestCluster;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,13 @@ class TransactionRestoreIT {
             }
             assertThat(Commands.run("cluster", "restore", "--config", config, "--from", backups, "--gap", "500"))
                     .startsWith("0:");
+            Path other = directory.resolve("other");
+            String otherConfig = cluster.serverSettings(directory.resolve("other.yaml"), 1, other);
+            assertThat(Commands.run("cluster", "restore", "--config", otherConfig, "--from", backups, "--gap", "501"))
+                    .startsWith("0:");
+            assertThat(Files.readString(other.resolve("dev-1/millrace.properties")))
+                    .as("servers with different gaps must not form one cluster")
+                    .isNotEqualTo(Files.readString(restored.resolve("dev-1/millrace.properties")));
         }
 
         try (TestCluster cluster = TestCluster.builder(restored)
@@ -99,6 +107,9 @@ class TransactionRestoreIT {
             assertThat(offset).isGreaterThanOrEqualTo(committedBefore);
             assertThat(cluster.client().topics().offsets(INPUT.topic(), List.of(0)))
                     .containsEntry(0, new PartitionOffsets(0, 500));
+            assertThat(Commands.millrace(cluster, "topic", "restore", STATE, "--from", backups, "--as", "again"))
+                    .as("this cluster does not know how far the lost one has come")
+                    .containsPattern("skip 1[0-9,]{9,} offsets");
             assertThat(cluster.streams().texts(STATE, ReaderOptions.polling())).endsWith(Long.toString(offset));
 
             copy(copier, group(cluster), offset);
