@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.destination.CatalogSettings;
+import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.format.RecordOrigin;
 import io.millrace.delivery.format.TestRecords;
@@ -33,6 +34,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -744,25 +746,33 @@ class IcebergDeliveryTest {
         server().sink().deleteOrphans();
         assertThat(lake.table().snapshots()).hasSize(2);
         assertThat(lake.errors()).hasSize(2);
+        assertThat(lake.objects.keySet()).noneMatch(key -> key.contains(".staged-"));
+    }
 
-        lake.table().updateSchema().renameColumn("id", "number").commit();
-        lake.table().updateSchema().addColumn("id", Types.StringType.get()).commit();
-        // This server loads a version, and only then are its failed records delivered and removed.
-        AtomicInteger loads = new AtomicInteger(Integer.MIN_VALUE);
-        TestLake.Server retrying = server();
+    @Test
+    void failedRecordsOutlastTheCleanupOfAManagedCatalog() {
+        lake.isManaged = true;
+        useServersCatalog(Optional.empty());
+        AtomicBoolean isCutOff = new AtomicBoolean();
         network = calls -> (endpoint, request) -> {
-            EndpointAnswer answer = calls.call(endpoint, request);
-            if (loads.incrementAndGet() == 1) {
-                assertThat(retrying.retryErrors()).isZero();
+            if (isCutOff.get() && lake.table().currentSnapshot() != null) {
+                throw new TableException("injected");
             }
-            return answer;
+            return calls.call(endpoint, request);
         };
-        TableSink slow = server().sink();
-        var unused = slow.open();
-        loads.set(0);
-        slow.append(List.of());
-        assertThat(lake.values("id")).contains("two", "four");
-        assertThat(lake.errors()).isEmpty();
+        start();
+        isCutOff.set(true);
+        deliver("{'id': 1}", "{'id': 'two'}");
+        assertThat(lake.values("id")).hasSize(1);
+        assertThat(lake.objects.keySet())
+                .filteredOn(key -> key.endsWith("errors"))
+                .hasSize(1);
+
+        lake.objects.keySet().removeIf(key -> key.startsWith("shop") && key.endsWith("errors"));
+        isCutOff.set(false);
+        server().sink().append(List.of());
+
+        assertThat(lake.errors()).hasSize(1);
     }
 
     /** The catalog is not Amazon's, so no credentials are requested from an instance metadata service. */

@@ -88,7 +88,7 @@ final class IcebergSink implements TableSink {
         this.context = context;
         files = new TableFiles(context.places(), definition.deliveryId(), isManaged);
         setup = new TableSetup(definition, catalog, files);
-        errors = new PendingErrors(files, route, context.places());
+        errors = new PendingErrors(files, route, context.places(), definition.deliveryId());
         orphans = new OrphanFiles(files);
         random = context.environment().random("iceberg");
     }
@@ -136,10 +136,7 @@ final class IcebergSink implements TableSink {
     /** Loads the table, and completes the last commit to it. */
     private TableMetadata load() {
         TableMetadata table = setup.load();
-        progress(table)
-                .pendingErrors()
-                .ifPresent(name ->
-                        errors.publish(table, name, () -> progress(setup.load()).pendingErrors()));
+        progress(table).pendingErrors().ifPresent(name -> errors.publish(table, name));
         return table;
     }
 
@@ -234,11 +231,9 @@ final class IcebergSink implements TableSink {
         List<Entry> rejected = rows.rejected();
         Optional<String> key = replaced.or(
                 () -> rejected.stream().findFirst().map(first -> errors.newKey(definition.stream(), first, name)));
-        Optional<String> staged = key.map(unused -> name
-                + (definition.delivery().getSpec().getTypedTables()
-                        ? PendingErrors.SUFFIX
-                        : PendingErrors.LEGACY_SUFFIX));
-        key.ifPresent(it -> errors.stage(base, staged.orElseThrow(), it, rejected));
+        String suffix =
+                definition.delivery().getSpec().getTypedTables() ? PendingErrors.SUFFIX : PendingErrors.LEGACY_SUFFIX;
+        Optional<String> staged = key.map(it -> errors.stage(base, name + suffix, it, rejected));
         long newlyRejected = replaced.isPresent() ? 0 : rejected.size();
         return new Upload(base, millis, written, ends, staged, rows.acceptedRecords(), newlyRejected, new HashSet<>());
     }

@@ -87,7 +87,10 @@ final class TableFiles implements FileIO {
 
     /** Returns empty if the file does not exist. */
     Optional<byte[]> read(String location) {
-        Stores.Located file = locate(location);
+        return read(locate(location));
+    }
+
+    static Optional<byte[]> read(Stores.Located file) {
         Optional<InputStream> opened = file.store().read(file.key());
         if (opened.isEmpty()) {
             return Optional.empty();
@@ -95,12 +98,12 @@ final class TableFiles implements FileIO {
         try (InputStream in = opened.get()) {
             byte[] bytes = in.readNBytes(MAX_READ_BYTES);
             if (in.read() >= 0) {
-                throw new TableException("the file " + location + " has more than " + (MAX_READ_BYTES >> 20)
+                throw new TableException("the file " + file.key() + " has more than " + (MAX_READ_BYTES >> 20)
                         + " MiB; expire snapshots or rewrite the manifests of the table");
             }
             return Optional.of(bytes);
         } catch (IOException e) {
-            throw new ObjectStoreException("cannot read " + location + ": " + e.getMessage(), e);
+            throw new ObjectStoreException("cannot read " + file.key() + ": " + e.getMessage(), e);
         }
     }
 
