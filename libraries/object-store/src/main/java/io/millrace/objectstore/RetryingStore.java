@@ -22,6 +22,9 @@ public final class RetryingStore implements ObjectStore {
     private final Waiter waiter;
     private volatile boolean hasResponded;
 
+    /** Set until the next success, so that a command that has failed does not wait again while it cleans up. */
+    private volatile boolean hasGivenUp;
+
     /** Lets time pass between two attempts. */
     public interface Waiter {
         /** Returns the time of a monotonic clock. */
@@ -44,10 +47,11 @@ public final class RetryingStore implements ObjectStore {
         /** Returns when the call may be repeated, or throws. */
         void await(ObjectStoreException e) {
             hasResponded |= e.problem() != Problem.NO_RESPONSE;
-            if (!hasResponded || (e.problem() != Problem.BUSY && e.problem() != Problem.NO_RESPONSE)) {
+            if (!hasResponded || hasGivenUp || (e.problem() != Problem.BUSY && e.problem() != Problem.NO_RESPONSE)) {
                 throw e;
             }
             if (waiter.nanos() - beganNanos >= LIMIT.toNanos()) {
+                hasGivenUp = true;
                 throw new ObjectStoreException(
                         e.problem(),
                         "the store has failed for " + LIMIT.toMinutes() + " minutes: " + e.getMessage(),
@@ -64,6 +68,7 @@ public final class RetryingStore implements ObjectStore {
             try {
                 T result = call.get();
                 hasResponded = true;
+                hasGivenUp = false;
                 return result;
             } catch (ObjectStoreException e) {
                 outage = outage == null ? new Outage() : outage;

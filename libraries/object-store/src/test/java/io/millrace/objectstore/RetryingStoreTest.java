@@ -72,6 +72,20 @@ class RetryingStoreTest implements RetryingStore.Waiter {
     }
 
     @Test
+    void anOutageIsWaitedForOnlyOnce() {
+        outage = Duration.ofHours(1);
+        for (int call = 0; call < 3; call++) {
+            assertThatThrownBy(() -> store.exists("a")).hasMessageEndingWith("failed");
+        }
+        assertThat(waited).isLessThan(Duration.ofMinutes(11));
+
+        for (int minutes = 0; minutes < 2; minutes++) {
+            outage = waited.plusMinutes(minutes);
+            assertThat(store.exists("a")).isTrue();
+        }
+    }
+
+    @Test
     void aDenialAndAnAddressThatNeverRespondedFailAtOnce() {
         outage = Duration.ofMinutes(1);
         for (Problem lasting : List.of(Problem.NO_RESPONSE, Problem.DENIED, Problem.LOCKED, Problem.OTHER)) {

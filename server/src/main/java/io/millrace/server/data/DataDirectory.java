@@ -97,7 +97,7 @@ public final class DataDirectory implements AutoCloseable {
         if (label.clusterId().equals(clusterId)) {
             return;
         }
-        if (!label.clusterId().isEmpty() && !label.clusterId().startsWith(RestoreInfo.PROVISIONAL_PREFIX)) {
+        if (hasJoined()) {
             throw new DataDirectoryException("data.dir " + path + " belongs to cluster " + label.clusterId()
                     + ", but the controllers belong to cluster " + clusterId
                     + ". It may hold the last copy of its cluster's records, so keep it. Correct cluster.controllers, or"
@@ -112,11 +112,25 @@ public final class DataDirectory implements AutoCloseable {
         label = next;
     }
 
-    /** From now on the directory is refused, until {@link #restoreEnds}. */
+    /**
+     * From now on the directory is refused, until {@link #restoreEnds}.
+     *
+     * @throws DataDirectoryException if a server has used it, as when its files were moved back after a restore had failed
+     */
     public void restoreBegins() throws IOException {
+        if (hasJoined()) {
+            throw new DataDirectoryException("data.dir " + path + " has the files of a server of cluster "
+                    + label.clusterId() + ". It may hold the last copy of its cluster's records, so keep it, and"
+                    + " restore into an empty directory");
+        }
         if (!isPartlyRestored(path)) {
             Files.createFile(path.resolve(UNFINISHED));
         }
+        DurableFiles.sync(path);
+    }
+
+    private boolean hasJoined() {
+        return !label.clusterId().isEmpty() && !label.clusterId().startsWith(RestoreInfo.PROVISIONAL_PREFIX);
     }
 
     /** The directory may be used again. */
@@ -127,9 +141,9 @@ public final class DataDirectory implements AutoCloseable {
 
     private static void checkComplete(Path path) {
         if (isPartlyRestored(path)) {
-            throw new DataDirectoryException(
-                    "data.dir " + path
-                            + " holds part of a backup whose restore did not finish. Run 'millrace cluster restore' again to resume it");
+            throw new DataDirectoryException("data.dir " + path
+                    + " holds part of a backup whose restore did not finish. Run 'millrace cluster restore' again to resume it."
+                    + " To give the restore up, empty the directory, but only if you still have the backup");
         }
     }
 

@@ -53,6 +53,17 @@ class DataDirectoryTest {
     }
 
     @Test
+    void aRestoreDoesNotResumeOverTheFilesOfAServer() throws IOException {
+        try (DataDirectory directory = DataDirectory.open(temporary, NODE)) {
+            directory.restoreBegins();
+            directory.joined("c1", NODE);
+        }
+        try (DataDirectory directory = DataDirectory.openForRestore(temporary, NODE)) {
+            assertThatThrownBy(directory::restoreBegins).hasMessageContaining("a server of cluster c1");
+        }
+    }
+
+    @Test
     void isAsGoodAsAnyAfterARestore() throws IOException {
         try (DataDirectory directory = DataDirectory.open(temporary, NODE)) {
             directory.restoreBegins();

@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
  * run, and must then fail. A backup writes the hash of its manifest, checks that its folder has exactly its own files, and writes the
  * manifest. The pruner first adds a file to the folder, and then looks for the hash. If there is none, that check is yet to come, and fails.
  *
- * <p>What a retention policy keeps is left for a later run. In a bucket with versioning, it finally destroys the old versions of what is
+ * <p>What a retention policy keeps is left for a later run. In a bucket with versioning, it finally hands {@link OldVersions} what is
  * older than all backups to keep. It leaves newer versions alone, because somebody may have deleted those files by mistake or in malice.
  */
 public final class PruneJob {
@@ -93,6 +93,11 @@ public final class PruneJob {
                                     + " for a later run")
                     + (versions.freedBytes() > 0
                             ? "; freed " + Human.bytes(versions.freedBytes()) + " of noncurrent versions"
+                            : "")
+                    + (versions.waitingBytes() > 0
+                            ? "; " + Human.bytes(versions.waitingBytes())
+                                    + " of noncurrent versions stay recoverable for " + OldVersions.GRACE.toDays()
+                                    + " days after their pruning"
                             : "")
                     + (versions.lockedBytes() > 0
                             ? "; " + Human.bytes(versions.lockedBytes()) + " of noncurrent versions are still locked"

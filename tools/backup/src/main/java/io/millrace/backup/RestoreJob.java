@@ -28,7 +28,6 @@ import io.millrace.node.replica.offline.ShardCorrections;
 import io.millrace.node.replica.repair.ShardDigest;
 import io.millrace.node.replica.repair.ShardDigestResult;
 import io.millrace.node.replica.state.ShardView;
-import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.raft.log.RestoredGroups;
 import io.millrace.server.config.Role;
@@ -89,7 +88,7 @@ public final class RestoreJob {
     }
 
     /**
-     * Runs the restore. If it is killed, or fails for another reason than a corrupt backup, the next one keeps the files that it has copied.
+     * Runs the restore. If it fails or is killed, no server starts on the directory, and the next restore keeps the files that it needs.
      *
      * @param acceptsLoss whether to go on although the tier lacks objects of the backup
      * @param gap the number of offsets that each open shard skips, or 0 for the default
@@ -126,12 +125,6 @@ public final class RestoreJob {
                 MissingObjects.write(dir, missing);
                 DurableFiles.syncNames(dir);
                 directory.joined(provisionalId(gap), self);
-            } catch (CommandFailure e) {
-                if (!(e.getCause() instanceof ObjectStoreException)) {
-                    keepOnly(List.of());
-                    directory.restoreEnds();
-                }
-                throw e;
             }
             directory.restoreEnds();
         }

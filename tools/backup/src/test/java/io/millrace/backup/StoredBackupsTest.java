@@ -9,6 +9,7 @@ import io.millrace.backup.place.BackupDraft;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.KeptFiles;
 import io.millrace.backup.place.MemoryPlace;
+import io.millrace.backup.place.OldVersions;
 import io.millrace.backup.place.PlaceOptions;
 import io.millrace.backup.place.Scratch;
 import io.millrace.backup.place.StoredFile;
@@ -94,6 +95,12 @@ class StoredBackupsTest implements Narrator {
         return folder;
     }
 
+    /** A pruner tells the time by the last write. */
+    private void passGrace() {
+        store.advance(OldVersions.GRACE);
+        place.mark("time-" + store.now().getEpochSecond(), "");
+    }
+
     private PruneJob.Result prune(int keep) throws IOException {
         return new PruneJob(place, false, line -> {}).run(keep, true, Optional.empty());
     }
@@ -101,19 +108,25 @@ class StoredBackupsTest implements Narrator {
     @ParameterizedTest
     @CsvSource({"AMAZON, true", "GOOGLE, true", "GOOGLE, false", "AZURE, true", "AZURE, false"})
     void whatIsLockedIsLeftAndLaterFreed(Vendor vendor, boolean hasVersioning) throws IOException {
-        start(vendor, hasVersioning, 3);
+        start(vendor, hasVersioning, 10);
         String first = backUp(1, 7);
         backUp(2, 7);
 
         PruneJob.Result early = prune(1);
 
-        assertThat(early.summary(false)).contains(hasVersioning ? "still locked" : "a retention policy keeps " + first);
+        assertThat(early.summary(false))
+                .contains(hasVersioning ? "stay recoverable" : "a retention policy keeps " + first);
         assertThat(verifyAll(place)).hasSize(hasVersioning ? 1 : 2);
-        for (int night = 0; night < 6; night++) {
+        long lockedBytes = 0;
+        for (int step = 0; step < 6; step++) {
+            store.advance(DAY.multipliedBy(step == 0 ? 6 : 3));
             backUp(3, 7);
-            assertThat(prune(1).unfinished()).isEmpty();
+            PruneJob.Result later = prune(1);
+            assertThat(later.unfinished()).isEmpty();
+            lockedBytes += later.versions().lockedBytes();
             verifyAll(place);
         }
+        assertThat(lockedBytes > 0).isEqualTo(hasVersioning);
         assertThat(store.allVersions(BUCKET))
                 .filteredOn(key -> key.contains(first))
                 .allMatch(key -> key.endsWith("pack-7") && vendor != Vendor.AZURE);
@@ -147,19 +160,21 @@ class StoredBackupsTest implements Narrator {
             store.deny(line -> (line.startsWith("PUT") || line.startsWith("DELETE")) && allowed.getAndDecrement() <= 0);
             try {
                 prune(1);
+                passGrace();
+                prune(1);
             } catch (CommandFailure crash) {
                 assertThat(allowed).hasValueLessThan(0);
             }
             store.deny(line -> false);
 
             assertThat(verifyAll(place)).contains(kept);
-            for (int run = 0; run < (lockedDays > 0 ? 2 : 1); run++) {
-                store.advance(DAY.multipliedBy(lockedDays));
+            for (int run = 0; run < 3; run++) {
+                passGrace();
                 prune(1);
             }
             assertThat(verifyAll(place)).containsExactly(kept);
             assertThat(store.allVersions(BUCKET))
-                    .filteredOn(key -> key.startsWith(prefix) && !key.contains(kept))
+                    .filteredOn(key -> key.startsWith(prefix) && !key.contains(kept) && key.contains("Z/"))
                     .as("after a crash at step %d", step)
                     .containsExactly(prefix + BackupPlace.SHARED + first + "/group-1/pack-7");
         }
@@ -193,6 +208,33 @@ class StoredBackupsTest implements Narrator {
                 .hasMessageContaining("can only be read");
     }
 
+    @ParameterizedTest
+    @CsvSource({"AMAZON, true", "GOOGLE, true", "AZURE, true", "GOOGLE, false"})
+    void aMistakenPruningAndAMaliciousDeletionCanBeUndoneForAWeek(Vendor vendor, boolean isMistake) throws IOException {
+        start(vendor, true, 0);
+        List<String> all = List.of(backUp(1, 7), backUp(2, 7));
+        String past = store.address(BUCKET + "/prod") + (vendor == Vendor.AZURE ? "&" : "?") + "as-of="
+                + store.now().plusSeconds(60);
+        store.advance(DAY.multipliedBy(30));
+        if (!isMistake) {
+            place.files("").keySet().forEach(place::delete);
+        }
+        for (int night = 0; night < 7; night++) {
+            backUp(3);
+            assertThat(prune(1).versions().freedBytes()).isZero();
+        }
+        assertThat(verifyAll(open(past))).isEqualTo(all);
+
+        backUp(3);
+        assertThat(prune(1).versions().freedBytes()).isPositive();
+        assertThat(open(past).folders()).isEmpty();
+        for (int run = 0; run < 2; run++) {
+            passGrace();
+            prune(1);
+        }
+        assertThat(store.allVersions(BUCKET)).noneMatch(key -> key.contains("deleted-files"));
+    }
+
     @Test
     void theOldVersionsOfWhatAKeptBackupNeedsStay() throws IOException {
         start(Vendor.AMAZON, true, 0);
@@ -205,6 +247,8 @@ class StoredBackupsTest implements Narrator {
         String hidden = backUp(2);
         place.deleteFolder(hidden);
 
+        prune(1);
+        passGrace();
         assertThat(prune(1).versions().freedBytes()).isPositive();
 
         assertThat(verifyAll(open("s3://backups/prod?as-of=" + before))).containsExactly(kept.folder());
@@ -239,7 +283,12 @@ class StoredBackupsTest implements Narrator {
         backUp(2);
         store.deny(line -> line.contains("versionId="));
 
-        assertThat(prune(1).summary(false)).contains("deleted 1 backup", "s3:DeleteObjectVersion");
+        assertThat(prune(1).deleted()).hasSize(1);
+        passGrace();
+        assertThat(prune(1).summary(false)).contains("s3:DeleteObjectVersion");
+        store.deny(line -> line.contains("versions"));
+        backUp(3);
+        assertThat(prune(1).summary(false)).contains("deleted 1 backup", "s3:ListBucketVersions");
     }
 
     @ParameterizedTest
@@ -293,6 +342,51 @@ class StoredBackupsTest implements Narrator {
 
         new PruneJob(place, false, line -> {}).deleteInterrupted("20260102T000000Z");
         assertThat(directory.toFile().list()).isEqualTo(verifyAll(place).toArray());
+    }
+
+    @Test
+    void aDryRunChangesNothingInABucket() throws IOException {
+        start(Vendor.AMAZON, true, 0);
+        backUp(1);
+        place.mark(nextNight() + "/" + BackupPlace.STARTED, "");
+        place.mark(nextNight() + "/" + BackupPlace.PRUNED, "");
+        backUp(2);
+        store.deny(line -> line.startsWith("PUT") || line.startsWith("DELETE"));
+
+        assertThat(new PruneJob(place, true, line -> {})
+                        .run(1, true, Optional.empty())
+                        .summary(true))
+                .startsWith("would delete 1 backup, 1 unfinished backup and 1 shared file");
+    }
+
+    @Test
+    void aDraftThatMayStillRunIsDeletedOnlyOnRequest() throws IOException {
+        place = new PlaceOptions().open(directory.toString());
+        String complete = "20260102T000000Z";
+        List<String> drafts = List.of("20260101T000000Z.partial", "20260103T000000Z.partial");
+        TestBackups.backUp(place, complete, false, List.of(1));
+        drafts.forEach(draft -> place.mark(draft + "/" + BackupPlace.STARTED, ""));
+        place.mark(drafts.get(1) + "/" + BackupPlace.INTERRUPTED, "");
+        place.mark(complete + "/" + BackupPlace.INTERRUPTED, "");
+        PruneJob job = new PruneJob(place, false, line -> {});
+
+        job.deleteInterrupted("20260102T000001Z");
+        job.run(1, false, Optional.empty());
+        new PruneJob(place, true, line -> {}).run(1, true, Optional.empty());
+        assertThat(place.drafts()).isEqualTo(drafts);
+
+        assertThat(prune(1).unfinished()).containsExactly(drafts.get(1));
+        assertThat(verifyAll(place)).containsExactly(complete);
+    }
+
+    @Test
+    void twoBackupsOfTheSameSecondDoNotShareAFolder() throws IOException {
+        start(Vendor.AMAZON, false, 0);
+        String folder = backUp(1);
+
+        assertThatThrownBy(() -> place.begin(folder, KeptFiles.NONE).close()).hasMessageContaining("is not empty");
+
+        assertThat(verifyAll(place)).containsExactly(folder);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.millrace.simulation.removal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.backup.VerifyJob;
 import io.millrace.backup.salvage.Salvage;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.error.ErrorCode;
@@ -35,6 +36,7 @@ import io.millrace.server.tier.PlaceProbe;
 import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,6 +91,34 @@ class BackupsAndRemovalsTest {
 
         assertThat(ledger.view(partition).offsets().first()).isEqualTo(20);
         backups.rehearse(taken, cluster.tier);
+    }
+
+    @Test
+    void aServerThatCannotHoldTheRecordsIsNotRestored() throws IOException {
+        SimulatedBackups.Taken taken = backups.take(false);
+
+        Map.of(
+                        "has no replicas for node n9", Map.of("node.id", "n9", "roles", "node"),
+                        "add the node role", Map.of("roles", "controller"),
+                        "has records in a tier", Map.of("tier.place", ""))
+                .forEach((message, settings) -> {
+                    backups.settings = settings;
+                    assertThatThrownBy(() -> backups.restore(taken, cluster.tier, false))
+                            .hasMessageContaining(message);
+                });
+
+        assertThat(directory.resolve("rehearsal")).doesNotExist();
+    }
+
+    @Test
+    void aBackupWhoseTieredObjectsAreMissingIsNotVerified() throws IOException {
+        SimulatedBackups.Taken taken = backups.take(false);
+        VerifyJob job = new VerifyJob(Optional.of(Place.parse(cluster.tier.toString())), false, false, backups);
+        job.run(taken.backup());
+
+        Files.delete(FileSearch.filesWith(cluster.tier, KEY).get(0));
+
+        assertThatThrownBy(() -> job.run(taken.backup())).hasMessageContaining("are missing or corrupt in");
     }
 
     @Test

@@ -9,10 +9,13 @@ import io.millrace.backup.PruneJob;
 import io.millrace.backup.VerifyJob;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.PlaceOptions;
+import io.millrace.backup.place.StoredFile;
 import io.millrace.backup.stream.StreamReading;
 import io.millrace.common.hash.MessageDigests;
+import io.millrace.common.id.NodeId;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.replica.PackingReplica;
+import io.millrace.server.data.DataDirectory;
 import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
@@ -144,7 +147,7 @@ class CorruptBackupsTest {
 
         assertThatThrownBy(() -> backups.restore(heir, cluster.tier, false))
                 .hasMessageContaining("the backup is corrupt");
-        assertThat(directory.resolve("rehearsal/n1/groups")).doesNotExist();
+        assertThat(directory.resolve("rehearsal/n1/restore-unfinished")).exists();
         assertThatThrownBy(() -> readStream(heir.backup())).hasMessageContaining("the backup is corrupt");
         assertThatThrownBy(() -> verify(heir.backup())).hasMessageContaining("fetches every file again");
         assertThat(new PruneJob(place, false, line -> {})
@@ -167,19 +170,63 @@ class CorruptBackupsTest {
         backups.rehearse(fresh, cluster.tier);
     }
 
-    @Test
-    void aRestoreComparesTheShardsWithTheirHashes() throws IOException {
-        SimulatedBackups.Taken taken = take();
-        Path manifest = Path.of(taken.backup().location(), BackupPlace.MANIFEST);
-        String hash = taken.backup().manifest().groups().get(0).shards().get(0).sha256();
-        Files.writeString(manifest, Files.readString(manifest).replace(hash, "0".repeat(hash.length())));
+    /** Changes a manifest together with its hash. */
+    private static void forge(Backup backup, String text, String pattern, String replacement) throws IOException {
+        Path manifest = Path.of(backup.location(), BackupPlace.MANIFEST);
+        assertThat(text).containsPattern(pattern);
+        Files.writeString(manifest, text.replaceFirst(pattern, replacement));
         Files.writeString(
                 manifest.resolveSibling(BackupPlace.MANIFEST_HASH),
                 HexFormat.of().formatHex(MessageDigests.sha256().digest(Files.readAllBytes(manifest))) + " ");
+    }
 
-        assertThatThrownBy(() -> backups.restore(
-                        new SimulatedBackups.Taken(Backup.open(place), taken.cut()), cluster.tier, false))
-                .hasMessageContaining("do not have the hashes");
+    @Test
+    void aManifestThatDoesNotFitIsRejected() throws IOException {
+        SimulatedBackups.Taken taken = take();
+        String text = Files.readString(Path.of(taken.backup().location(), BackupPlace.MANIFEST));
+        String hash = taken.backup().manifest().groups().get(0).shards().get(0).sha256();
+        for (List<String> change : List.of(
+                List.of(hash, "0".repeat(hash.length()), "do not have the hashes"),
+                List.of("(\"featureLevel\" : )", "$19", "restore it with a newer version"),
+                List.of("(\"group-\\d+/)", "$1../../", "is not a valid file name"),
+                List.of("(\"group-[^}]*\"bytes\" : )\\d+", "$1" + (1L << 60), "are needed"),
+                List.of("\\{", "", "cannot be read"))) {
+            forge(taken.backup(), text, change.get(0), change.get(1));
+
+            assertThatThrownBy(() -> backups.restore(
+                            new SimulatedBackups.Taken(Backup.open(place), taken.cut()), cluster.tier, false))
+                    .hasMessageContaining(change.get(2));
+        }
+
+        forge(taken.backup(), text, "(\"clusterId\" : \")", "$1other");
+        assertThatThrownBy(this::take).hasMessageContaining("contains backups of another cluster");
+    }
+
+    @Test
+    void aRestoreThatFailedIsResumedWithAnotherBackupButNotOverAServer() throws IOException {
+        SimulatedBackups.Taken first = take();
+        ledger.write(ledger.partitions.get(2), false, "later");
+        SimulatedBackups.Taken second = take();
+        List<StoredFile> files = second.backup().files();
+        Files.delete(
+                Path.of(second.backup().location(), files.get(files.size() - 2).name()));
+        Path data = directory.resolve("rehearsal/n1");
+        assertThatThrownBy(() -> backups.restore(second, cluster.tier, false)).hasMessageContaining("is missing");
+        assertThat(FileSearch.filesWith(data, MARKER)).isNotEmpty();
+
+        backups.restore(first, cluster.tier, false);
+
+        try (SimulatedCluster restored =
+                new SimulatedCluster(env, RemovalRules.STANDARD, data.getParent(), cluster.tier)) {
+            ledger.check(restored, first.cut(), "a restore after a failed one");
+        }
+        try (DataDirectory used = DataDirectory.open(data, new NodeId("n1"))) {
+            used.restoreBegins();
+            used.joined("c1", new NodeId("n1"));
+        }
+        Path record = Files.createFile(data.resolve("groups/record"));
+        assertThatThrownBy(() -> backups.restore(first, cluster.tier, false)).hasMessageContaining("so keep it");
+        assertThat(record).exists();
     }
 
     @Test

@@ -62,6 +62,9 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
         throw new AssertionError("A checkpoint is corrupt.");
     };
 
+    /** Replaces settings of the server that is restored. */
+    Map<String, String> settings = Map.of();
+
     final List<String> results = new ArrayList<>();
 
     private final SimulatedCluster cluster;
@@ -133,7 +136,7 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
     }
 
     private ServerConfig config(Path tier) {
-        return ConfigLoader.of(Map.of(
+        Map<String, String> all = new TreeMap<>(Map.of(
                 "node.id",
                 "n1",
                 "data.dir",
@@ -144,6 +147,8 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
                 "1",
                 "cluster.controllers",
                 "n1@127.0.0.1:7400:7401"));
+        all.putAll(settings);
+        return ConfigLoader.of(all);
     }
 
     /** The lease renews itself on a thread of its own, which must not enter the simulation. */

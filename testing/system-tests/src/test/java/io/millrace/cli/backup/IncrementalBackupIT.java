@@ -9,6 +9,7 @@ import io.millrace.backup.place.PlaceOptions;
 import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.Commands;
 import io.millrace.common.hash.MessageDigests;
+import io.millrace.objectstore.Content;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Azurite;
 import io.millrace.testkit.Needs;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -152,6 +154,35 @@ class IncrementalBackupIT {
             assertThat(cluster.streams().read(STREAM))
                     .map(record -> hash(record.data()))
                     .isEqualTo(written);
+        }
+    }
+
+    @Test
+    void lockedBackupsBehindDeleteMarkersAreRestoredAsOfAnEarlierTime() throws IOException {
+        try (StrictStore store = new StrictStore(StrictStore.Vendor.AMAZON, directory, "backups")) {
+            store.keepVersions("backups");
+            store.retain("backups", Duration.ofDays(30));
+            storeOptions = store.options();
+            String place = store.address("backups/prod");
+            cluster = builder("original", 1).start();
+            cluster.streams().create(STREAM);
+            for (int night = 0; night < 2; night++) {
+                put(150);
+                backUp(place, "--incremental", "--keep", "2");
+                store.advance(Duration.ofDays(1));
+            }
+            String past = place + "?as-of=" + store.now().minusSeconds(1);
+            try (BackupPlace backups = TestPlaces.open(place, storeOptions)) {
+                for (String file : backups.files("").keySet()) {
+                    backups.write(file, Content.of(new byte[1]));
+                    backups.delete(file);
+                }
+            }
+            assertThatThrownBy(() -> run("verify-backup", "--from", place)).hasMessageContaining("no complete backup");
+            store.deny(line -> !line.startsWith("GET"));
+
+            run("verify-backup", "--from", past);
+            restore(past, 1);
         }
     }
 
