@@ -336,6 +336,12 @@ tests:
       - eval_time: 60m
         alertname: MillraceDeliveryStalled
         exp_alerts: []
+      - eval_time: 20m
+        alertname: MillraceDeliveryFailsRecords
+        exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceDeliveryFailsRecords
+        exp_alerts: []
       - eval_time: 60m
         alertname: MillraceQueryDown
         exp_alerts: []
@@ -1024,7 +1030,7 @@ tests:
       - series: 'millrace_delivery_failed_records_total{delivery="archive",stream="orders",instance="a"}'
         values: '0x20 3x60'
       - series: 'millrace_delivery_failed_records_total{delivery="new",stream="orders",instance="a"}'
-        values: '_x50 7x30'
+        values: '_x20 7x60'
     alert_rule_test:
       - eval_time: 19m
         alertname: MillraceDeliveryFailsRecords
@@ -1036,17 +1042,11 @@ tests:
             exp_annotations:
               summary: "delivery archive has written records to its error output in the last 15 minutes"
               runbook: docs/operate/alerts.md#millracedeliveryfailsrecords
-      - eval_time: 45m
-        alertname: MillraceDeliveryFailsRecords
-        exp_alerts: []
-      - eval_time: 54m
-        alertname: MillraceDeliveryFailsRecords
-        exp_alerts:
           - exp_labels: {severity: ticket, delivery: new}
             exp_annotations:
               summary: "delivery new has written records to its error output in the last 15 minutes"
               runbook: docs/operate/alerts.md#millracedeliveryfailsrecords
-      - eval_time: 75m
+      - eval_time: 45m
         alertname: MillraceDeliveryFailsRecords
         exp_alerts: []
   - name: MillraceQueryDown

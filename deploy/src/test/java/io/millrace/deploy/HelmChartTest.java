@@ -176,7 +176,7 @@ class HelmChartTest {
                     .doesNotContain("MaxRAMPercentage", "millrace:latest");
         }
         Object job = Manifest.find(chart, "CronJob", "millrace-backup").at("spec", "jobTemplate", "spec");
-        assertThat(Manifest.at(job, "activeDeadlineSeconds")).isEqualTo(82_800);
+        assertThat(Manifest.at(job, "activeDeadlineSeconds")).isEqualTo(604_800);
         assertThat(job.toString())
                 .contains(
                         "azure://shop/backups/a?credential=workload-identity", "--keep=14, --incremental, --with-tier");
