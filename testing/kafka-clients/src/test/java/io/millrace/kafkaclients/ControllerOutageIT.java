@@ -29,6 +29,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -98,6 +100,13 @@ class ControllerOutageIT {
                     .findAny()
                     .orElseThrow();
             running.remove(leader);
+            // A broker cannot tell an outage from a cut link of its own, so it must not name itself.
+            int port = running.get(0).config().kafka().port();
+            try (RawClient raw = RawClient.authenticated(port, "operator", "password")) {
+                FindCoordinatorResponseData found =
+                        raw.call(new FindCoordinatorRequestData().setKey("g"), 3, FindCoordinatorResponseData.class);
+                assertThat(found.port()).isPositive().isNotEqualTo(port);
+            }
             leader.close();
             producer.send(new ProducerRecord<>("orders", "after an election")).get();
 

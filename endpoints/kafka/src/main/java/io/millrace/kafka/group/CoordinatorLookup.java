@@ -45,7 +45,7 @@ public final class CoordinatorLookup {
             return CompletableFuture.completedFuture(respond(context, request, key -> failed(unsupported)));
         }
         return directory
-                .brokers(context)
+                .coordinators(context)
                 .handle((brokers, failure) ->
                         failure == null ? coordinator(context, brokers) : failed(GroupCalls.errorOf(failure)))
                 .thenApply(found -> respond(

@@ -72,6 +72,21 @@ final class LocalTopics {
                 .build();
     }
 
+    /**
+     * Returns the brokers with another one in the controller's place, if one leads a replica group. A leader is running, and gives up
+     * its groups if it is the only member that does not reach the controller, which may be the case for this server.
+     */
+    Brokers withAnotherAsController() {
+        Brokers.Builder brokers = brokers().toBuilder();
+        image.groups().keySet().stream()
+                .flatMap(group -> backend.node().leader(group).stream())
+                .filter(leader -> !leader.node().equals(backend.self()))
+                .flatMap(leader -> brokerId(leader.node()).stream())
+                .findFirst()
+                .ifPresent(brokers::setControllerId);
+        return brokers.build();
+    }
+
     private Topic topic(StreamInfo stream) {
         Topic.Builder topic = Topic.newBuilder()
                 .setName(stream.name())

@@ -51,6 +51,14 @@ public final class TopicDirectory {
                 .thenApply(found -> found.response().getBrokers());
     }
 
+    /** Returns the brokers, of which the controller is the one that most likely reaches the leading controller. */
+    public CompletableFuture<Brokers> coordinators(RequestContext context) {
+        return describe(context, DescribeTopicsRequest.getDefaultInstance())
+                .thenApply(found -> found.confirmed()
+                        ? found.response().getBrokers()
+                        : new LocalTopics(context.backend()).withAnotherAsController());
+    }
+
     /** Describes topics. The handler must check the caller's permission for each topic that it passes on. */
     CompletableFuture<Found> describe(RequestContext context, DescribeTopicsRequest query) {
         boolean known = new LocalTopics(context.backend()).hasAll(query);
