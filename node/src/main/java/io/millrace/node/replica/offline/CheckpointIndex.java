@@ -81,7 +81,7 @@ public final class CheckpointIndex {
                                 .putLong(run.to())
                                 .putLong(run.digest())
                                 .array());
-                files.add(run.fileName(), uid, at, run.to());
+                files.add(run.fileName(), uid, at, run.to(), run.contents().minArrivalMillis());
                 at = run.to();
                 continue;
             }
@@ -91,7 +91,12 @@ public final class CheckpointIndex {
             if (place == null) {
                 var unused = Block.read(block.bytes());
             } else {
-                files.add(files.holding(place.index()), uid, at, end);
+                files.add(
+                        files.holding(place.index()),
+                        uid,
+                        at,
+                        end,
+                        block.header().arrivalMillis());
             }
             digest.add(block.baseOffset(), block.bytes());
             at = end;

@@ -24,9 +24,12 @@ public final class RecordFiles {
     private static final Pattern LOG_FILE = Pattern.compile("entries/(\\d{19})-(\\d{19})\\.log");
 
     private final NavigableMap<Long, Entries> logFiles = new TreeMap<>();
-    private final Map<String, List<Range>> ranges = new HashMap<>();
+    private final Map<String, FileRanges> ranges = new HashMap<>();
 
     private record Entries(String name, long first, long last) {}
+
+    /** The shards in the order in which they were added. Ranges name them by their places here, which take fewer bytes. */
+    private final List<Long> shardUids = new ArrayList<>();
 
     record Range(long shardUid, long from, long to) {}
 
@@ -44,12 +47,12 @@ public final class RecordFiles {
             if (log.first() > highest
                     && (i + 1 == logs.size() || logs.get(i + 1).first() > log.last())) {
                 logFiles.put(log.first(), log);
-                ranges.put(log.name(), new ArrayList<>());
+                ranges.put(log.name(), new FileRanges());
             }
             highest = Math.max(highest, log.last());
         }
-        names.stream().filter(GroupStore::isPack).forEach(pack -> ranges.put(pack, new ArrayList<>()));
-        ranges.put(OTHERS, new ArrayList<>());
+        names.stream().filter(GroupStore::isPack).forEach(pack -> ranges.put(pack, new FileRanges()));
+        ranges.put(OTHERS, new FileRanges());
     }
 
     public boolean contains(String name) {
@@ -58,12 +61,19 @@ public final class RecordFiles {
 
     /** Returns the number of retained offsets in a file, once {@link CheckpointIndex#digests} has run. */
     public long offsetsIn(String name) {
-        return rangesIn(name).stream()
-                .mapToLong(range -> range.to() - range.from())
-                .sum();
+        return of(name).offsets();
+    }
+
+    /** Returns when the oldest retained record of a file arrived, once {@link CheckpointIndex#digests} has run. */
+    public long oldestArrivalMillis(String name) {
+        return of(name).oldestArrivalMillis();
     }
 
     List<Range> rangesIn(String name) {
+        return of(name).list(shardUids);
+    }
+
+    private FileRanges of(String name) {
         return Objects.requireNonNull(ranges.get(contains(name) ? name : OTHERS));
     }
 
@@ -72,15 +82,11 @@ public final class RecordFiles {
         return log != null && log.getValue().last() >= logIndex ? log.getValue().name() : OTHERS;
     }
 
-    void add(String name, long shardUid, long from, long to) {
-        List<Range> known = rangesIn(name);
-        int last = known.size() - 1;
-        if (last >= 0
-                && known.get(last).shardUid() == shardUid
-                && known.get(last).to() == from) {
-            known.set(last, new Range(shardUid, known.get(last).from(), to));
-        } else {
-            known.add(new Range(shardUid, from, to));
+    /** All ranges of a shard must be added together. */
+    void add(String name, long shardUid, long from, long to, long arrivalMillis) {
+        if (shardUids.isEmpty() || shardUids.get(shardUids.size() - 1) != shardUid) {
+            shardUids.add(shardUid);
         }
+        of(name).add(shardUids.size() - 1, from, to, arrivalMillis);
     }
 }
