@@ -124,7 +124,9 @@ final class ComponentSettings {
                 .withSizes(sizes)
                 .withFlush(flush)
                 .withCheckpoints(new RaftTuning.CheckpointPolicy(
-                        raft.copyRate().bytes(), RaftTuning.CheckpointPolicy.DEFAULT.forgetAfter()))
+                        raft.copyRate().bytes(),
+                        RaftTuning.CheckpointPolicy.DEFAULT.forgetAfter(),
+                        RaftTuning.CheckpointPolicy.DEFAULT.round()))
                 .withDurability(
                         config.data().durability() == Durability.FSYNC
                                 ? RaftTuning.Durability.FSYNC

@@ -100,7 +100,7 @@ final class NodeRole implements AutoCloseable {
         follower = new ImageFollower(
                 config.node().id(), controllers.controllers(), channels, environment, cluster::imageChanged);
         controllers.onLeader(follower::prefer);
-        disk = new DiskSampler(directory.path(), dataDisk, storage::packBytes);
+        disk = new DiskSampler(directory.path(), dataDisk, storage::recordFileBytes);
         context.metrics().register(new DiskMetrics(disk));
         tier = new NodeTier(live, cluster, directory.path(), environment);
         dataPlane = new DataPlane(

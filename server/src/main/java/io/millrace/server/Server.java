@@ -193,6 +193,7 @@ public final class Server implements AutoCloseable {
                 config.listen(), context.metrics(), config.metrics().maxSeries(), this::reportedReadiness);
         closing.push(ports.add(admin::close));
         List<ServerServiceDefinition> internal = new ArrayList<>(roles.internalServices());
+        raft.checkpointService().limitRate(live::copyRate);
         internal.add(raft.checkpointService().bindService());
         internal.add(new SettingsApi(live, certificates::reload, executor).bindService());
         internal.add(

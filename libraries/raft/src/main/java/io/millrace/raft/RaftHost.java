@@ -1,6 +1,5 @@
 package io.millrace.raft;
 
-import io.grpc.BindableService;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -129,7 +128,14 @@ public final class RaftHost implements AutoCloseable {
         memberFiles = new MemberFiles(storage.resolve("members"));
         server = new RatisServer(config, this::machine);
         threads = new HostThreads(self, env.timers());
-        fetcher = new CheckpointFetcher(self, storage.resolve("staging"), space, env, channels, FETCH_PAUSE);
+        fetcher = new CheckpointFetcher(
+                self,
+                storage.resolve("staging"),
+                space,
+                env,
+                channels,
+                FETCH_PAUSE,
+                tuning.checkpoints().round());
 
         factory = new GroupFactory(config, env, server, fetcher, endpoints, threads, fatal);
         probe = new PeerProbe(channels);
@@ -144,7 +150,7 @@ public final class RaftHost implements AutoCloseable {
                 env,
                 tuning.checkpoints().bytesPerSecond(),
                 tuning.checkpoints().forgetAfter());
-        keeper = new LogKeeper(groups::values, tuning.flush(), space, env, fatal, checkpointServer::logNeededFrom);
+        keeper = new LogKeeper(groups::values, tuning.flush(), space, env, fatal, checkpointServer.neededLog());
         watchdog = new Watchdog(
                 groups::values, tuning.timeouts(), env.time(), fatal, new RemovalCheck(self, probe, factory::endpoint));
         nudge = new StartNudge(groups::values, self, probe, factory::endpoint);
@@ -423,7 +429,7 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /** Returns the service that sends checkpoints to other members. Add it to the process's gRPC server. */
-    public BindableService checkpointService() {
+    public CheckpointServer checkpointService() {
         return checkpointServer;
     }
 
@@ -549,6 +555,7 @@ public final class RaftHost implements AutoCloseable {
         for (HostedGroup<?> hosted : groups.values()) {
             hosted.machine().dropUnneededCopy();
             if (hosted.lag().problem().isEmpty()) {
+                hosted.progress().caughtUp();
                 fetcher.discard(hosted.group());
             }
         }

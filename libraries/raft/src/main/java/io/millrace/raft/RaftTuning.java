@@ -146,11 +146,13 @@ public record RaftTuning(
      * Transfer of checkpoints.
      *
      * @param bytesPerSecond upper bound of what this server sends in all
-     * @param forgetAfter a checkpoint that nobody reads for this long is deleted
+     * @param forgetAfter a checkpoint that nobody reads for this long is deleted, and the log is no longer held for a member that is silent for this long
+     * @param round a long copy continues with a newer checkpoint after this time
      */
-    public record CheckpointPolicy(long bytesPerSecond, Duration forgetAfter) {
+    public record CheckpointPolicy(long bytesPerSecond, Duration forgetAfter, Duration round) {
 
-        public static final CheckpointPolicy DEFAULT = new CheckpointPolicy(100L << 20, Duration.ofMinutes(5));
+        public static final CheckpointPolicy DEFAULT =
+                new CheckpointPolicy(100L << 20, Duration.ofMinutes(5), Duration.ofMinutes(10));
 
         public CheckpointPolicy {
             if (bytesPerSecond < 1) {

@@ -53,9 +53,9 @@ public final class NodeStorage implements AutoCloseable {
         return new RocksGroupReplica(group, directory, this, damage);
     }
 
-    /** Returns the size of the packs of all open replicas. */
-    public long packBytes() {
-        return metrics.packBytes();
+    /** Returns the size of the packs and log files of all open replicas. */
+    public long recordFileBytes() {
+        return metrics.recordFileBytes();
     }
 
     /** Returns the size of the deleted records that the open replicas still have on disk. */

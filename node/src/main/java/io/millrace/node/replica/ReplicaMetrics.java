@@ -153,9 +153,9 @@ final class ReplicaMetrics extends Collector {
         return families;
     }
 
-    long packBytes() {
+    long recordFileBytes() {
         return stores.values().stream()
-                .mapToLong(store -> store.packTotals().bytes())
+                .mapToLong(store -> store.packTotals().bytes() + store.logFileBytes())
                 .sum();
     }
 

@@ -274,19 +274,20 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     /** This may also be called with a peer's checkpoint while the log is being applied, to replace a store whose keys are corrupt. */
     @Override
     public LogPosition install(Checkpoint checkpoint) {
-        LogPosition position = checkpoints.prepare(checkpoint);
+        Path staged = checkpoints.prepare(checkpoint);
+        LogPosition position = checkpoint.position();
         return applying.call(() -> {
             if (position.index() < applied.index()) {
                 throw new MillraceException(
                         ErrorCode.INVALID_ARGUMENT,
                         group + ": the checkpoint at " + position + " is older than the state at " + applied);
             }
-            LongPredicate kept = store.checkpoints().handOver();
+            LongPredicate kept = store.checkpoints().handOver(staged);
             LongPredicate trusted = integrity.trusted().and(kept);
             // Requested before, in case of a crash, and after, because a verification of the old state may have
             // finished in between.
             integrity.requestVerification();
-            store.replace();
+            store.replace(checkpoint, staged);
             readable.clearCache();
             load();
             integrity.requestVerification(trusted);

@@ -35,16 +35,17 @@ public final class StoreCheckpoints {
                 directory, positionOf(directory), () -> discard(directory), files.opener(directory));
     }
 
-    /** Puts a checkpoint's files where {@link GroupStore#replace} finds them, and returns its verified position. */
-    LogPosition prepare(Checkpoint checkpoint) {
-        LogPosition position = positionOf(stage(checkpoint));
+    /** Puts a checkpoint's files where {@link GroupStore#replace} finds them, verifies its position, and returns that directory. */
+    Path prepare(Checkpoint checkpoint) {
+        Path staged = stage(checkpoint);
+        LogPosition position = positionOf(staged);
         if (!position.equals(checkpoint.position())) {
             throw new MillraceException(
                     ErrorCode.CORRUPT,
                     group + ": the checkpoint declares position " + checkpoint.position()
                             + ", but its actual position is " + position);
         }
-        return position;
+        return staged;
     }
 
     private LogPosition positionOf(Path directory) {

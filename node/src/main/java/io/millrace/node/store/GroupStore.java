@@ -2,6 +2,7 @@ package io.millrace.node.store;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogReader;
 import io.millrace.node.queuestate.Rows;
@@ -25,6 +26,8 @@ import io.millrace.node.store.index.RowVisitor;
 import io.millrace.node.store.index.StateRows;
 import io.millrace.node.store.index.StoreBatch;
 import io.millrace.node.store.index.TransactionRows;
+import io.millrace.node.store.log.EntryFiles;
+import io.millrace.node.store.log.PositionFiles;
 import io.millrace.node.store.pack.Pack;
 import io.millrace.node.store.pack.PackFiles;
 import io.millrace.node.store.pack.PackTotals;
@@ -111,9 +114,11 @@ public final class GroupStore implements AutoCloseable {
         return PackFiles.isPack(name);
     }
 
-    /** Returns whether a directory holds packs, of which there are too many to list often. */
-    public static boolean isPackDirectory(Path directory) {
-        return directory.endsWith(PackFiles.DIRECTORY);
+    /** Returns whether a directory holds packs, log files or their positions, of which there are too many to list often. */
+    public static boolean isRecordDirectory(Path directory) {
+        return directory.endsWith(PackFiles.DIRECTORY)
+                || directory.endsWith(EntryFiles.DIRECTORY)
+                || directory.endsWith(PositionFiles.DIRECTORY);
     }
 
     /** Returns the directory with the files that a stopped store would open. */
@@ -397,12 +402,16 @@ public final class GroupStore implements AutoCloseable {
         return directories.isMarkedRepaired();
     }
 
-    /** Replaces the store with the contents of the staging directory. Readers see the old state, UNAVAILABLE, or the new state. */
-    public void replace() {
+    /**
+     * Replaces the store with a checkpoint. Readers see the old state, UNAVAILABLE, or the new state. The next round of the {@link
+     * #reclaimer} deletes the old files.
+     *
+     * @param staged the result of {@link CheckpointFiles#stage}
+     */
+    public void replace(Checkpoint checkpoint, Path staged) {
         try {
-            directories.commitStaging();
+            checkpoints.commit(checkpoint, staged);
             database.reopen(this::swap, this::opened);
-            directories.deleteOld();
         } catch (IOException e) {
             throw StorageFailedException.of(directory(), "installing a checkpoint", e);
         }

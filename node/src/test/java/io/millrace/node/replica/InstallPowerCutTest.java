@@ -56,6 +56,8 @@ class InstallPowerCutTest {
                         "link incoming/packs/.*",
                         "link incoming/entries/.*",
                         "rename incoming/entries/.*",
+                        "rename store/next",
+                        "sync incoming/entries",
                         "rename store/db")
                 .checkEach(crash -> {
                     scenario.start(crash);
@@ -80,6 +82,32 @@ class InstallPowerCutTest {
                             .isZero();
                     scenario.verify();
                 });
+    }
+
+    /** Filling a disk takes a day, which a crash during the installation must not undo. */
+    @Test
+    void aDownloadIsInstalledWithoutLinksAndIsNotLostBeforeThat() {
+        packWhileAway(FIRST);
+        List<String> moments = new ArrayList<>();
+        List<PowerCut> beforeCommit = new ArrayList<>();
+        replica.observer = moment -> {
+            moments.add(moment.toString());
+            if (moment.toString().equals("before rename store/next")) {
+                beforeCommit.add(replica.disk.cut());
+            }
+        };
+        new Transfer(scenario.model, replica).run();
+
+        assertThat(moments).noneMatch(moment -> moment.contains("store/staging"));
+        assertThat(replica.rig.directory.resolve("old")).exists();
+        replica.finishRound();
+        assertThat(replica.rig.directory.resolve("old")).doesNotExist();
+
+        long downloaded = replica.downloadedBytes;
+        replica.restartFrom(beforeCommit.get(0).leave(Survival.EVERYTHING));
+        new Transfer(scenario.model, replica).run();
+        assertThat(replica.downloadedBytes).isPositive().isEqualTo(downloaded);
+        scenario.verify();
     }
 
     /** The other sender's packs have other IDs, so only the index of the downloads tells that their blocks are here. */

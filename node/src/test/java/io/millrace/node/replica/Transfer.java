@@ -82,7 +82,7 @@ final class Transfer {
             beforePacks.accept(staging);
             reuse.verify(staging);
             reuse.complete(offeredFiles, staging, new Link(offered));
-            receiver.rig.install(new DirectoryCheckpoint(staging, offered.position(), () -> {}));
+            receiver.rig.install(DirectoryCheckpoint.movable(staging, offered.position(), () -> {}));
             receiver.log.beginAfter(offered.position().index());
             receiver.events.add(StorageEvent.CHECKPOINT_INSTALLED);
             files.discardTree(staging);

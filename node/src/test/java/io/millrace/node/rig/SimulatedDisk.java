@@ -107,16 +107,19 @@ public final class SimulatedDisk implements Disk {
             SYSTEM.rename(from, to);
             return;
         }
-        if (!from.getParent().equals(to.getParent())) {
-            throw new AssertionError("The model has no rename between directories, as from " + from + " to " + to);
-        }
         observe(false, "rename", to);
         Inode inode = tree.find(from);
         // Who has written a file follows from the name that its directory has now.
         tree.walk(from, inode, (path, child) -> {});
         keepContents(to);
         SYSTEM.rename(from, to);
-        tree.parentOf(to).change(new Inode.Change(DiskTree.nameOf(from), DiskTree.nameOf(to), inode));
+        if (from.getParent().equals(to.getParent())) {
+            tree.parentOf(to).change(new Inode.Change(DiskTree.nameOf(from), DiskTree.nameOf(to), inode));
+        } else {
+            // Each directory may lose its half, which is worse than what a file system with a journal does.
+            tree.parentOf(from).change(new Inode.Change(DiskTree.nameOf(from), null, null));
+            tree.parentOf(to).change(new Inode.Change(null, DiskTree.nameOf(to), inode));
+        }
         observe(true, "rename", to);
     }
 

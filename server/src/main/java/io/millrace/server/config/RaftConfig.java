@@ -35,7 +35,8 @@ public record RaftConfig(
         DataSize maxEntry,
 
         @Setting(
-                doc = "The amount of log that each group retains even when no follower is behind.",
+                doc = "The amount of log that each group retains even when no follower is behind. All groups of a"
+                        + " server together retain about 100,000 entries at most.",
                 fallback = "128MiB")
         DataSize keepLog,
 
@@ -48,7 +49,8 @@ public record RaftConfig(
         @Setting(
                 doc = "The maximum amount of checkpoint data that this server sends per second, to other replicas"
                         + " and to backups together.",
-                fallback = "100MiB")
+                fallback = "100MiB",
+                live = true)
         DataSize copyRate,
 
         @Setting(

@@ -3,6 +3,7 @@ package io.millrace.server.data;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.cluster.DiskSpace;
 import io.millrace.node.store.GroupStore;
+import io.millrace.raft.log.LogFiles;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -19,14 +20,15 @@ import java.util.function.Supplier;
 public final class DiskSampler implements Supplier<DiskSpace> {
 
     private final Path directory;
-    private final LongSupplier packBytes;
+    private final LongSupplier recordFileBytes;
     private final DataDisk dataDisk;
     private volatile DiskSpace last = new DiskSpace(0, 0, 0);
 
-    /** @param packBytes the size of all packs, which are not listed */
-    public DiskSampler(Path directory, DataDisk dataDisk, LongSupplier packBytes) {
+    /** @param recordFileBytes the size of the packs and log files of all stores. Those are not listed, nor are the ones that only a checkpoint
+     *     or an unfinished copy has. */
+    public DiskSampler(Path directory, DataDisk dataDisk, LongSupplier recordFileBytes) {
         this.dataDisk = dataDisk;
-        this.packBytes = packBytes;
+        this.recordFileBytes = recordFileBytes;
         this.directory = directory;
     }
 
@@ -36,7 +38,7 @@ public final class DiskSampler implements Supplier<DiskSpace> {
         return last;
     }
 
-    /** Measures; walks the whole directory. */
+    /** Measures the directory, at a cost that does not depend on the number of records. */
     public void sample() {
         try {
             dataDisk.setUsedBytes(used());
@@ -55,20 +57,20 @@ public final class DiskSampler implements Supplier<DiskSpace> {
     }
 
     private long used() throws IOException {
-        AtomicLong bytes = new AtomicLong(packBytes.getAsLong());
-        // The log, the store and checkpoints have links to the same files.
+        AtomicLong bytes = new AtomicLong(recordFileBytes.getAsLong());
+        // A store and its checkpoints have links to the same files.
         Set<Object> counted = new HashSet<>();
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path found, BasicFileAttributes attributes) {
-                return GroupStore.isPackDirectory(directory.relativize(found))
+                return GroupStore.isRecordDirectory(directory.relativize(found))
                         ? FileVisitResult.SKIP_SUBTREE
                         : FileVisitResult.CONTINUE;
             }
 
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                if (attributes.fileKey() == null || counted.add(attributes.fileKey())) {
+                if (!isInStore(file) && (attributes.fileKey() == null || counted.add(attributes.fileKey()))) {
                     bytes.addAndGet(attributes.size());
                 }
                 return FileVisitResult.CONTINUE;
@@ -80,5 +82,14 @@ public final class DiskSampler implements Supplier<DiskSpace> {
             }
         });
         return bytes.get();
+    }
+
+    /** A file of a Raft log gets its second name from the store that keeps it. */
+    private static boolean isInStore(Path file) {
+        try {
+            return LogFiles.isSegment(file) && (int) Files.getAttribute(file, "unix:nlink") > 1;
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
+        }
     }
 }

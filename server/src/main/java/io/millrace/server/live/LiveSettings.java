@@ -94,6 +94,11 @@ public final class LiveSettings {
         return inForce.config().write().linger();
     }
 
+    /** Returns the bytes of checkpoints that this server may send per second. */
+    public long copyRate() {
+        return inForce.config().raft().copyRate().bytes();
+    }
+
     /** Watermarks of the disks in force. */
     public DiskWatermarks watermarks() {
         return inForce.watermarks();

@@ -96,7 +96,12 @@ public final class RecordingStateMachine implements ReplicatedStateMachine<Strin
     }
 
     @Override
-    public synchronized LogPosition install(Checkpoint checkpoint) {
+    public LogPosition install(Checkpoint checkpoint) {
+        disk.beforeInstall.run();
+        return takeOver(checkpoint);
+    }
+
+    private synchronized LogPosition takeOver(Checkpoint checkpoint) {
         try (var in = checkpoint.read("state/commands", 0)) {
             become(State.decode(in.readAllBytes()));
             disk.store(state());
@@ -175,6 +180,12 @@ public final class RecordingStateMachine implements ReplicatedStateMachine<Strin
     public static final class Disk {
 
         private State durable = State.EMPTY;
+        private volatile Runnable beforeInstall = () -> {};
+
+        /** Sets what runs at the start of each installation, and may block to make it slow. */
+        public void beforeInstall(Runnable action) {
+            beforeInstall = action;
+        }
 
         /** Forgets all, as if the directory was deleted. */
         public synchronized void wipe() {

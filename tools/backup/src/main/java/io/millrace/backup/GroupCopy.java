@@ -27,6 +27,7 @@ import io.millrace.raft.checkpoint.CheckpointSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -122,8 +123,8 @@ final class GroupCopy implements CheckpointCopy.Progress {
     private Map<String, Long> copyRecords(RecordFiles records, CheckpointIndex index, Origin earlier)
             throws IOException {
         Map<String, Long> verified = new TreeMap<>();
-        List<Checkpoint.File> batch = new ArrayList<>();
-        long batchBytes = 0;
+        List<Checkpoint.File> missing = new ArrayList<>();
+        List<Checkpoint.File> present = new ArrayList<>();
         for (Checkpoint.File file : checkpoint.files()) {
             if (!records.contains(file.name())) {
                 continue;
@@ -137,8 +138,17 @@ final class GroupCopy implements CheckpointCopy.Progress {
             if (reused.isPresent()) {
                 stored.add(reused.get());
                 advance(file.size());
-                continue;
+                present.add(file);
+            } else {
+                missing.add(file);
             }
+        }
+        // The checkpoint keeps each file on the server's disk until it is released, and the oldest ones expire first.
+        checkpoint.release(present);
+        missing.sort(Comparator.comparingLong(file -> records.oldestArrivalMillis(file.name())));
+        List<Checkpoint.File> batch = new ArrayList<>();
+        long batchBytes = 0;
+        for (Checkpoint.File file : missing) {
             batch.add(file);
             batchBytes += file.size();
             if (batchBytes >= Journal.batchBytes(totalBytes)) {
@@ -162,6 +172,7 @@ final class GroupCopy implements CheckpointCopy.Progress {
             files.add(new StoredFile(
                     part + "/" + file.name(), file.size(), checkpoint.fetch(file, gathered, this::copied)));
         }
+        checkpoint.release(batch);
         index.verify(gathered, batch.stream().map(Checkpoint.File::name).toList());
         uploadedBytes += draft.keepReusable(part, files, this::show);
         stored.addAll(files);

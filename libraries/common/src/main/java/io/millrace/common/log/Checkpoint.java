@@ -21,6 +21,9 @@ public interface Checkpoint extends AutoCloseable {
     /** Opens a file at an offset. */
     InputStream read(String name, long offset) throws IOException;
 
+    /** Says that a file will not be read again, so that its space may be freed before the checkpoint is closed. */
+    default void release(String name) {}
+
     @Override
     void close();
 

@@ -29,6 +29,11 @@ public interface FileReuse {
      */
     Plan prepare(List<Checkpoint.File> offered, Path staging) throws IOException;
 
+    /** Returns whether an offered file holds records, which a later checkpoint is likely to need too. A plan lists those first. */
+    default boolean holdsRecords(String name) {
+        return false;
+    }
+
     /**
      * Checks the needed files after they have arrived. A transfer proves only that they are what the sender has. Slow.
      *
@@ -51,5 +56,13 @@ public interface FileReuse {
 
         /** Reports that some of the announced bytes were written. */
         void stored(long bytes) throws SpaceBudget.NoSpaceException;
+
+        /** Reports that a later attempt would keep all that was stored so far. An unchecked exception ends this one. */
+        default void fileCompleted() {}
+
+        /** Returns false if another attempt will follow even though this one succeeds. */
+        default boolean isLastAttempt() {
+            return true;
+        }
     }
 }

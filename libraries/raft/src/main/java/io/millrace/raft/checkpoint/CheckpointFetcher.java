@@ -17,10 +17,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -41,6 +44,7 @@ public final class CheckpointFetcher implements AutoCloseable {
 
     private final CheckpointTransfer.Shared shared;
     private final ExecutorService executor;
+    private final ExecutorService renewals;
 
     /** The transfers that are queued or running. Guarded by this. */
     private final Map<GroupId, CompletableFuture<FetchedCheckpoint>> transfers = new HashMap<>();
@@ -50,11 +54,35 @@ public final class CheckpointFetcher implements AutoCloseable {
      *
      * @param staging the directory for incoming files, which nothing else uses
      * @param pause the delay between attempts
+     * @param round the time after which a transfer continues with a newer checkpoint
      */
     public CheckpointFetcher(
-            NodeId self, Path staging, SpaceBudget space, Environment env, Channels channels, Duration pause) {
+            NodeId self,
+            Path staging,
+            SpaceBudget space,
+            Environment env,
+            Channels channels,
+            Duration pause,
+            Duration round) {
+        renewals = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(PARALLEL),
+                DaemonThreads.named("checkpoint-renew-" + self),
+                new ThreadPoolExecutor.DiscardPolicy());
         shared = new CheckpointTransfer.Shared(
-                self, new StagingArea(staging), space, env.timers(), channels, pause, new LongAdder());
+                self,
+                new StagingArea(staging),
+                space,
+                env.timers(),
+                env.time(),
+                renewals,
+                channels,
+                pause,
+                round,
+                new LongAdder());
         executor = Executors.newFixedThreadPool(PARALLEL, DaemonThreads.numbered("checkpoint-fetch-" + self + "-"));
     }
 
@@ -173,5 +201,6 @@ public final class CheckpointFetcher implements AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
+        renewals.shutdownNow();
     }
 }

@@ -26,14 +26,16 @@ import io.millrace.proto.internal.v1.HashCheckpointFileResponse;
 import io.millrace.proto.internal.v1.OpenCheckpointRequest;
 import io.millrace.proto.internal.v1.OpenCheckpointResponse;
 import io.millrace.proto.internal.v1.ReadCheckpointRequest;
+import io.millrace.proto.internal.v1.ReleaseCheckpointFilesRequest;
+import io.millrace.proto.internal.v1.ReleaseCheckpointFilesResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -75,9 +77,14 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
         expiry = env.timers().every(check, () -> onSender(shelf::expire));
     }
 
-    /** Index after which the group's log must be kept for those who fetch its checkpoints. */
-    public OptionalLong logNeededFrom(GroupId group) {
-        return shelf.logNeededFrom(group);
+    /** Returns the holds on the logs of those who fetch checkpoints. */
+    public NeededLog neededLog() {
+        return shelf.neededLog();
+    }
+
+    /** Replaces the limit of all transfers together. The supplier is asked for each chunk, and must not block. */
+    public void limitRate(LongSupplier bytesPerSecond) {
+        rate.limit(bytesPerSecond);
     }
 
     @Override
@@ -98,17 +105,8 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
     }
 
     private OpenCheckpointResponse open(OpenCheckpointRequest request, long minIndex) {
-        CheckpointShelf.Holder holder = shelf.open(new GroupId(request.getGroup()), minIndex);
-        if (request.getReplacesEarlier()) {
-            shelf.replaceEarlier(holder, request.getNodeId());
-        }
+        CheckpointShelf.Holder holder = openAndHold(request, minIndex);
         Checkpoint checkpoint = holder.checkpoint();
-        if (checkpoint.position().index() < minIndex) {
-            shelf.close(holder.id());
-            throw new MillraceException(
-                    ErrorCode.UNAVAILABLE,
-                    "this replica is at log index " + checkpoint.position().index() + ", not yet at " + minIndex);
-        }
         OpenCheckpointResponse.Builder response = OpenCheckpointResponse.newBuilder()
                 .setCheckpointId(holder.id())
                 .setConfiguration(replicas.configuration(new GroupId(request.getGroup())))
@@ -119,6 +117,35 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
                 .forEach(file -> response.addFiles(
                         CheckpointFile.newBuilder().setName(file.name()).setSize(file.size())));
         return response.build();
+    }
+
+    /** A large checkpoint takes so long to create that the log must be held first. */
+    private CheckpointShelf.Holder openAndHold(OpenCheckpointRequest request, long minIndex) {
+        GroupId group = new GroupId(request.getGroup());
+        String node = request.getNodeId();
+        boolean needsLog = !request.getNeedsNoLog() && !node.equals(RemoteCheckpoint.BACKUP);
+        if (needsLog) {
+            neededLog().hold(group, node, replicas.describe(group).getAppliedIndex());
+        } else {
+            neededLog().release(group, node);
+        }
+        try {
+            // The log may no longer reach the checkpoint of a backup, so a member does not join one.
+            CheckpointShelf.Holder holder = shelf.open(group, minIndex, node, request.getReplacesEarlier());
+            long index = holder.checkpoint().position().index();
+            if (index < minIndex) {
+                shelf.close(holder.id());
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE, "this replica is at log index " + index + ", not yet at " + minIndex);
+            }
+            if (needsLog) {
+                neededLog().hold(group, node, index);
+            }
+            return holder;
+        } catch (RuntimeException e) {
+            neededLog().release(group, node);
+            throw e;
+        }
     }
 
     @Override
@@ -168,6 +195,15 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
             } catch (IOException e) {
                 throw new MillraceException(ErrorCode.UNAVAILABLE, "cannot read " + request.getFile(), e);
             }
+        }));
+    }
+
+    @Override
+    public void releaseCheckpointFiles(
+            ReleaseCheckpointFilesRequest request, StreamObserver<ReleaseCheckpointFilesResponse> answer) {
+        onSender(() -> answer(answer, () -> {
+            shelf.release(request.getCheckpointId(), request.getFilesList());
+            return ReleaseCheckpointFilesResponse.getDefaultInstance();
         }));
     }
 

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,43 +33,58 @@ final class CheckpointShelf {
         this.time = time;
         this.random = random;
         this.forgetAfter = forgetAfter;
-        this.needed = new NeededLog(time);
+        this.needed = new NeededLog(time, forgetAfter);
     }
 
-    /** Index after which the group's log is wanted by those who fetch its checkpoints. */
-    OptionalLong logNeededFrom(GroupId group) {
-        return needed.from(group);
+    NeededLog neededLog() {
+        return needed;
     }
 
-    /** Joins a checkpoint that reaches far enough, or takes a new one. Slow; one at a time is enough. */
-    synchronized Holder open(GroupId group, long minIndex) {
-        Shared shared = find(group, minIndex);
+    /**
+     * Joins a checkpoint that reaches far enough, or takes a new one. Slow; one at a time is enough.
+     *
+     * @param node who opens it
+     * @param fresh takes a new one in any case, and closes those that the node has opened in this way. An abandoned one would keep
+     *     deleted files on disk until it expires.
+     */
+    synchronized Holder open(GroupId group, long minIndex, String node, boolean fresh) {
+        if (fresh) {
+            closeEarlier(group, node);
+        }
+        Shared shared = fresh ? null : find(group, minIndex);
         if (shared == null) {
             shared = new Shared(group, source.apply(group));
         }
         shared.users++;
         byte[] id = new byte[16];
         random.nextBytes(id);
-        Holder holder = new Holder(HexFormat.of().formatHex(id), shared, time.monotonicNanos());
+        Holder holder = new Holder(HexFormat.of().formatHex(id), shared, node, fresh, time.monotonicNanos());
         holders.put(holder.id, holder);
-        noteUse(shared);
         return holder;
     }
 
-    /** Makes a holder the only one that a node has of its group. An abandoned one would keep deleted files on disk until it expires. */
-    synchronized void replaceEarlier(Holder holder, String node) {
+    private void closeEarlier(GroupId group, String node) {
         for (Holder earlier : List.copyOf(holders.values())) {
-            if (node.equals(earlier.node) && earlier.shared.group.equals(holder.shared.group)) {
+            if (earlier.fresh && node.equals(earlier.node) && earlier.shared.group.equals(group)) {
                 close(earlier.id);
             }
         }
-        holder.node = node;
+    }
+
+    /** Lets go of some files, unless another holder may still need them. Nobody joins the checkpoint afterward. */
+    synchronized void release(String id, List<String> files) {
+        Shared shared = touch(id).shared;
+        if (shared.users == 1) {
+            shared.isWhole = false;
+            files.forEach(shared.checkpoint::release);
+        }
     }
 
     private @Nullable Shared find(GroupId group, long minIndex) {
         return holders.values().stream()
                 .map(holder -> holder.shared)
                 .filter(shared -> shared.group.equals(group)
+                        && shared.isWhole
                         && shared.checkpoint.position().index() >= minIndex)
                 .findFirst()
                 .orElse(null);
@@ -83,18 +97,13 @@ final class CheckpointShelf {
             throw new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "checkpoint " + id + " is closed or has expired");
         }
         holder.lastUseNanos = time.monotonicNanos();
-        noteUse(holder.shared);
+        needed.heard(holder.shared.group, holder.node);
         return holder;
-    }
-
-    private void noteUse(Shared shared) {
-        needed.used(shared.group, shared.checkpoint.position().index());
     }
 
     synchronized void close(String id) {
         Holder holder = holders.remove(id);
         if (holder != null) {
-            noteUse(holder.shared);
             holder.shared.release();
         }
     }
@@ -126,9 +135,12 @@ final class CheckpointShelf {
         private final String id;
         private final Shared shared;
         private long lastUseNanos;
-        private @Nullable String node;
+        private final String node;
+        private final boolean fresh;
 
-        Holder(String id, Shared shared, long now) {
+        Holder(String id, Shared shared, String node, boolean fresh, long now) {
+            this.node = node;
+            this.fresh = fresh;
             this.id = id;
             this.shared = shared;
             this.lastUseNanos = now;
@@ -148,6 +160,7 @@ final class CheckpointShelf {
         private final GroupId group;
         private final Checkpoint checkpoint;
         private int users;
+        private boolean isWhole = true;
 
         Shared(GroupId group, Checkpoint checkpoint) {
             this.group = group;

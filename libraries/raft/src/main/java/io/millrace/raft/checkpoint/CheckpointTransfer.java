@@ -1,6 +1,7 @@
 package io.millrace.raft.checkpoint;
 
 import io.grpc.StatusRuntimeException;
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -29,25 +31,32 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One transfer of a checkpoint to this server, on one thread (ADR 0112). Each attempt lists the sender's files, keeps or links what
- * the local disk already has, reserves space for the rest, and downloads it. If the transfer fails, complete files stay for the next.
+ * the local disk already has, reserves space for the rest, and downloads it. A long transfer takes several attempts
+ * ({@link CopyRounds}). If the transfer fails, complete files stay for the next.
  */
 final class CheckpointTransfer {
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointTransfer.class);
     private static final int MAX_FAILURES = 10;
+    private static final Duration RENEWAL = Duration.ofMinutes(1);
 
     private final Shared shared;
     private final GroupId group;
     private final Consumer<CopyStatus> status;
     private final StagedFiles files;
     private final SpaceBudget.Reservation space;
+    private final CopyRounds rounds;
     private int failures;
     private long totalBytes;
     private long receivedBytes;
 
+    /** What the rounds before this one have received. */
+    private long earlierBytes;
+
     /**
      * What all transfers of a server use.
      *
+     * @param renewals runs the calls that keep checkpoints open
      * @param pause the delay between attempts
      */
     record Shared(
@@ -55,8 +64,11 @@ final class CheckpointTransfer {
             StagingArea staging,
             SpaceBudget space,
             Timers timers,
+            TimeSource time,
+            Executor renewals,
             Channels channels,
             Duration pause,
+            Duration round,
             LongAdder downloaded) {}
 
     CheckpointTransfer(Shared shared, GroupId group, Consumer<CopyStatus> status) {
@@ -68,6 +80,7 @@ final class CheckpointTransfer {
             received(bytes);
         });
         space = shared.space().reservation();
+        rounds = new CopyRounds(shared.time(), shared.round());
     }
 
     /** Blocks until the checkpoint is synced to disk, or until several attempts in a row have made no progress. */
@@ -77,6 +90,8 @@ final class CheckpointTransfer {
         while (true) {
             try {
                 return attempt(source, minIndex, reuse);
+            } catch (RoundEnded e) {
+                roundEnded();
             } catch (StatusRuntimeException | MillraceException e) {
                 if (GrpcErrors.fromStatus(e).code() == ErrorCode.CORRUPT) {
                     LOG.error(
@@ -102,7 +117,32 @@ final class CheckpointTransfer {
         failures = 0;
         receivedBytes += bytes;
         space.release(bytes);
-        status.accept(CopyStatus.copying(receivedBytes, totalBytes));
+        CopyStatus progress = CopyStatus.copying(earlierBytes + receivedBytes, earlierBytes + totalBytes);
+        status.accept(rounds.isStalled() ? progress.stalledBecause(CopyStatus.OUTPACED) : progress);
+    }
+
+    private void roundEnded() {
+        if (rounds.isStalled()) {
+            LOG.warn("{}: {} bytes are left to copy, {}", group, remainingBytes(), CopyStatus.OUTPACED);
+        } else {
+            LOG.info("{}: the copy continues with a newer checkpoint; {} bytes were left", group, remainingBytes());
+        }
+        earlierBytes += receivedBytes;
+        totalBytes -= receivedBytes;
+        receivedBytes = 0;
+        received(0);
+    }
+
+    private void recordsStored() {
+        if (rounds.isOverAfterFile() && remainingBytes() > 0) {
+            rounds.interrupted(receivedBytes, remainingBytes());
+            throw new RoundEnded();
+        }
+    }
+
+    /** Leaves an attempt, also from within the state machine's code, so that the next one begins at once. */
+    private static final class RoundEnded extends RuntimeException {
+        private static final long serialVersionUID = 1L;
     }
 
     private void failed(RuntimeException e) {
@@ -131,20 +171,21 @@ final class CheckpointTransfer {
             throws IOException, SpaceBudget.NoSpaceException {
         String endpoint = source.endpoint()
                 .orElseThrow(() -> new MillraceException(ErrorCode.UNAVAILABLE, "no endpoint of the leader is known"));
+        rounds.begin();
         RemoteCheckpoint opened = RemoteCheckpoint.forReplica(
-                shared.channels().to(endpoint), group, shared.self(), Math.max(0, minIndex));
+                shared.channels().to(endpoint), group, shared.self(), Math.max(0, minIndex), !rounds.isBulk());
+        // The sender closes a checkpoint that nobody reads, and local work may take long.
+        Timers.Timer renewal =
+                shared.timers().every(RENEWAL, () -> shared.renewals().execute(opened::keepOpen));
         try (opened;
                 space) {
-            List<Checkpoint.File> missing = missing(opened, reuse);
-            totalBytes = missing.stream().mapToLong(Checkpoint.File::size).sum();
-            receivedBytes = 0;
-            space.add(totalBytes, SpaceBudget.Priority.LASTING);
-            for (Checkpoint.File file : missing) {
-                space.confirm();
-                fetch(opened, file);
-            }
-            reuse.verify(files.dir());
-            reuse.complete(opened.files(), files.dir(), new Parts(opened));
+            download(opened, reuse);
+        } finally {
+            renewal.cancel();
+        }
+        if (rounds.isBulk()) {
+            rounds.exhausted();
+            throw new RoundEnded();
         }
         StagedFiles complete = shared.staging().complete(group);
         LOG.info(
@@ -152,10 +193,28 @@ final class CheckpointTransfer {
                 group,
                 opened.position().index(),
                 endpoint,
-                totalBytes,
+                earlierBytes + totalBytes,
                 opened.files().stream().mapToLong(Checkpoint.File::size).sum());
         return new FetchedCheckpoint(
-                new DirectoryCheckpoint(complete.dir(), opened.position(), complete::delete), opened.configuration());
+                DirectoryCheckpoint.movable(complete.dir(), opened.position(), complete::delete),
+                opened.configuration());
+    }
+
+    private void download(RemoteCheckpoint opened, FileReuse reuse) throws IOException, SpaceBudget.NoSpaceException {
+        List<Checkpoint.File> missing = missing(opened, reuse);
+        totalBytes = missing.stream().mapToLong(Checkpoint.File::size).sum();
+        receivedBytes = 0;
+        space.add(totalBytes, SpaceBudget.Priority.LASTING);
+        for (Checkpoint.File file : missing) {
+            space.confirm();
+            rounds.working();
+            fetch(opened, file);
+            if (reuse.holdsRecords(file.name())) {
+                recordsStored();
+            }
+        }
+        reuse.verify(files.dir());
+        reuse.complete(opened.files(), files.dir(), new Parts(opened));
     }
 
     /** Leaves only files of this checkpoint, or their substitutes, in the staging directory, and returns the others. */
@@ -224,6 +283,17 @@ final class CheckpointTransfer {
         public void reserve(long bytes) throws SpaceBudget.NoSpaceException {
             totalBytes += bytes;
             space.add(bytes, SpaceBudget.Priority.LASTING);
+            rounds.working();
+        }
+
+        @Override
+        public void fileCompleted() {
+            recordsStored();
+        }
+
+        @Override
+        public boolean isLastAttempt() {
+            return !rounds.isBulk();
         }
 
         @Override

@@ -14,7 +14,15 @@ public record CopyStatus(String activity, long remainingBytes, boolean stalled) 
 
     static final CopyStatus INSTALLING = new CopyStatus("is installing what it has copied", 0, false);
 
+    static final String OUTPACED =
+            "but writers add records as fast as it copies them; raise raft.copy-rate on the other servers, or slow the writers";
+
     private static final long MB = 1_000_000;
+
+    /** Adds a clause that says why the copy will not end, unless this status has a reason already. */
+    public CopyStatus stalledBecause(String clause) {
+        return stalled ? this : new CopyStatus(activity + ", " + clause, remainingBytes, true);
+    }
 
     static CopyStatus copying(long received, long total) {
         return new CopyStatus(

@@ -8,16 +8,19 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A checkpoint whose files are those of a directory, for example of RocksDB's hard links. The directory does not change
@@ -31,12 +34,16 @@ public final class DirectoryCheckpoint implements Checkpoint {
     private final Map<String, File> byName;
     private final Runnable onClose;
     private final Opener opener;
+    private final boolean isMovable;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Opens a file for reading from an offset on. */
     @FunctionalInterface
     public interface Opener {
         InputStream open(Path file, long offset) throws IOException;
+
+        /** See {@link Checkpoint#release}. */
+        default void release(Path file) {}
     }
 
     /**
@@ -50,6 +57,16 @@ public final class DirectoryCheckpoint implements Checkpoint {
 
     /** Lists the directory, whose owner reads its files. */
     public DirectoryCheckpoint(Path dir, LogPosition position, Runnable onClose, Opener opener) {
+        this(dir, position, onClose, opener, false);
+    }
+
+    /** Lists a directory that an installer may take over by renaming it. The contents of all its files must be durable. */
+    public static DirectoryCheckpoint movable(Path dir, LogPosition position, Runnable onClose) {
+        return new DirectoryCheckpoint(dir, position, onClose, DirectoryCheckpoint::open, true);
+    }
+
+    private DirectoryCheckpoint(Path dir, LogPosition position, Runnable onClose, Opener opener, boolean isMovable) {
+        this.isMovable = isMovable;
         this.opener = opener;
         this.dir = dir;
         this.position = position;
@@ -60,18 +77,25 @@ public final class DirectoryCheckpoint implements Checkpoint {
 
     private static List<File> list(Path dir) {
         List<File> found = new ArrayList<>();
-        try (Stream<Path> paths = Files.walk(dir)) {
-            for (Path path : paths.filter(Files::isRegularFile).sorted().toList()) {
-                String name = dir.relativize(path).toString().replace('\\', '/');
-                found.add(new File(name, Files.size(path)));
-            }
+        try {
+            Files.walkFileTree(dir, new SimpleFileVisitor<>() {
+                @Override
+                public FileVisitResult visitFile(Path path, BasicFileAttributes attributes) {
+                    found.add(new File(dir.relativize(path).toString().replace('\\', '/'), attributes.size()));
+                    return FileVisitResult.CONTINUE;
+                }
+            });
+            found.sort(Comparator.comparing(File::name));
             return List.copyOf(found);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot list the checkpoint in " + dir, e);
         }
     }
 
-    /** The directory; an installer may move files out of it instead of copying. */
+    public boolean isMovable() {
+        return isMovable;
+    }
+
     public Path dir() {
         return dir;
     }
@@ -103,6 +127,13 @@ public final class DirectoryCheckpoint implements Checkpoint {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
         channel.position(offset);
         return Channels.newInputStream(channel);
+    }
+
+    @Override
+    public void release(String name) {
+        if (byName.containsKey(name)) {
+            opener.release(dir.resolve(name));
+        }
     }
 
     @Override

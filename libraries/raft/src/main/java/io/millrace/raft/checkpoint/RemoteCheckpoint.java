@@ -20,6 +20,7 @@ import io.millrace.proto.internal.v1.HashCheckpointFileRequest;
 import io.millrace.proto.internal.v1.OpenCheckpointRequest;
 import io.millrace.proto.internal.v1.OpenCheckpointResponse;
 import io.millrace.proto.internal.v1.ReadCheckpointRequest;
+import io.millrace.proto.internal.v1.ReleaseCheckpointFilesRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -35,8 +36,9 @@ import java.util.zip.CRC32C;
 /** A checkpoint that a server holds open for a backup or for another replica. Failed calls throw a {@link MillraceException}. */
 public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
 
-    private static final String BACKUP = "backup";
+    static final String BACKUP = "backup";
     private static final int FAILURES_WITHOUT_PROGRESS = 5;
+    private static final int MAX_RELEASED_FILES = 10_000;
     private static final long MINUTES_TO_OPEN = 5;
     private static final long MINUTES_TO_HASH = 30;
 
@@ -84,13 +86,14 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
     }
 
     /** Like {@link #reaching}, for a replica. The server closes the checkpoint that this replica has opened before. */
-    static RemoteCheckpoint forReplica(Channel channel, GroupId group, NodeId replica, long index) {
+    static RemoteCheckpoint forReplica(Channel channel, GroupId group, NodeId replica, long index, boolean needsLog) {
         return new RemoteCheckpoint(
                 channel,
                 group,
                 OpenCheckpointRequest.newBuilder()
                         .setNodeId(replica.value())
                         .setReplacesEarlier(true)
+                        .setNeedsNoLog(!needsLog)
                         .setMinIndex(index));
     }
 
@@ -116,6 +119,22 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
                     .forEachRemaining(empty -> {});
         } catch (StatusRuntimeException e) {
             // If the checkpoint is gone, the next fetch reports that.
+            return;
+        }
+    }
+
+    @Override
+    public void release(List<Checkpoint.File> finished) {
+        try {
+            for (int from = 0; from < finished.size(); from += MAX_RELEASED_FILES) {
+                ReleaseCheckpointFilesRequest.Builder request =
+                        ReleaseCheckpointFilesRequest.newBuilder().setCheckpointId(id);
+                finished.subList(from, Math.min(finished.size(), from + MAX_RELEASED_FILES))
+                        .forEach(file -> request.addFiles(file.name()));
+                var unused = stub.withDeadlineAfter(1, TimeUnit.MINUTES).releaseCheckpointFiles(request.build());
+            }
+        } catch (StatusRuntimeException e) {
+            // A server of an earlier version keeps the files until the checkpoint is closed.
             return;
         }
     }

@@ -54,6 +54,11 @@ public record LogFiles(List<Segment> segments) {
         return new LogFiles(List.copyOf(segments));
     }
 
+    public static boolean isSegment(Path file) {
+        return isOpenSegment(file)
+                || CLOSED.matcher(file.getFileName().toString()).matches();
+    }
+
     /** True for the file that entries are appended to. */
     public static boolean isOpenSegment(Path file) {
         return OPEN.matcher(file.getFileName().toString()).matches();
@@ -117,6 +122,22 @@ public record LogFiles(List<Segment> segments) {
         return segments.stream().mapToLong(Segment::first).findFirst();
     }
 
+    /** Returns the first index of the newest file, or -1 if there is none. */
+    public long newestStart() {
+        return segments.isEmpty() ? -1 : segments.get(segments.size() - 1).first();
+    }
+
+    /** Returns the files that may have entries after an index. */
+    public LogFiles after(long index) {
+        return new LogFiles(
+                segments.stream().filter(segment -> segment.last() > index).toList());
+    }
+
+    /** Returns whether these files are within some limits. The entries of the newest one do not count. */
+    public boolean isWithin(long maxEntries, long maxBytes) {
+        return bytes() <= maxBytes && newestStart() - firstIndex().orElse(-1) <= maxEntries;
+    }
+
     /** True when the log does not reach back to the state: entries in between are gone. */
     public boolean beginsAfter(LogPosition state) {
         OptionalLong first = firstIndex();
@@ -135,13 +156,15 @@ public record LogFiles(List<Segment> segments) {
     /**
      * Index up to which the log may go: durable in the state machine, and beyond what is kept for members that were away.
      *
+     * @param keptEntries limits the entries in the closed files that are kept, because each takes heap
      * @return -1 for nothing
      */
-    public long purgeUpTo(long durable, RaftTuning.FlushPolicy policy, long nowMillis) {
+    public long purgeUpTo(long durable, long keptEntries, RaftTuning.FlushPolicy policy, long nowMillis) {
         long kept = bytes();
         long upTo = -1;
         for (Segment segment : segments) {
-            boolean tooMany = kept - segment.bytes() >= policy.keepLogBytes();
+            boolean tooMany =
+                    kept - segment.bytes() >= policy.keepLogBytes() || newestStart() - segment.first() > keptEntries;
             boolean tooOld =
                     nowMillis - segment.modifiedMillis() > policy.keepLogAge().toMillis();
             if (!segment.closed() || segment.last() > durable || !(tooMany || tooOld)) {
@@ -159,15 +182,13 @@ public record LogFiles(List<Segment> segments) {
      * @param reached the last index that the member is known to have, or -1 if nothing is known
      */
     public boolean canServe(long reached, long maxEntries, RaftTuning.FlushPolicy policy, long nowMillis) {
-        List<Segment> needed =
-                segments.stream().filter(segment -> segment.last() > reached).toList();
-        if (needed.isEmpty()) {
+        LogFiles needed = after(reached);
+        if (needed.segments.isEmpty()) {
             return false;
         }
-        Segment oldest = needed.get(0);
+        Segment oldest = needed.segments.get(0);
         return (reached < 0 || oldest.first() <= reached + 1)
-                && new LogFiles(needed).bytes() <= policy.catchUpLogBytes()
-                && needed.get(needed.size() - 1).first() - oldest.first() <= maxEntries
+                && needed.isWithin(maxEntries, policy.catchUpLogBytes())
                 && nowMillis - oldest.modifiedMillis() <= policy.keepLogAge().toMillis();
     }
 }

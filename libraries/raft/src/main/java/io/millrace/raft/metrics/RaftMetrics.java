@@ -75,7 +75,7 @@ public final class RaftMetrics extends Collector {
                         g -> g.progress().copy().map(CopyStatus::remainingBytes).orElse(0L)),
                 gauge(
                         "copy_stalled",
-                        "1 when this replica needs a checkpoint and cannot get it",
+                        "1 when this replica needs a checkpoint and cannot get it, or its copy cannot end",
                         g -> g.progress().copy().filter(CopyStatus::stalled).isPresent() ? 1 : 0),
                 gauge(
                         "stalled",

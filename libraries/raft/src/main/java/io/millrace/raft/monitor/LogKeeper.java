@@ -2,10 +2,10 @@ package io.millrace.raft.monitor;
 
 import io.millrace.common.env.Environment;
 import io.millrace.common.file.SpaceBudget;
-import io.millrace.common.id.GroupId;
 import io.millrace.common.log.LogPosition;
 import io.millrace.raft.FatalHandler;
 import io.millrace.raft.RaftTuning;
+import io.millrace.raft.checkpoint.NeededLog;
 import io.millrace.raft.log.LogFailure;
 import io.millrace.raft.log.LogFiles;
 import io.millrace.raft.replica.DivisionHandle;
@@ -13,9 +13,9 @@ import io.millrace.raft.replica.HostedGroup;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.function.Function;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
@@ -35,13 +35,22 @@ public final class LogKeeper {
     /** Ratis holds about 260 bytes of heap for each entry. The groups of a server share this number equally. */
     private static final long MAX_CATCH_UP_ENTRIES = 500_000;
 
+    /** The same for the entries that are kept while no member is behind. */
+    private static final long MAX_KEPT_ENTRIES = 100_000;
+
+    /** The same for the entries that follow checkpoints. Only the groups that are being copied share this number. */
+    private static final long MAX_HELD_ENTRIES = 500_000;
+
+    /** A member that has answered within this time counts as answering. */
+    private static final long ANSWER_MILLIS = 10_000;
+
     private final SpaceBudget space;
     private final Supplier<Collection<HostedGroup<?>>> groups;
     private final RaftTuning.FlushPolicy policy;
     private final Environment env;
     private final FatalHandler fatal;
     private final StuckFollowers stuck = new StuckFollowers();
-    private final Function<GroupId, OptionalLong> needed;
+    private final NeededLog needed;
 
     /** Makes a keeper; {@code needed} says after which index a group's log is wanted by a member being rebuilt. */
     public LogKeeper(
@@ -50,7 +59,7 @@ public final class LogKeeper {
             SpaceBudget space,
             Environment env,
             FatalHandler fatal,
-            Function<GroupId, OptionalLong> needed) {
+            NeededLog needed) {
         this.needed = needed;
         this.space = space;
         this.groups = groups;
@@ -103,14 +112,14 @@ public final class LogKeeper {
         }
         long durable = group.progress().durable().index();
         division.getRaftLog().updateSnapshotIndex(group.machine().takeSnapshot());
-        long safe =
-                Math.min(Math.min(durable, given), needed.apply(group.group()).orElse(Long.MAX_VALUE));
+        long safe = Math.min(Math.min(durable, given), heldForCopies(group, division, files));
         // An interrupted purge is finished, because nobody knows any longer what precedes its files.
         long unwanted = Math.max(
                 group.progress().discardThrough(), group.machine().beforeLog().index());
         long upTo = Math.max(
                 files.purgeUpTo(
                         Math.min(safe, reachedByAll(group, division, files)),
+                        MAX_KEPT_ENTRIES / Math.max(1, groups.get().size()),
                         policy,
                         env.time().wallMillis()),
                 files.discardUpTo(unwanted, safe));
@@ -137,6 +146,29 @@ public final class LogKeeper {
                 .filter(reached ->
                         files.canServe(reached, maxEntries, policy, env.time().wallMillis()))
                 .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /**
+     * Returns the index after which members that copy a checkpoint need the log. Giving such a hold up costs another copy, so it may use
+     * all spare space, and as much as any other member's where there is none.
+     */
+    private long heldForCopies(HostedGroup<?> group, Division division, LogFiles files) {
+        if (!needed.isHeld(group.group())) {
+            return Long.MAX_VALUE;
+        }
+        long holding = groups.get().stream()
+                .filter(other -> needed.isHeld(other.group()))
+                .count();
+        long maxEntries = MAX_HELD_ENTRIES / Math.max(1, holding);
+        long maxBytes = space.available(SpaceBudget.Priority.SPARE) > 0 ? Long.MAX_VALUE : policy.catchUpLogBytes();
+        Set<String> answering = division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                .filter(follower -> follower.getLastRpcElapsedTimeMs() < ANSWER_MILLIS)
+                .map(follower -> follower.getId().getId().toStringUtf8())
+                .collect(Collectors.toSet());
+        NeededLog.Members members =
+                new NeededLog.Members(DivisionHandle.commitIndexes(division), answering, files.newestStart());
+        return needed.review(group.group(), members, index -> files.after(index).isWithin(maxEntries, maxBytes))
                 .orElse(Long.MAX_VALUE);
     }
 

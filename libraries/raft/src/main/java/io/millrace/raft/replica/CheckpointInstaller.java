@@ -93,6 +93,9 @@ final class CheckpointInstaller implements SnapshotControl.Installer {
         neededIndex = Math.max(needed, state.index() < 0 && joining.isJoining() ? configuration.getIndex() : 0);
         if (progress.copy().isEmpty()) {
             progress.copying(CopyStatus.STARTING);
+            if (progress.isOvertaken()) {
+                LOG.warn("{}: this replica copies a checkpoint again, {}", group, GroupProgress.OVERTAKEN);
+            }
         }
         transfer = checkpoints
                 .fetch(group, new NodeId(leader.toString()), neededIndex)

@@ -12,6 +12,14 @@ import java.util.Optional;
  * How far one replica is. Written by the updater thread and the host's maintenance thread, read by anybody.
  */
 public final class GroupProgress {
+    /** A second copy is normal if the leader has changed during the first. */
+    private static final int MAX_FRUITLESS_COPIES = 2;
+
+    /** Small entries take far more heap than log, and stay until they are flushed. */
+    private static final long MAX_UNFLUSHED_ENTRIES = 50_000;
+
+    static final String OVERTAKEN = "but the leader's log has moved on before each of its earlier copies was installed;"
+            + " see docs/reference/replica-repair.md#long-copies";
 
     private final Path directory;
     private final TimeSource time;
@@ -22,6 +30,7 @@ public final class GroupProgress {
     private LogPosition durable = LogPosition.NONE;
     private boolean failed;
     private boolean flushSoon;
+    private int installedCopies;
     private long discardThrough = -1;
     private Optional<CopyStatus> copy = Optional.empty();
 
@@ -78,7 +87,21 @@ public final class GroupProgress {
     }
 
     public synchronized void copying(CopyStatus status) {
-        copy = Optional.of(status);
+        copy = Optional.of(isOvertaken() ? status.stalledBecause(OVERTAKEN) : status);
+    }
+
+    synchronized void copyInstalled() {
+        installedCopies++;
+    }
+
+    /** Returns whether several copies in a row have left the replica behind the leader's log. */
+    synchronized boolean isOvertaken() {
+        return installedCopies >= MAX_FRUITLESS_COPIES;
+    }
+
+    /** Notes that the replica keeps up with its leader. */
+    public synchronized void caughtUp() {
+        installedCopies = 0;
     }
 
     synchronized void copyEnded() {
@@ -109,6 +132,7 @@ public final class GroupProgress {
     public synchronized boolean wantsFlush(RaftTuning.FlushPolicy policy) {
         return applied.index() > durable.index()
                 && (flushSoon
+                        || applied.index() - durable.index() >= MAX_UNFLUSHED_ENTRIES
                         || unflushedBytes >= policy.flushBytes()
                         || time.monotonicNanos() - oldestUnflushedNanos
                                 >= policy.flushAge().toNanos());

@@ -350,6 +350,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
         installation.begin(job.configuration());
         if (checkpoint.isPresent()) {
             applied = state.install(checkpoint.get());
+            progress.copyInstalled();
             LOG.info("{}: installed a checkpoint at log index {}", group, applied.index());
         }
         logStart.set(applied);

@@ -94,7 +94,8 @@ class CheckpointTransferTest {
                 new SpaceBudget(() -> new SpaceBudget.Disk(freeBytes, 100_000_000), () -> 0.85),
                 env,
                 endpoint -> channel,
-                Duration.ofMillis(1));
+                Duration.ofMillis(1),
+                Duration.ofMinutes(10));
     }
 
     @AfterEach

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 /**
  * The directories of one store, all on one file system so that renames and hard links work: {@code db} (the live one),
  * {@code staging} (a checkpoint being received), {@code next} (a received one, complete and synced; exists for a moment),
- * {@code old} (the replaced one, being deleted), {@code damaged} (one that could not be loaded), {@code checkpoints} (being sent).
+ * {@code old} (the replaced one, which is deleted in the background), {@code damaged} (one that could not be loaded), {@code checkpoints} (being sent).
  *
- * <p>A swap is: staging is synced and renamed to next, db to old, next to db. Whatever step a crash interrupts, {@link
+ * <p>A swap is: staging, or the directory of a download, is synced and renamed to next, db to old, next to db. Whatever step a crash interrupts, {@link
  * #recover} ends with either the former or the received state.
  *
  * <p>A database in whose files corruption was found carries a mark inside, so that it goes wherever the directory goes.
@@ -96,8 +96,27 @@ public final class StoreDirectories {
     /** Makes a filled staging directory durable; from now on recovery completes the swap. */
     public void commitStaging() throws IOException {
         disk.syncTree(staging());
+        commit(staging());
+    }
+
+    /**
+     * Like {@link #commitStaging}, for a directory elsewhere on the file system. The contents of the files in its subdirectories must be
+     * durable or dispensable, because there are too many to sync.
+     */
+    public void commitDownload(Path download) throws IOException {
+        try (Stream<Path> children = Files.list(download)) {
+            for (Path child : children.sorted().toList()) {
+                disk.sync(child);
+            }
+        }
+        disk.sync(download);
+        commit(download);
+        disk.sync(StoreDisk.directoryOf(download));
+    }
+
+    private void commit(Path received) throws IOException {
         disk.discardTree(next());
-        disk.rename(staging(), next());
+        disk.rename(received, next());
         disk.sync(base);
     }
 

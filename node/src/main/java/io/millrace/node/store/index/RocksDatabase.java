@@ -66,7 +66,7 @@ public final class RocksDatabase implements AutoCloseable {
         RocksDatabase opened = null;
         try {
             UnfinishedBlobs blobs = UnfinishedBlobs.before(directory);
-            opened = open(directory, shared, disk, RocksDB::open, "opening it");
+            opened = open(directory, shared, EntryFiles.in(directory, disk), disk, RocksDB::open, "opening it");
             blobs.delete(opened.rocks, disk);
             return opened;
         } catch (RocksDBException e) {
@@ -83,17 +83,19 @@ public final class RocksDatabase implements AutoCloseable {
         return failure;
     }
 
-    public static RocksDatabase openReadOnly(Path directory, RocksShared shared, StoreDisk disk) {
-        return open(directory, shared, disk, RocksDB::openReadOnly, "opening it read-only");
+    /** Opens the rows for reading. The log files are not listed, so their blocks cannot be read. */
+    public static RocksDatabase openIndex(Path directory, RocksShared shared, StoreDisk disk) {
+        return open(
+                directory,
+                shared,
+                EntryFiles.unlisted(directory, disk),
+                disk,
+                RocksDB::openReadOnly,
+                "opening it read-only");
     }
 
-    private static RocksDatabase open(Path directory, RocksShared shared, StoreDisk disk, Opener opener, String doing) {
-        EntryFiles entries;
-        try {
-            entries = EntryFiles.in(directory, disk);
-        } catch (IOException e) {
-            throw StorageFailedException.of(directory, doing, e);
-        }
+    private static RocksDatabase open(
+            Path directory, RocksShared shared, EntryFiles entries, StoreDisk disk, Opener opener, String doing) {
         StoreOptions options = new StoreOptions(shared);
         try {
             List<ColumnFamilyHandle> handles = new ArrayList<>(3);

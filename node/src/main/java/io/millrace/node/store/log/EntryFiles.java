@@ -56,6 +56,9 @@ public final class EntryFiles {
     /** Those of the files that are not known to be final. */
     private final ConcurrentSkipListMap<Long, Kept> unsettled = new ConcurrentSkipListMap<>();
 
+    /** The size of the listed files. */
+    private final AtomicLong bytes = new AtomicLong();
+
     /** No file has ever had a higher index. */
     private final AtomicLong highest = new AtomicLong(-1);
 
@@ -88,6 +91,11 @@ public final class EntryFiles {
         this.disk = disk;
         directory = database.resolve(DIRECTORY);
         positions = new PositionFiles(database, disk);
+    }
+
+    /** Returns an empty list, without looking at the directory. */
+    public static EntryFiles unlisted(Path database, StoreDisk disk) {
+        return new EntryFiles(database, disk);
     }
 
     /** Finds the files of a database; there may be none. */
@@ -140,6 +148,7 @@ public final class EntryFiles {
 
     private void list(Kept file) {
         Kept before = files.put(file.first(), file);
+        bytes.addAndGet(file.bytes() - (before == null ? 0 : before.bytes()));
         unsettled.put(file.first(), file);
         if (before != null && !before.path().equals(file.path())) {
             superseded.add(before);
@@ -189,7 +198,7 @@ public final class EntryFiles {
     }
 
     public long bytes() {
-        return files.values().stream().mapToLong(Kept::bytes).sum();
+        return bytes.get();
     }
 
     /** Returns the highest index of any file, even of one that was emptied and deleted since the store was opened, or -1. */
@@ -348,7 +357,9 @@ public final class EntryFiles {
 
     /** Forgets a file that {@code FileGuard.retire} has deleted. */
     public void deleted(Kept file) throws IOException {
-        files.remove(file.first(), file);
+        if (files.remove(file.first(), file)) {
+            bytes.addAndGet(-file.bytes());
+        }
         unsettled.remove(file.first(), file);
         superseded.remove(file);
         indexes.invalidate(file.path());

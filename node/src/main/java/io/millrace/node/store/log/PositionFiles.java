@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class PositionFiles {
 
+    public static final String DIRECTORY = "positions";
+
     private static final Logger LOG = LoggerFactory.getLogger(PositionFiles.class);
     private static final int HEADER_BYTES = Integer.BYTES + Long.BYTES;
 
@@ -31,7 +33,7 @@ public final class PositionFiles {
 
     PositionFiles(Path database, StoreDisk disk) {
         this.disk = disk;
-        directory = database.resolve("positions");
+        directory = database.resolve(DIRECTORY);
     }
 
     /** Returns the entries of a log file, and scans it only if it must. */

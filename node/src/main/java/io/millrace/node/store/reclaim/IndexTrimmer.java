@@ -11,11 +11,14 @@ import io.millrace.node.store.log.Place;
 import io.millrace.node.store.log.RawBlock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
 
 /**
  * Deletes the keys of trimmed blocks, and compacts them away, after which RocksDB deletes blob files without live blocks. The oldest
@@ -60,36 +63,66 @@ final class IndexTrimmer {
         due.put(shardUid, Long.MAX_VALUE);
     }
 
-    /** Deletes the blocks that end at an offset or before it. {@code Long.MAX_VALUE} stands for a dropped shard, which has none left. */
-    void trim(long shardUid, long firstOffset) throws RocksDBException {
-        db.forgetPlaces(shardUid, firstOffset);
+    /** Notes that a shard has no blocks left. */
+    void dropped(long shardUid) {
+        db.forgetPlaces(shardUid, Long.MAX_VALUE);
+        deletedBelow.remove(shardUid);
+        changed(shardUid);
+    }
+
+    /**
+     * The keys of a shard that are to be deleted.
+     *
+     * @param to the offset below which keys are deleted
+     * @param end the offset at which their records end
+     * @param bytes about how much their compaction would free
+     */
+    record Trim(long shardUid, long from, long to, long end, long bytes) {}
+
+    /** Finds the blocks that end at an offset or before it. {@code Long.MAX_VALUE} stands for a dropped shard. */
+    Optional<Trim> find(long shardUid, long firstOffset) {
         if (firstOffset == Long.MAX_VALUE) {
-            deletedBelow.remove(shardUid);
-            changed(shardUid);
-            return;
+            dropped(shardUid);
+            return Optional.empty();
         }
+        db.forgetPlaces(shardUid, firstOffset);
         try (ShardRows cursor = ShardRows.lenient(db, shardUid)) {
             RawBlock oldest =
                     cursor.seekFrom(deletedBelow.getOrDefault(shardUid, 0L)).orElse(null);
             if (oldest == null || oldest.baseOffset() >= firstOffset) {
-                return;
+                return Optional.empty();
             }
             RawBlock newest = cursor.seekBefore(firstOffset - 1).orElse(oldest);
             boolean dead = firstOffset - newest.baseOffset() >= span(newest) || cursor.isReplaced(newest, firstOffset);
             // A repair may yet store a packed block that begins between this one and the first offset.
             long boundary = newest.baseOffset() + (dead ? 1 : 0);
             long end = dead ? firstOffset : boundary;
-            if (boundary > oldest.baseOffset()) {
-                db.rocks()
-                        .deleteRange(
-                                db.records(),
-                                db.write(),
-                                Keys.block(shardUid, oldest.baseOffset()),
-                                Keys.block(shardUid, boundary));
-                deletedBelow.put(shardUid, boundary);
-                deleted(shardUid, end, (long) ((double) (end - oldest.baseOffset())
-                        * Math.max(bytesPerOffset(oldest), bytesPerOffset(newest))));
+            long bytes = (long)
+                    ((double) (end - oldest.baseOffset()) * Math.max(bytesPerOffset(oldest), bytesPerOffset(newest)));
+            return boundary > oldest.baseOffset()
+                    ? Optional.of(new Trim(shardUid, oldest.baseOffset(), boundary, end, bytes))
+                    : Optional.empty();
+        }
+    }
+
+    /**
+     * Deletes keys with one write. After each write of a range deletion, the next iterator sorts all such deletions in memory again, so
+     * finding and deleting shard by shard would take quadratic time. The caller has held the apply lock since it found them.
+     */
+    void delete(List<Trim> trims) throws RocksDBException {
+        if (trims.isEmpty()) {
+            return;
+        }
+        try (WriteBatch batch = new WriteBatch()) {
+            for (Trim trim : trims) {
+                batch.deleteRange(
+                        db.records(), Keys.block(trim.shardUid, trim.from), Keys.block(trim.shardUid, trim.to));
             }
+            db.rocks().write(db.write(), batch);
+        }
+        for (Trim trim : trims) {
+            deletedBelow.put(trim.shardUid, trim.to);
+            deleted(trim.shardUid, trim.end, trim.bytes);
         }
     }
 

@@ -12,7 +12,10 @@ import io.millrace.node.store.pack.Run;
 import io.millrace.node.store.pack.RunTable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
 
@@ -22,6 +25,8 @@ import org.rocksdb.RocksDBException;
  * if a reader finds exactly the same ones there at that moment. That also leaves out what was replaced or deleted in the meantime.
  */
 record NewPack(ReclaimContext context, Pack pack, List<Run> runs) {
+    /** A batch of runs ends at this many blocks, because the log is not applied during its swap. */
+    private static final int BATCH_BLOCKS = 16_384;
 
     /**
      * Makes the pack a part of the store. Its rows become durable with the next {@code Retirements.unfinishedPacks}.
@@ -34,15 +39,46 @@ record NewPack(ReclaimContext context, Pack pack, List<Run> runs) {
         readBack();
         context.edit(edit -> edit.addPack(pack, Pack.partsOf(runs)));
         List<Run> rejected = new ArrayList<>();
-        for (Run run : runs) {
+        for (List<Run> batch : batches()) {
+            Map<Run, Long> freed = new HashMap<>();
             context.edit(edit -> {
-                if (!swap(edit, run)) {
-                    rejected.add(run);
+                for (Run run : batch) {
+                    if (!swap(edit, run, freed)) {
+                        rejected.add(run);
+                    }
                 }
             });
+            freed.forEach((run, bytes) -> context.index().deleted(run.shardUid(), run.to(), bytes));
         }
-
         return rejected;
+    }
+
+    /**
+     * Swapping run by run would be quadratic, for the reason that {@link IndexTrimmer#delete} gives. An edit does not read its own
+     * changes, so a batch has at most one run of each shard.
+     */
+    private List<List<Run>> batches() {
+        Map<Long, Integer> counts = new HashMap<>();
+        Map<Integer, List<Run>> turns = new TreeMap<>();
+        for (Run run : runs) {
+            turns.computeIfAbsent(counts.merge(run.shardUid(), 1, Integer::sum), turn -> new ArrayList<>())
+                    .add(run);
+        }
+        List<List<Run>> batches = new ArrayList<>();
+        for (List<Run> turn : turns.values()) {
+            int from = 0;
+            int blocks = 0;
+            for (int i = 0; i < turn.size(); i++) {
+                // Opening a cursor costs as much as reading some tens of rows.
+                blocks += 32 + turn.get(i).contents().blocks();
+                if (blocks >= BATCH_BLOCKS || i == turn.size() - 1) {
+                    batches.add(turn.subList(from, i + 1));
+                    from = i + 1;
+                    blocks = 0;
+                }
+            }
+        }
+        return batches;
     }
 
     private void readBack() {
@@ -60,7 +96,7 @@ record NewPack(ReclaimContext context, Pack pack, List<Run> runs) {
         }
     }
 
-    private boolean swap(PackEdit edit, Run run) throws RocksDBException {
+    private boolean swap(PackEdit edit, Run run, Map<Run, Long> freed) throws RocksDBException {
         long uid = run.shardUid();
 
         List<Long> loose = new ArrayList<>();
@@ -86,7 +122,7 @@ record NewPack(ReclaimContext context, Pack pack, List<Run> runs) {
         }
         if (!loose.isEmpty()) {
             edit.removeLoose(uid, loose);
-            context.index().deleted(uid, run.to(), freedBytes);
+            freed.put(run, freedBytes);
         }
         edit.add(run);
         return true;

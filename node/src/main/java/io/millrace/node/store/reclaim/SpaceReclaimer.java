@@ -1,5 +1,6 @@
 package io.millrace.node.store.reclaim;
 
+import com.google.common.collect.Lists;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
@@ -11,9 +12,12 @@ import io.millrace.node.store.index.RocksDatabase;
 import io.millrace.node.store.index.RocksShared;
 import io.millrace.node.store.reclaim.plan.Planner;
 import io.millrace.node.store.reclaim.plan.Pressure;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -41,6 +45,9 @@ import org.slf4j.LoggerFactory;
 public final class SpaceReclaimer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
+
+    /** The shards that are trimmed with one write. The log is not applied meanwhile, which takes some tens of milliseconds. */
+    private static final int TRIM_BATCH = 500;
 
     private final DatabaseGuard database;
     private final Reclaiming reclaiming;
@@ -208,9 +215,19 @@ public final class SpaceReclaimer implements AutoCloseable {
 
     private Steps stepsOf(RocksDatabase db) {
         if (steps == null || steps.db != db) {
+            deleteReplacedStore();
             steps = new Steps(db);
         }
         return steps;
+    }
+
+    /** No installation can begin meanwhile, because this thread holds the database. */
+    private void deleteReplacedStore() {
+        try {
+            database.directories().deleteOld();
+        } catch (IOException e) {
+            throw new UnreadableStoreException("cannot delete the files that a copy has replaced: " + e, e);
+        }
     }
 
     /** The work on one open database. What it remembers does not hold for an installed checkpoint. */
@@ -264,14 +281,49 @@ public final class SpaceReclaimer implements AutoCloseable {
                 dropped.remove(shardUid);
                 trimmed.add(shardUid);
                 worker.runs().trimmed(shardUid, true);
-                index.trim(shardUid, Long.MAX_VALUE);
+                index.dropped(shardUid);
             }
-            for (long shardUid : Set.copyOf(trimmed)) {
-                trimmed.remove(shardUid);
-                newFiles.set(true);
-                worker.deadFiles().trimmed(shardUid);
-                worker.runs().trimmed(shardUid, false);
-                context.edit(edit -> index.trim(shardUid, shards.garbageBelow(shardUid)));
+            for (List<Long> batch : Lists.partition(List.copyOf(trimmed), TRIM_BATCH)) {
+                trim(batch);
+            }
+        }
+
+        /** A shard whose rows cannot be read is left out until its next trim, so that it does not hold up the others. */
+        private void trim(List<Long> shardUids) throws RocksDBException {
+            shardUids.forEach(trimmed::remove);
+            newFiles.set(true);
+            List<IndexTrimmer.Trim> trims = new ArrayList<>();
+            List<RuntimeException> unreadable = new ArrayList<>();
+            try {
+                for (long shardUid : shardUids) {
+                    worker.deadFiles().trimmed(shardUid);
+                    tolerating(unreadable, same -> worker.runs().trimmed(shardUid, false));
+                }
+                context.edit(edit -> {
+                    for (long shardUid : shardUids) {
+                        tolerating(
+                                unreadable,
+                                same -> index.find(shardUid, shards.garbageBelow(shardUid))
+                                        .ifPresent(trims::add));
+                    }
+                    index.delete(trims);
+                });
+            } catch (RocksDBException | RuntimeException e) {
+                trimmed.addAll(shardUids);
+                throw e;
+            }
+            if (!unreadable.isEmpty()) {
+                throw unreadable.get(0);
+            }
+        }
+
+        private void tolerating(List<RuntimeException> failures, DatabaseGuard.Work work) {
+            try {
+                work.run(db);
+            } catch (DamagedStoreException | UnreadableStoreException | MillraceException e) {
+                failures.add(e);
+            } catch (RocksDBException e) {
+                failures.add(new UnreadableStoreException(String.valueOf(e.getMessage()), e));
             }
         }
 

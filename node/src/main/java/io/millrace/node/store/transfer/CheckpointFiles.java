@@ -5,6 +5,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.FileReuse;
 import io.millrace.node.store.files.StorageFailedException;
+import io.millrace.node.store.files.StoreDirectories;
 import io.millrace.node.store.files.StoreDisk;
 import io.millrace.node.store.index.DatabaseGuard;
 import io.millrace.node.store.index.LogKeeper;
@@ -16,8 +17,10 @@ import io.millrace.node.store.pack.PackFiles;
 import io.millrace.raft.checkpoint.DirectoryCheckpoint;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -47,7 +50,7 @@ public final class CheckpointFiles {
         return name.endsWith(".sst") || hasBlocks(name);
     }
 
-    private static boolean hasBlocks(String name) {
+    static boolean hasBlocks(String name) {
         return name.endsWith(".blob") || PackFiles.isPack(name) || name.startsWith(EntryFiles.DIRECTORY + "/");
     }
 
@@ -60,7 +63,7 @@ public final class CheckpointFiles {
                 Path path = database.directories().newCheckpoint();
                 checkpoint.createCheckpoint(path.toString());
                 log.addTo(db, path);
-                try (RocksDatabase image = RocksDatabase.openReadOnly(path, database.shared(), database.disk())) {
+                try (RocksDatabase image = RocksDatabase.openIndex(path, database.shared(), database.disk())) {
                     for (Pack pack : image.packs().all()) {
                         var unused = db.packFiles().linkTo(image.packFiles(), pack.id());
                     }
@@ -77,7 +80,7 @@ public final class CheckpointFiles {
 
     /** Returns the row with the applied position of a checkpoint. */
     public Optional<byte[]> appliedRow(Path checkpoint) {
-        try (RocksDatabase image = RocksDatabase.openReadOnly(checkpoint, database.shared(), database.disk())) {
+        try (RocksDatabase image = RocksDatabase.openIndex(checkpoint, database.shared(), database.disk())) {
             return StateRows.applied(image);
         } catch (RocksDBException e) {
             throw StorageFailedException.of(checkpoint, "reading the applied position", e);
@@ -90,8 +93,22 @@ public final class CheckpointFiles {
      */
     public DirectoryCheckpoint.Opener opener(Path checkpoint) {
         Set<String> badReads = ConcurrentHashMap.newKeySet();
-        return (file, offset) ->
-                open(file, offset, hasBlocks(checkpoint.relativize(file).toString()), badReads);
+        return new DirectoryCheckpoint.Opener() {
+            @Override
+            public InputStream open(Path file, long offset) throws IOException {
+                return CheckpointFiles.this.open(
+                        file, offset, hasBlocks(checkpoint.relativize(file).toString()), badReads);
+            }
+
+            @Override
+            public void release(Path file) {
+                try {
+                    database.disk().discard(file);
+                } catch (IOException e) {
+                    throw new UncheckedIOException("cannot delete " + file, e);
+                }
+            }
+        };
     }
 
     private InputStream open(Path file, long offset, boolean tolerant, Set<String> badReads) throws IOException {
@@ -141,8 +158,32 @@ public final class CheckpointFiles {
                         + ". Restart that server, which rebuilds the replica if there is another copy.");
     }
 
-    /** Puts the files of a checkpoint where the store finds them when it is replaced, and returns that directory. */
+    /**
+     * Returns a directory with the files of a checkpoint, which the store can take over by renaming it. A download is used where it is,
+     * so that it survives a crash before that rename.
+     */
     public Path stage(Checkpoint checkpoint) throws IOException {
+        if (checkpoint instanceof DirectoryCheckpoint local && local.isMovable()) {
+            return local.dir();
+        }
+        return link(checkpoint);
+    }
+
+    /** Makes a staged checkpoint durable, and commits the store to it: from now on, a start completes the replacement. */
+    public void commit(Checkpoint checkpoint, Path staged) throws IOException {
+        StoreDirectories directories = database.directories();
+        if (!staged.equals(directories.staging())) {
+            try {
+                directories.commitDownload(staged);
+                return;
+            } catch (AtomicMoveNotSupportedException anotherFileSystem) {
+                var unused = link(checkpoint);
+            }
+        }
+        directories.commitStaging();
+    }
+
+    private Path link(Checkpoint checkpoint) throws IOException {
         Path staging = database.directories().newStaging();
         fill(staging, checkpoint, database.disk());
         return staging;
@@ -176,8 +217,7 @@ public final class CheckpointFiles {
     }
 
     /** Prepares for the staged checkpoint, and selects the log indexes and the IDs of packs that it has in the same files as the store. */
-    public LongPredicate handOver() {
-        Path staging = database.directories().staging();
+    public LongPredicate handOver(Path staging) {
         return database.withFiles(
                 "installing a checkpoint",
                 db -> LogFileReuse.handOver(db, staging)

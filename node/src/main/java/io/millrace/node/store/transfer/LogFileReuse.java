@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,6 +59,9 @@ final class LogFileReuse {
         // A store has one file for each first index, and the downloaded one is the longer.
         substitutes.keySet().removeAll(downloaded);
         // Log files come first, because they stay useful if the next attempt has another sender.
+        // The oldest of them may expire before their turn.
+        Collections.reverse(needed);
+        database.sort(Comparator.comparing(file -> !CheckpointFiles.hasBlocks(file.name())));
         needed.addAll(database);
         return new FileReuse.Plan(link(substitutes.values(), staging, db.disk()), needed);
     }

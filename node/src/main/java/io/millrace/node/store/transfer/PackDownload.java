@@ -23,7 +23,6 @@ import io.millrace.node.store.pack.RunTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -48,7 +47,6 @@ final class PackDownload implements RunTable.Source {
     static final String SALT = "COPY_ID";
 
     private static final int CALL_BYTES = 4 << 20;
-    private static final Duration MAX_SILENCE = Duration.ofSeconds(10);
 
     private final DatabaseGuard store;
     private final LogKeeper log;
@@ -57,7 +55,6 @@ final class PackDownload implements RunTable.Source {
     private final Map<String, Long> sizes;
     private final FileReuse.Sender sender;
     private final byte[] salt;
-    private long calledNanos;
 
     /** @param runs one row for each run of the sender's pack that is needed, in the order of the file */
     private record Copy(long id, List<Run> rows, Collection<Run> runs, long bytes) {}
@@ -81,7 +78,6 @@ final class PackDownload implements RunTable.Source {
             store.disk().replace(staging.resolve(SALT), out -> out.write(random));
         }
         salt = Files.readAllBytes(staging.resolve(SALT));
-        calledNanos = store.shared().environment().time().monotonicNanos();
     }
 
     /** Hears of each pack that is complete and synced. */
@@ -124,11 +120,11 @@ final class PackDownload implements RunTable.Source {
                 edit.removePack(pack.id());
             });
             listener.downloaded(copied, parts, moved);
+            sender.fileCompleted();
         }
     }
 
     private Copy plan(Pack pack) throws RocksDBException {
-        keepOpen();
         List<Run> rows = staged.packs().runs(pack.id());
         Map<Long, Run> runs = new TreeMap<>();
         rows.forEach(row -> runs.put(row.position(), row));
@@ -170,7 +166,6 @@ final class PackDownload implements RunTable.Source {
                 if (local.isPresent()) {
                     local.get().writeTo(out, run.contents().header().isEmpty());
                     sender.stored(run.contents().length());
-                    keepOpen();
                 } else {
                     adjoining.add(run);
                 }
@@ -231,14 +226,5 @@ final class PackDownload implements RunTable.Source {
 
     boolean isOffered(long pack) {
         return sizes.containsKey(PackFiles.name(pack));
-    }
-
-    /** The sender closes a checkpoint that nobody reads, and local work may take long. */
-    void keepOpen() {
-        long now = store.shared().environment().time().monotonicNanos();
-        if (now - calledNanos > MAX_SILENCE.toNanos()) {
-            calledNanos = now;
-            var unused = sender.read("CURRENT", 0, 1);
-        }
     }
 }

@@ -99,7 +99,9 @@ final class PackReuse {
             store.disk().discardTree(staging.resolve(DOWNLOADED));
             throw new IOException(e.getMessage(), e);
         }
-        store.disk().discardTree(staging.resolve(DOWNLOADED));
+        if (sender.isLastAttempt()) {
+            store.disk().discardTree(staging.resolve(DOWNLOADED));
+        }
     }
 
     private void run(ToLongFunction<byte[]> floors) throws IOException, RocksDBException, SpaceBudget.NoSpaceException {
@@ -119,7 +121,8 @@ final class PackReuse {
             }
         }
         // In this order, the part that has arrived has few ends, at which another sender's runs would not fit.
-        missing.sort(Comparator.comparingLong(Pack::minArrivalMillis));
+        // The oldest packs come last, because they may expire meanwhile.
+        missing.sort(Comparator.comparingLong(Pack::minArrivalMillis).reversed());
         download.run(missing, linked, this::remember);
     }
 
@@ -160,7 +163,6 @@ final class PackReuse {
     }
 
     private void substitute(long uid, List<Run> page, long floor, Source source) throws RocksDBException {
-        download.keepOpen();
 
         List<Run> live =
                 new ArrayList<>(page.stream().filter(run -> run.to() > floor).toList());

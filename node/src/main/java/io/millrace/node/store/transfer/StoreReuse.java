@@ -29,10 +29,15 @@ record StoreReuse(DatabaseGuard database, LogKeeper log, ToLongFunction<byte[]> 
         }
     }
 
+    @Override
+    public boolean holdsRecords(String name) {
+        return CheckpointFiles.hasBlocks(name);
+    }
+
     /** Corrupt blocks are repaired later, but a corrupt table would end this replica too. */
     @Override
     public void verify(Path staging) throws IOException {
-        try (RocksDatabase staged = RocksDatabase.openReadOnly(staging, database.shared(), database.disk())) {
+        try (RocksDatabase staged = RocksDatabase.openIndex(staging, database.shared(), database.disk())) {
             staged.rocks().verifyChecksum();
         } catch (RocksDBException e) {
             reject(StorageFailedException.of(staging, "verifying it", e));
