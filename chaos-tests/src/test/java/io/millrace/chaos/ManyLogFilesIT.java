@@ -50,6 +50,7 @@ class ManyLogFilesIT {
         LocalCluster local = ClusterUnderTest.builder("log-files-" + files)
                 .groups(1)
                 .readyTimeout(LIMIT)
+                .jvmOptions("-XX:TieredStopAtLevel=" + (idling.isZero() ? 1 : 4))
                 .setting("raft.flush-interval", "2s")
                 .setting("raft.keep-log", "1MiB")
                 .setting("raft.catch-up-log", "1MiB")

@@ -1,5 +1,6 @@
 package io.millrace.node.store.log;
 
+import java.util.stream.Stream;
 import io.millrace.common.file.FileTree;
 import io.millrace.node.store.files.StoreDisk;
 import io.millrace.raft.log.EntryFile;
@@ -99,10 +100,14 @@ public final class PositionFiles {
 
     /** Deletes the positions of all other files, which a crash or an earlier version may have left behind. */
     void retain(Collection<EntryFiles.Kept> files) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
         Set<Path> retained = files.stream().map(this::path).collect(Collectors.toSet());
-        for (Path path : FileTree.childrenFirst(directory)) {
-            if (!retained.contains(path) && !path.equals(directory)) {
-                disk.discard(path);
+        // A walk would also read the attributes of each file.
+        try (Stream<Path> paths = Files.list(directory)) {
+            for (Path path : paths.filter(found -> !retained.contains(found)).sorted().toList()) {
+                disk.discardTree(path);
             }
         }
     }
