@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import java.io.FileNotFoundException;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.log.Checkpoint;
@@ -105,7 +106,7 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
 
     @Override
     public LogPosition open() {
-        store.read().map(MetadataSnapshot::decode).ifPresent(snapshot -> {
+        store.read().ifPresent(snapshot -> {
             applied = snapshot;
             listener.imageChanged(List.of(), snapshot.image());
         });
@@ -190,7 +191,7 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
         synchronized (fileLock) {
             MetadataSnapshot snapshot = applied;
             if (snapshot.position().index() >= 0) {
-                store.write(snapshot.encode());
+                store.write(snapshot);
             }
             return snapshot.position();
         }
@@ -198,22 +199,20 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
 
     @Override
     public Checkpoint checkpoint() {
-        MetadataSnapshot snapshot = applied;
-        return new MetadataCheckpoint(FILE, snapshot.position(), snapshot.encode());
+        return store.checkpoint(applied);
     }
 
     @Override
     public LogPosition install(Checkpoint checkpoint) {
         MetadataSnapshot snapshot;
-        byte[] bytes;
-        try (InputStream in = checkpoint.read(FILE, 0)) {
-            bytes = in.readAllBytes();
-            snapshot = MetadataSnapshot.decode(bytes);
+        try {
+            long size = checkpoint.file(FILE).orElseThrow(() -> new FileNotFoundException(FILE)).size();
+            snapshot = MetadataSnapshot.readFrom(() -> checkpoint.read(FILE, 0), size);
         } catch (IOException e) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "cannot read the metadata checkpoint", e);
         }
         synchronized (fileLock) {
-            store.write(bytes);
+            store.write(snapshot);
             // A flush that waits for the lock must not write the old state over this one.
             applied = snapshot;
         }

@@ -1,5 +1,14 @@
 package io.millrace.controller;
 
+import java.util.Arrays;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import io.millrace.controller.coordination.ConsumerGroup;
+import io.millrace.controller.coordination.CoordinationCodec;
+import io.millrace.controller.coordination.CoordinationState;
+import io.millrace.controller.codec.MetadataSnapshot;
+import io.millrace.proto.storage.v1.MetadataSnapshotHeader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +25,8 @@ import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.World;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
+import com.google.common.collect.Iterables;
+import com.google.protobuf.MessageLite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,6 +106,9 @@ class MetadataStateMachineTest {
         MetadataImage then = machine.image();
         try (Checkpoint checkpoint = machine.checkpoint()) {
             apply(machine, 3, MetadataCommands.registerNode(World.node("n2", "z", 1)));
+            machine.flush();
+            assertThat(directory.resolve("a").toFile().list()).containsExactly(MetadataStateMachine.FILE);
+            assertThat(checkpoint).isInstanceOf(ScratchCheckpoint.class);
             assertThat(checkpoint.files()).hasSize(1);
             byte[] rest = checkpoint.read(checkpoint.files().get(0).name(), 10).readAllBytes();
             assertThat(rest).hasSize((int) checkpoint.files().get(0).size() - 10);
@@ -127,5 +141,35 @@ class MetadataStateMachineTest {
                 .isInstanceOfSatisfying(
                         MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT));
         assertThat(file).hasBinaryContent(bytes);
+    }
+
+    @Test
+    void theStreamedSnapshotHasTheBytesThatReleasedVersionsWrite() throws IOException {
+        world.stream("s", 3);
+        CoordinationState state = CoordinationState.EMPTY.apply(CoordinationCodec.encode(ConsumerGroup.empty("g", 1)));
+        ByteArrayOutputStream expected = new ByteArrayOutputStream();
+        MetadataSnapshotHeader.newBuilder()
+                .setFormat(1)
+                .setVersion(world.image().version())
+                .setTerm(2)
+                .setIndex(7)
+                .setRecordCount(world.image().toRecords().size())
+                .setCoordinationRecordCount(state.toRecords().size())
+                .build()
+                .writeDelimitedTo(expected);
+        for (MessageLite change : Iterables.concat(world.image().toRecords(), state.toRecords())) {
+            change.writeDelimitedTo(expected);
+        }
+        CRC32C crc = new CRC32C();
+        crc.update(expected.toByteArray());
+        expected.write(ByteBuffer.allocate(4).putInt((int) crc.getValue()).array());
+
+        byte[] bytes = new MetadataSnapshot(world.image(), state, new LogPosition(2, 7)).encode();
+
+        assertThat(bytes).isEqualTo(expected.toByteArray());
+        for (int length : List.of(0, 3, bytes.length - 1)) {
+            assertThatThrownBy(() -> MetadataSnapshot.decode(Arrays.copyOf(bytes, length)))
+                    .isInstanceOf(MetadataSnapshot.Damaged.class);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import io.millrace.controller.codec.MetadataSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.feature.FeatureLevels;
@@ -392,11 +393,11 @@ final class PlacementWorld {
     private static final class NoSnapshots implements SnapshotStore {
 
         @Override
-        public Optional<byte[]> read() {
+        public Optional<MetadataSnapshot> read() {
             return Optional.empty();
         }
 
         @Override
-        public void write(byte[] snapshot) {}
+        public void write(MetadataSnapshot snapshot) {}
     }
 }

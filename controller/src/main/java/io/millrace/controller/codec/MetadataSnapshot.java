@@ -1,5 +1,8 @@
 package io.millrace.controller.codec;
 
+import java.util.function.Consumer;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.OutputStream;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.MetadataDelta;
@@ -10,6 +13,13 @@ import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.MetadataSnapshotHeader;
 import io.millrace.proto.storage.v1.RegistryRecord;
+import com.google.common.io.ByteStreams;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,45 +47,66 @@ public record MetadataSnapshot(
 
     private static final int FORMAT = 1;
     private static final int CRC_BYTES = 4;
+    private static final int BUFFER_BYTES = 64 << 10;
 
     /** Creates a snapshot with an unused schema registry. */
     public MetadataSnapshot(MetadataImage image, CoordinationState coordination, LogPosition position) {
         this(image, coordination, RegistryState.EMPTY, position);
     }
 
+    /** Opens the bytes of a snapshot from their beginning, any number of times. */
+    @FunctionalInterface
+    public interface Source {
+        InputStream open() throws IOException;
+    }
+
+    /** Returns all bytes at once. Servers use {@link #writeTo}, which needs little memory. */
     public byte[] encode() {
-        List<RegistryRecord> schemas = registry.toRecords();
-        List<MetadataRecord> records = image.toRecords();
-        List<CoordinationRecord> groups = coordination.toRecords();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
-            MetadataSnapshotHeader.newBuilder()
-                    .setFormat(FORMAT)
-                    .setVersion(image.version())
-                    .setTerm(position.term())
-                    .setIndex(position.index())
-                    .setRecordCount(records.size())
-                    .setCoordinationRecordCount(groups.size())
-                    .setRegistryRecordCount(schemas.size())
-                    .build()
-                    .writeDelimitedTo(out);
-            for (MetadataRecord change : records) {
-                change.writeDelimitedTo(out);
-            }
-            for (CoordinationRecord change : groups) {
-                change.writeDelimitedTo(out);
-            }
-            for (RegistryRecord change : schemas) {
-                change.writeDelimitedTo(out);
-            }
+            writeTo(out);
         } catch (IOException e) {
             throw new UncheckedIOException("an in-memory write failed unexpectedly", e);
         }
-        byte[] body = out.toByteArray();
-        return ByteBuffer.allocate(body.length + CRC_BYTES)
-                .put(body)
-                .putInt((int) crc(body, body.length))
-                .array();
+        return out.toByteArray();
+    }
+
+    /** Writes the snapshot. The header counts the records, so each is built twice instead of being kept. */
+    public void writeTo(OutputStream target) throws IOException {
+        CheckedOutputStream checked = new CheckedOutputStream(target, new CRC32C());
+        CodedOutputStream out = CodedOutputStream.newInstance(checked, BUFFER_BYTES);
+        out.writeMessageNoTag(MetadataSnapshotHeader.newBuilder()
+                .setFormat(FORMAT)
+                .setVersion(image.version())
+                .setTerm(position.term())
+                .setIndex(position.index())
+                .setRecordCount(count(image.records()::forEachRemaining))
+                .setCoordinationRecordCount(count(action -> coordination.forEachRecord(action::accept)))
+                .setRegistryRecordCount(count(action -> registry.forEachRecord(action::accept)))
+                .build());
+        try {
+            image.records().forEachRemaining(change -> write(change, out));
+            coordination.forEachRecord(change -> write(change, out));
+            registry.forEachRecord(change -> write(change, out));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        out.flush();
+        target.write(ByteBuffer.allocate(CRC_BYTES).putInt((int) checked.getChecksum().getValue()).array());
+    }
+
+    private static long count(Consumer<Consumer<MessageLite>> records) {
+        long[] count = {0};
+        records.accept(change -> count[0]++);
+        return count[0];
+    }
+
+    private static void write(MessageLite change, CodedOutputStream out) {
+        try {
+            out.writeMessageNoTag(change);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**
@@ -84,16 +115,36 @@ public record MetadataSnapshot(
      * @throws IllegalArgumentException when the bytes are corrupt, or of a newer format or feature level
      */
     public static MetadataSnapshot decode(byte[] bytes) {
-        int bodyLength = bytes.length - CRC_BYTES;
-        if (bodyLength < 0 || ByteBuffer.wrap(bytes).getInt(bodyLength) != (int) crc(bytes, bodyLength)) {
-            throw new Damaged(
-                    "the metadata snapshot is corrupt (checksum of " + bytes.length + " bytes does not match)");
-        }
         try {
-            return read(new ByteArrayInputStream(bytes, 0, bodyLength));
+            return readFrom(() -> new ByteArrayInputStream(bytes), bytes.length);
         } catch (IOException e) {
+            throw new UncheckedIOException("an in-memory read failed unexpectedly", e);
+        }
+    }
+
+    /**
+     * Reads what {@link #writeTo} wrote. A first pass verifies the checksum, so that corruption is never taken for a newer format.
+     *
+     * @throws IllegalArgumentException when the bytes are corrupt, or of a newer format or feature level
+     */
+    public static MetadataSnapshot readFrom(Source source, long size) throws IOException {
+        try (InputStream in = source.open()) {
+            if (!isIntact(in, size)) {
+                throw new Damaged("the metadata snapshot is corrupt (checksum of " + size + " bytes does not match)");
+            }
+        }
+        try (InputStream in = source.open()) {
+            return read(CodedInputStream.newInstance(ByteStreams.limit(in, size - CRC_BYTES), BUFFER_BYTES));
+        } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("the metadata snapshot is corrupt", e);
         }
+    }
+
+    private static boolean isIntact(InputStream in, long size) throws IOException {
+        CheckedInputStream body = new CheckedInputStream(ByteStreams.limit(in, Math.max(0, size - CRC_BYTES)), new CRC32C());
+        body.transferTo(OutputStream.nullOutputStream());
+        byte[] stored = in.readNBytes(CRC_BYTES);
+        return stored.length == CRC_BYTES && ByteBuffer.wrap(stored).getInt() == (int) body.getChecksum().getValue();
     }
 
     /** The bytes are not those that were written. */
@@ -106,14 +157,14 @@ public record MetadataSnapshot(
         }
     }
 
-    private static MetadataSnapshot read(InputStream in) throws IOException {
-        MetadataSnapshotHeader header = MetadataSnapshotHeader.parseDelimitedFrom(in);
-        if (header == null || header.getFormat() != FORMAT) {
+    private static MetadataSnapshot read(CodedInputStream in) throws IOException {
+        MetadataSnapshotHeader header = next(in, MetadataSnapshotHeader.parser());
+        if (header.getFormat() != FORMAT) {
             throw new IllegalArgumentException("the metadata snapshot has a format that this version does not support");
         }
         MetadataDelta delta = new MetadataDelta(MetadataImage.EMPTY);
         for (long i = 0; i < header.getRecordCount(); i++) {
-            delta.replay(MetadataRecord.parseDelimitedFrom(in));
+            delta.replay(next(in, MetadataRecord.parser()));
         }
         MetadataImage image = delta.apply(header.getVersion());
         if (image.cluster().featureLevel() > FeatureLevels.KNOWN) {
@@ -121,24 +172,20 @@ public record MetadataSnapshot(
                     + image.cluster().featureLevel() + ", but this version supports only level " + FeatureLevels.KNOWN
                     + "; upgrade this server");
         }
-        List<CoordinationRecord> groups = new ArrayList<>();
+        CoordinationState groups = CoordinationState.EMPTY;
         for (long i = 0; i < header.getCoordinationRecordCount(); i++) {
-            groups.add(CoordinationRecord.parseDelimitedFrom(in));
+            groups = groups.apply(next(in, CoordinationRecord.parser()));
         }
-        List<RegistryRecord> schemas = new ArrayList<>();
+        RegistryState schemas = RegistryState.EMPTY;
         for (long i = 0; i < header.getRegistryRecordCount(); i++) {
-            schemas.add(RegistryRecord.parseDelimitedFrom(in));
+            schemas = schemas.apply(List.of(next(in, RegistryRecord.parser())));
         }
-        return new MetadataSnapshot(
-                image,
-                CoordinationState.EMPTY.apply(groups),
-                RegistryState.EMPTY.apply(schemas),
-                new LogPosition(header.getTerm(), header.getIndex()));
+        return new MetadataSnapshot(image, groups, schemas, new LogPosition(header.getTerm(), header.getIndex()));
     }
 
-    private static long crc(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return crc.getValue();
+    private static <M> M next(CodedInputStream in, Parser<M> parser) throws IOException {
+        // Otherwise, the stream would end after 2 GiB.
+        in.resetSizeCounter();
+        return parser.parseFrom(in.readByteArray());
     }
 }

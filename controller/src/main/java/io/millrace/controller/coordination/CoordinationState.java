@@ -1,5 +1,7 @@
 package io.millrace.controller.coordination;
 
+import java.util.Comparator;
+import java.util.function.Consumer;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
@@ -84,7 +86,8 @@ public record CoordinationState(
         return state;
     }
 
-    private CoordinationState apply(CoordinationRecord change) {
+    /** Returns the state after one change. */
+    public CoordinationState apply(CoordinationRecord change) {
         return switch (change.getRecordCase()) {
             case NEXT_EPOCH -> new CoordinationState(change.getNextEpoch(), groups, tables, kafkaGroups, transactions);
             case GROUP ->
@@ -131,18 +134,23 @@ public record CoordinationState(
     /** The state as records: {@link #apply(Iterable)} on {@link #EMPTY} makes an equal state of them. */
     public List<CoordinationRecord> toRecords() {
         List<CoordinationRecord> records = new ArrayList<>();
+        forEachRecord(records::add);
+        return records;
+    }
+
+    /** Builds the records of {@link #toRecords} one at a time. */
+    public void forEachRecord(Consumer<CoordinationRecord> action) {
         if (nextEpoch != EMPTY.nextEpoch()) {
-            records.add(CoordinationRecord.newBuilder().setNextEpoch(nextEpoch).build());
+            action.accept(CoordinationRecord.newBuilder().setNextEpoch(nextEpoch).build());
         }
         groups.values().forEach(group -> {
-            records.add(CoordinationCodec.encode(group));
+            action.accept(CoordinationCodec.encode(group));
             group.leases().values().stream()
-                    .sorted(java.util.Comparator.comparingLong(Lease::shardUid))
-                    .forEach(lease -> records.add(CoordinationCodec.encode(group.name(), lease)));
+                    .sorted(Comparator.comparingLong(Lease::shardUid))
+                    .forEach(lease -> action.accept(CoordinationCodec.encode(group.name(), lease)));
         });
-        records.addAll(tables.toRecords());
-        records.addAll(kafkaGroups.toRecords());
-        records.addAll(transactions.toRecords());
-        return records;
+        tables.forEachRecord(action);
+        kafkaGroups.forEachRecord(action);
+        transactions.forEachRecord(action);
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.controller.publish;
 
+import java.util.Collections;
+import java.util.Iterator;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.publish.ImageChange.Kind;
 import io.millrace.proto.storage.v1.MetadataRecord;
@@ -16,12 +18,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends metadata changes to followers on the serial executor. It retains recent changes, limited by the number of
- * changes and of records. A follower that is further behind receives a snapshot in parts. However slow a follower is,
- * it costs only one position and at most one snapshot.
+ * changes, of records and of bytes. A follower that is further behind receives a snapshot in parts. However slow a follower is,
+ * it costs only one position and a reference to one image.
  */
 public final class ImagePublisher {
 
     static final int RECORDS_PER_PART = 1000;
+
+    /** A part ends with the record that reaches this size. */
+    static final int BYTES_PER_PART = 1 << 20;
+
+    /** Less than a message may have. A larger delta is not retained, so followers get a snapshot instead. */
+    static final int HISTORY_BYTES = 8 << 20;
 
     /** This limit also bounds the search for a follower's next delta. */
     private static final int HISTORY_DELTAS = 1000;
@@ -36,6 +44,7 @@ public final class ImagePublisher {
     private final Object lock = new Object();
     private final Deque<ImageChange> history = new ArrayDeque<>();
     private int recordsInHistory;
+    private long bytesInHistory;
     private MetadataImage image = MetadataImage.EMPTY;
 
     /**
@@ -55,11 +64,15 @@ public final class ImagePublisher {
             if (records.isEmpty()) {
                 history.clear();
                 recordsInHistory = 0;
+ bytesInHistory = 0;
             } else {
                 history.addLast(new ImageChange(newImage.version(), Kind.DELTA, records));
                 recordsInHistory += records.size();
-                while (recordsInHistory > historyRecords || history.size() > HISTORY_DELTAS) {
-                    recordsInHistory -= history.removeFirst().records().size();
+                bytesInHistory += bytes(records);
+                while (recordsInHistory > historyRecords || bytesInHistory > HISTORY_BYTES || history.size() > HISTORY_DELTAS) {
+                    List<MetadataRecord> oldest = history.removeFirst().records();
+                    recordsInHistory -= oldest.size();
+                    bytesInHistory -= bytes(oldest);
                 }
             }
             image = newImage;
@@ -107,8 +120,8 @@ public final class ImagePublisher {
 
         private final ImageFollower follower;
         private long version;
-        private List<ImageChange> snapshot = List.of();
-        private int nextPart;
+        private Iterator<MetadataRecord> snapshot = Collections.emptyIterator();
+        private long snapshotVersion;
 
         private Subscription(ImageFollower follower, long version) {
             this.follower = follower;
@@ -127,7 +140,7 @@ public final class ImagePublisher {
 
         private void pump() {
             while (follower.isReady()) {
-                Optional<ImageChange> next = nextPart < snapshot.size() ? nextPart() : nextChange();
+                Optional<ImageChange> next = snapshot.hasNext() ? nextPart() : nextChange();
                 if (next.isEmpty()) {
                     return;
                 }
@@ -139,12 +152,19 @@ public final class ImagePublisher {
         }
 
         private Optional<ImageChange> nextPart() {
-            ImageChange part = snapshot.get(nextPart++);
-            if (nextPart == snapshot.size()) {
-                snapshot = List.of();
-                nextPart = 0;
+            List<MetadataRecord> records = new ArrayList<>();
+            long bytes = 0;
+            while (snapshot.hasNext() && records.size() < RECORDS_PER_PART && bytes < BYTES_PER_PART) {
+                MetadataRecord next = snapshot.next();
+                records.add(next);
+                bytes += next.getSerializedSize();
             }
-            return Optional.of(part);
+            if (snapshot.hasNext()) {
+                return Optional.of(new ImageChange(snapshotVersion, Kind.SNAPSHOT_PART, records));
+            }
+            // The finished iterator would keep the old image alive.
+            snapshot = Collections.emptyIterator();
+            return Optional.of(new ImageChange(snapshotVersion, Kind.SNAPSHOT_END, records));
         }
 
         private Optional<ImageChange> nextChange() {
@@ -161,21 +181,13 @@ public final class ImagePublisher {
                 }
                 whole = image;
             }
-            snapshot = parts(whole);
+            snapshot = whole.records();
+ snapshotVersion = whole.version();
             return nextPart();
         }
     }
 
-    private static List<ImageChange> parts(MetadataImage image) {
-        List<MetadataRecord> records = image.toRecords();
-        List<ImageChange> parts = new ArrayList<>();
-        int from = 0;
-        do {
-            int to = Math.min(records.size(), from + RECORDS_PER_PART);
-            Kind kind = to == records.size() ? Kind.SNAPSHOT_END : Kind.SNAPSHOT_PART;
-            parts.add(new ImageChange(image.version(), kind, records.subList(from, to)));
-            from = to;
-        } while (from < records.size());
-        return parts;
+    private static long bytes(List<MetadataRecord> records) {
+        return records.stream().mapToLong(MetadataRecord::getSerializedSize).sum();
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.controller.publish;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.metadata.MetadataDelta;
@@ -168,5 +169,24 @@ class ImagePublisherTest {
         changes(1);
         assertThat(publisher.followers()).isZero();
         assertThat(follower.got).isEmpty();
+    }
+
+    @Test
+    void aChangeThatExceedsAMessageArrivesAsASnapshotInPartsOfLimitedSize() {
+        ImagePublisher generous = new ImagePublisher(new SimulatedThread(), Integer.MAX_VALUE);
+        Follower follower = new Follower();
+        generous.follow(follower, 0);
+        String document = "x".repeat(20_000);
+        List<MetadataRecord> records = IntStream.range(0, 900)
+                .mapToObj(i -> MetadataRecords.policy("p" + i, document))
+                .toList();
+        image = MetadataDelta.next(image, 1, records);
+
+        generous.imageChanged(records, image);
+
+        assertThat(follower.image).isEqualTo(image);
+        assertThat(follower.got)
+                .allSatisfy(part -> assertThat(part.records().size() * document.length())
+                        .isLessThan(ImagePublisher.BYTES_PER_PART + document.length()));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.kafkastate;
 
+import java.util.function.Consumer;
 import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.storage.v1.CoordinationRecord;
@@ -95,23 +96,16 @@ public record KafkaGroups(
         return offset == null ? 0 : BYTES_PER_OFFSET + offset.getMetadata().length();
     }
 
-    /** Returns records from which {@link #with} rebuilds an equal value. */
-    public List<CoordinationRecord> toRecords() {
-        List<KafkaGroupRecord.Builder> records = new ArrayList<>();
+    /** Builds the records from which {@link #with} rebuilds an equal value. */
+    public void forEachRecord(Consumer<CoordinationRecord> action) {
+        Consumer<KafkaGroupRecord.Builder> write = change ->
+                action.accept(CoordinationRecord.newBuilder().setKafkaGroup(change).build());
         byName.forEach((name, group) -> {
-            records.add(recordOf(name).setState(group.state()));
-            group.members()
-                    .values()
-                    .forEach(member -> records.add(recordOf(name).setMember(member)));
-            group.offsets()
-                    .values()
-                    .forEach(offset -> records.add(recordOf(name).setOffset(offset)));
+            write.accept(recordOf(name).setState(group.state()));
+            group.members().values().forEach(member -> write.accept(recordOf(name).setMember(member)));
+            group.offsets().values().forEach(offset -> write.accept(recordOf(name).setOffset(offset)));
         });
-        configs.forEach((name, values) -> records.add(recordOf(name, values)));
-        return records.stream()
-                .map(change ->
-                        CoordinationRecord.newBuilder().setKafkaGroup(change).build())
-                .toList();
+        configs.forEach((name, values) -> write.accept(recordOf(name, values)));
     }
 
     public static KafkaGroupRecord.Builder recordOf(String group) {

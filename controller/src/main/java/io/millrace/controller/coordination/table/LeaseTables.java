@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.table;
 
+import java.util.function.Consumer;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.ItemGone;
 import io.millrace.proto.storage.v1.ItemState;
@@ -77,17 +78,11 @@ public record LeaseTables(TreePMap<String, LeaseTable> byName) {
                         "an item belongs to lease table " + name + ", which does not exist"));
     }
 
-    /** As records, each table before its items. */
-    public List<CoordinationRecord> toRecords() {
-        List<CoordinationRecord> records = new ArrayList<>();
+    /** Builds the records of the tables, each table before its items. */
+    public void forEachRecord(Consumer<CoordinationRecord> action) {
         for (LeaseTable table : byName.values()) {
-            records.add(
-                    CoordinationRecord.newBuilder().setTable(table.definition()).build());
-            table.items()
-                    .values()
-                    .forEach(item -> records.add(
-                            CoordinationRecord.newBuilder().setItem(item).build()));
+            action.accept(CoordinationRecord.newBuilder().setTable(table.definition()).build());
+            table.items().values().forEach(item -> action.accept(CoordinationRecord.newBuilder().setItem(item).build()));
         }
-        return records;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.transactionstate;
 
+import java.util.function.Consumer;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.proto.storage.v1.CoordinationRecord;
@@ -132,16 +133,12 @@ public record Transactions(
         return result;
     }
 
-    /** Returns records from which {@link #with(TransactionRecord)} rebuilds an equal value. */
-    public List<CoordinationRecord> toRecords() {
-        List<CoordinationRecord> records = new ArrayList<>();
+    /** Builds the records from which {@link #with(TransactionRecord)} rebuilds an equal value. */
+    public void forEachRecord(Consumer<CoordinationRecord> action) {
         if (nextNumber != EMPTY.nextNumber()) {
-            records.add(recordOf(TransactionRecord.newBuilder().setNextNumber(nextNumber)));
+            action.accept(recordOf(TransactionRecord.newBuilder().setNextNumber(nextNumber)));
         }
-        byId.values()
-                .forEach(state ->
-                        records.add(recordOf(TransactionRecord.newBuilder().setState(state))));
-        return records;
+        byId.values().forEach(state -> action.accept(recordOf(TransactionRecord.newBuilder().setState(state))));
     }
 
     public static CoordinationRecord recordOf(TransactionRecord.Builder change) {

@@ -1,5 +1,6 @@
 package io.millrace.controller.registry.state;
 
+import java.util.function.Consumer;
 import io.millrace.proto.storage.v1.RegistryCounters;
 import io.millrace.proto.storage.v1.RegistryRecord;
 import io.millrace.proto.storage.v1.StoredReference;
@@ -272,23 +273,22 @@ public final class RegistryState {
     /** Returns the records from which {@link #apply} rebuilds this state. An unused registry has none. */
     public List<RegistryRecord> toRecords() {
         List<RegistryRecord> records = new ArrayList<>();
+        forEachRecord(records::add);
+        return records;
+    }
+
+    /** Builds the records of {@link #toRecords} one at a time. */
+    public void forEachRecord(Consumer<RegistryRecord> action) {
         if (revision == 0) {
-            return records;
+            return;
         }
-        schemas.values()
-                .forEach(schema -> records.add(
-                        RegistryRecord.newBuilder().setSchema(schema).build()));
-        subjects.values()
-                .forEach(versions -> versions.values()
-                        .forEach(version -> records.add(
-                                RegistryRecord.newBuilder().setVersion(version).build())));
-        settings.values()
-                .forEach(own ->
-                        records.add(RegistryRecord.newBuilder().setSettings(own).build()));
-        records.add(RegistryRecord.newBuilder()
+        schemas.values().forEach(schema -> action.accept(RegistryRecord.newBuilder().setSchema(schema).build()));
+        subjects.values().forEach(versions -> versions.values()
+                        .forEach(version -> action.accept(RegistryRecord.newBuilder().setVersion(version).build())));
+        settings.values().forEach(own -> action.accept(RegistryRecord.newBuilder().setSettings(own).build()));
+        action.accept(RegistryRecord.newBuilder()
                 .setCounters(RegistryCounters.newBuilder().setRevision(revision).setNextId(nextId))
                 .build());
-        return records;
     }
 
     @Override

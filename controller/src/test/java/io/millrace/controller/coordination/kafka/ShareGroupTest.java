@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.kafka;
 
+import java.util.ArrayList;
 import static io.millrace.controller.coordination.kafka.KafkaRig.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -88,8 +89,10 @@ class ShareGroupTest {
         assertThat(rig.write(first.build())).isEqualTo(GroupError.NONE);
         assertThat(rig.write(second.build())).isEqualTo(GroupError.NONE);
 
+        List<CoordinationRecord> records = new ArrayList<>();
+        rig.groups().forEachRecord(records::add);
         KafkaGroups restored = KafkaGroups.EMPTY;
-        for (CoordinationRecord stored : rig.groups().toRecords()) {
+        for (CoordinationRecord stored : records) {
             restored = restored.with(stored.getKafkaGroup());
         }
 

@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.sim;
 
+import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.SnapshotStore;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -17,12 +18,12 @@ final class MemorySnapshot implements SnapshotStore {
     }
 
     @Override
-    public Optional<byte[]> read() {
-        return Optional.of(stored);
+    public Optional<MetadataSnapshot> read() {
+        return Optional.of(stored).map(MetadataSnapshot::decode);
     }
 
     @Override
-    public void write(byte[] snapshot) {
-        stored = disk.apply(snapshot);
+    public void write(MetadataSnapshot state) {
+        stored = disk.apply(state.encode());
     }
 }

@@ -1,5 +1,9 @@
 package io.millrace.common.metadata;
 
+import java.util.Collection;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.Iterator;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.proto.storage.v1.MetadataRecord;
@@ -171,27 +175,43 @@ public record MetadataImage(
     /** Returns records that produce an equal image when {@link MetadataDelta} applies them to {@link #EMPTY}. */
     public List<MetadataRecord> toRecords() {
         List<MetadataRecord> records = new ArrayList<>();
-        if (!cluster.equals(ClusterInfo.NONE)) {
-            records.add(MetadataRecords.cluster(cluster));
-        }
-        nodes.values().forEach(node -> records.add(MetadataRecords.node(node)));
-        groups.values().forEach(group -> records.add(MetadataRecords.group(group.id(), group.replicas())));
-        streams.values().forEach(stream -> addRecords(stream, records));
-        processes.values().forEach(process -> records.add(MetadataRecords.process(process)));
-        accessKeys.values().forEach(key -> records.add(MetadataRecords.accessKey(key)));
-        access.policies().forEach((name, document) -> records.add(MetadataRecords.policy(name, document)));
-        access.identities().values().forEach(identity -> records.add(MetadataRecords.identity(identity)));
-        access.endedSessions().values().forEach(session -> records.add(MetadataRecords.endedSession(session)));
-        access.acls().all().forEach(acl -> records.add(MetadataRecords.acl(acl)));
-        access.quotas().byIdentity().values().forEach(quota -> records.add(MetadataRecords.quota(quota)));
-        access.quotas().clients().byKey().values().forEach(quota -> records.add(MetadataRecords.clientQuota(quota)));
-        access.quotas().streamCreators().forEach((uid, user) -> records.add(MetadataRecords.streamCreator(uid, user)));
-        if (!account.equals(AccountInfo.NONE)) {
-            records.add(MetadataRecords.account(account));
-        }
-        definitions.byKey().values().forEach(definition -> records.add(MetadataRecords.definition(definition)));
-        balance.addRecords(records);
+        records().forEachRemaining(records::add);
         return records;
+    }
+
+    /** Returns the records of {@link #toRecords}, which are built as they are read, so that they need little memory. */
+    public Iterator<MetadataRecord> records() {
+        UserQuotas quotas = access.quotas();
+        return Stream.of(
+                        each(cluster.equals(ClusterInfo.NONE) ? List.of() : List.of(cluster), MetadataRecords::cluster),
+                        each(nodes.values(), MetadataRecords::node),
+                        each(groups.values(), group -> MetadataRecords.group(group.id(), group.replicas())),
+                        streams.values().stream().flatMap(stream -> collected(records -> addRecords(stream, records))),
+                        each(processes.values(), MetadataRecords::process),
+                        each(accessKeys.values(), MetadataRecords::accessKey),
+                        each(access.policies().entrySet(), it -> MetadataRecords.policy(it.getKey(), it.getValue())),
+                        each(access.identities().values(), MetadataRecords::identity),
+                        each(access.endedSessions().values(), MetadataRecords::endedSession),
+                        each(access.acls().all(), MetadataRecords::acl),
+                        each(quotas.byIdentity().values(), MetadataRecords::quota),
+                        each(quotas.clients().byKey().values(), MetadataRecords::clientQuota),
+                        each(quotas.streamCreators().entrySet(), it -> MetadataRecords.streamCreator(it.getKey(), it.getValue())),
+                        each(account.equals(AccountInfo.NONE) ? List.of() : List.of(account), MetadataRecords::account),
+                        each(definitions.byKey().values(), MetadataRecords::definition),
+                        collected(balance::addRecords))
+                // An iterator over flatMap would buffer each of these streams as a whole.
+                .reduce(Stream.empty(), Stream::concat)
+                .iterator();
+    }
+
+    private static <T> Stream<MetadataRecord> each(Collection<T> values, Function<T, MetadataRecord> toRecord) {
+        return values.stream().map(toRecord);
+    }
+
+    private static Stream<MetadataRecord> collected(Consumer<List<MetadataRecord>> source) {
+        List<MetadataRecord> records = new ArrayList<>();
+        source.accept(records);
+        return records.stream();
     }
 
     /** Adds the records that describe a stream. */

@@ -1,5 +1,6 @@
 package io.millrace.simulation.move;
 
+import io.millrace.controller.codec.MetadataSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.feature.FeatureLevels;
@@ -127,10 +128,10 @@ class CopyOrderTest implements SnapshotStore {
     }
 
     @Override
-    public Optional<byte[]> read() {
+    public Optional<MetadataSnapshot> read() {
         return Optional.empty();
     }
 
     @Override
-    public void write(byte[] bytes) {}
+    public void write(MetadataSnapshot snapshot) {}
 }

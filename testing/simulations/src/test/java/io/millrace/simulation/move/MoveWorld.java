@@ -1,5 +1,6 @@
 package io.millrace.simulation.move;
 
+import io.millrace.controller.codec.MetadataSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.env.RandomSource;
@@ -322,7 +323,7 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
             return new DiskGroup(lost.group(), restoredDirectory(lost), disks.nextLong());
         });
         restores++;
-        write(restored.file());
+        write(MetadataSnapshot.decode(restored.file()));
         metadata.open();
         commit(MetadataCommands.finishRestore("restored", env.time().wallMillis()));
         assertThat(view().offsets().end()).as("the end of the restored shard").isGreaterThanOrEqualTo(acknowledged);
@@ -423,13 +424,13 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
     }
 
     @Override
-    public Optional<byte[]> read() {
-        return snapshot;
+    public Optional<MetadataSnapshot> read() {
+        return snapshot.map(MetadataSnapshot::decode);
     }
 
     @Override
-    public void write(byte[] bytes) {
-        snapshot = Optional.of(bytes);
+    public void write(MetadataSnapshot state) {
+        snapshot = Optional.of(state.encode());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.simulation.reshard;
 
+import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -204,13 +205,13 @@ final class SimulatedControllers {
         private Optional<byte[]> stored = Optional.empty();
 
         @Override
-        public Optional<byte[]> read() {
-            return stored;
+        public Optional<MetadataSnapshot> read() {
+            return stored.map(MetadataSnapshot::decode);
         }
 
         @Override
-        public void write(byte[] snapshot) {
-            stored = Optional.of(snapshot);
+        public void write(MetadataSnapshot state) {
+            stored = Optional.of(state.encode());
         }
     }
 
