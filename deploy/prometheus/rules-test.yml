@@ -839,6 +839,12 @@ tests:
     input_series:
       - series: 'millrace_consumer_group_retention_used_ratio{group="g",instance="a"}'
         values: '0.7x20 0.8x60'
+      - series: 'millrace_consumer_group_abandoned{group="g",instance="a"}'
+        values: '0x80'
+      - series: 'millrace_consumer_group_retention_used_ratio{group="test-4711",instance="a"}'
+        values: '1x80'
+      - series: 'millrace_consumer_group_abandoned{group="test-4711",instance="a"}'
+        values: '1x80'
       - series: 'millrace_consumer_group_workers{group="g",instance="a"}'
         values: '0x80'
     alert_rule_test:

@@ -36,10 +36,10 @@ groups:
         annotations:
           summary: "{{ $value }} nodes send no heartbeats to the controllers"
           runbook: docs/operate/alerts.md#millracenodesilent
-      # Every kind of finding, including future ones, except the two that the next alerts cover completely.
+      # Every kind of finding, including future ones, except those that other alerts cover completely.
       # The gauge moves with the leading controller, so the last minute bridges an election.
       - alert: MillraceStatusNeedsAttention
-        expr: max by (kind) (max_over_time(millrace_status_findings{level!="note",kind!~"backup|early-purge"}[1m])) > 0
+        expr: max by (kind) (max_over_time(millrace_status_findings{level!="note",kind!~"backup|early-purge|metadata-memory"}[1m])) > 0
         for: 15m
         labels: {severity: ticket}
         annotations:
@@ -226,13 +226,17 @@ groups:
           max by (group) (millrace_consumer_group_exhausted_records + millrace_consumer_group_expired_offsets)
           - (max by (group) (max_over_time(millrace_consumer_group_exhausted_records[10m] offset 15m) + max_over_time(millrace_consumer_group_expired_offsets[10m] offset 15m))
           or 0 * max by (group) (millrace_consumer_group_exhausted_records)) > 0
+          unless max by (group) (millrace_consumer_group_abandoned) == 1
         for: 1m
         labels: {severity: ticket}
         annotations:
           summary: "Share group {{ $labels.group }} has given up {{ $value }} records in 15 minutes"
           runbook: docs/operate/alerts.md#millracesharegroupdiscardsrecords
+      # The status names abandoned groups together, which opens one ticket.
       - alert: MillraceGroupLosesRecords
-        expr: max by (group) (millrace_consumer_group_retention_used_ratio) > 0.75
+        expr: >-
+          max by (group) (millrace_consumer_group_retention_used_ratio) > 0.75
+          unless max by (group) (millrace_consumer_group_abandoned) == 1
         for: 5m
         labels: {severity: page}
         annotations:

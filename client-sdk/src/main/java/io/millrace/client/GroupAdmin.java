@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -113,6 +114,29 @@ public interface GroupAdmin {
      * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has workers or held leases
      */
     void deleteGroup(String group);
+
+    /**
+     * Lists the groups that have had no workers, commits or resets for a time. The groups of deliveries and functions, and
+     * those that read a mirror stream, are never idle.
+     *
+     * @param idle the minimum time since a group was last used
+     * @return the groups, sorted by name
+     */
+    default List<IdleGroupDescription> listIdleGroups(Duration idle) {
+        throw new UnsupportedOperationException("this client cannot list idle groups");
+    }
+
+    /**
+     * Deletes a group together with its checkpoints or offsets, unless it has been used recently.
+     *
+     * @param group the name of the group
+     * @param idle the minimum time since the group was last used
+     * @param dryRun true to check the request, including its permission, without deleting the group
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has not been idle for that long
+     */
+    default void deleteIdleGroup(String group, Duration idle, boolean dryRun) {
+        throw new UnsupportedOperationException("this client cannot delete idle groups");
+    }
 
     /**
      * Publishes the progress of a reader that stores its positions itself, so that {@link #groupLag}, the console and

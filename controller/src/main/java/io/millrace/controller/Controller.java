@@ -37,6 +37,7 @@ import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.calls.GroupEndpoints;
 import io.millrace.controller.command.Quotas;
+import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.api.CheckpointImports;
 import io.millrace.controller.coordination.api.GroupApi;
 import io.millrace.controller.coordination.api.GrpcOffsetSearch;
@@ -52,6 +53,7 @@ import io.millrace.controller.encryption.EncryptingProposer;
 import io.millrace.controller.encryption.EncryptionSettings;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.liveness.NodeLiveness;
+import io.millrace.controller.memory.MetadataBudget;
 import io.millrace.controller.process.GroupCommander;
 import io.millrace.controller.process.ProcessRunner;
 import io.millrace.controller.process.ShardEnds;
@@ -61,6 +63,7 @@ import io.millrace.controller.registry.SubjectAccess;
 import io.millrace.controller.status.Finding;
 import io.millrace.controller.status.OverdueBackup;
 import io.millrace.controller.undelete.StreamPurger;
+import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.prometheus.client.CollectorRegistry;
 import java.util.List;
@@ -78,7 +81,7 @@ import org.slf4j.LoggerFactory;
  * <p>To start a controller, create it, pass {@link #stateMachine} to the Raft host, call {@link #start} with the log
  * that the host returns, and serve {@link #services}. The host may start before or after {@code start}. The thread
  * {@code millrace-controller} runs processes and the leader's duties, {@code millrace-image} sends metadata to
- * followers, {@code millrace-groups} coordinates consumer groups, and the log's thread applies entries.
+ * followers and estimates its size, {@code millrace-groups} coordinates consumer groups, and the log's thread applies entries.
  */
 public final class Controller implements AutoCloseable {
 
@@ -92,6 +95,7 @@ public final class Controller implements AutoCloseable {
     private final NodeLiveness liveness;
     private final ImagePublisher publisher;
     private final MetadataStateMachine stateMachine;
+    private final MetadataBudget budget;
     private final ControllerMetrics metrics;
     private final ClusterReport report;
     private final MirrorReports mirrors;
@@ -138,6 +142,7 @@ public final class Controller implements AutoCloseable {
                 config.settings().purges().slowAt());
         publisher = new ImagePublisher(threads.publisher(), config.settings().historyRecords());
         stateMachine = new MetadataStateMachine(config.directory(), this::imageChanged);
+        budget = new MetadataBudget(stateMachine::snapshot, config.settings().memory());
         metrics = new ControllerMetrics(this);
         report = new ClusterReport(
                 config.self(), config.members().keySet(), config.settings().placement());
@@ -239,9 +244,15 @@ public final class Controller implements AutoCloseable {
                         () -> config.limits().get().workersPerGroup(),
                         new GrpcShardMeter(channels, this::image, this::groupLeader),
                         env.timers(),
-                        groups));
+                        groups,
+                        config.settings().idleGroupRetention(),
+                        budget));
         List<Timers.Timer> ticks = List.of(
                 env.timers().every(config.settings().tick(), this::tickSoon),
+                env.timers()
+                        .every(
+                                MetadataBudget.INTERVAL,
+                                () -> threads.publisher().execute(budget::measure)),
                 env.timers().every(Coordination.TICK, coordination::lookSoon),
                 env.timers().every(ItemExpiry.INTERVAL, coordination::expireItemsSoon),
                 env.timers().every(Coordination.MEASURE, coordination::measureSoon));
@@ -403,6 +414,17 @@ public final class Controller implements AutoCloseable {
     /** Returns what the cluster's status says; meaningful on the leader. Thread-safe. */
     List<Finding> findings() {
         return report.findings(backend(), env.time());
+    }
+
+    /** Returns the findings about memory and idle groups. */
+    List<Finding> agingFindings() {
+        return Stream.concat(budget.finding().stream(), running().coordination().findings().stream())
+                .toList();
+    }
+
+    /** Returns why there is no memory for a caller's command, or empty if there is. */
+    Optional<String> lackOfMemory(MetadataEntry command) {
+        return budget.rejection(command, () -> new Stamp(nowMillis(), quotas(), Optional.empty()));
     }
 
     Optional<Finding> overdueBackup() {

@@ -2,6 +2,7 @@ package io.millrace.controller;
 
 import io.millrace.common.auth.Callers;
 import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
@@ -81,6 +82,10 @@ record ControllerFace(
 
     @Override
     public CompletableFuture<Response> propose(MetadataEntry command) {
+        Optional<String> shortage = controller.lackOfMemory(command);
+        if (shortage.isPresent()) {
+            return CompletableFuture.failedFuture(new MillraceException(ErrorCode.LIMIT_EXCEEDED, shortage.get()));
+        }
         return commands.propose(
                 Creators.named(controller.purger().keeping(command, image()), Callers.current(), image()));
     }
@@ -113,6 +118,7 @@ record ControllerFace(
                         Kind.BALANCER.ofAll(balancer.report().imbalances()),
                         Kind.PLACEMENT.ofAll(duties.imbalances()),
                         controller.purger().findings(image()),
+                        controller.agingFindings(),
                         controller.overdueBackup().stream().toList(),
                         FailedPruning.of(image().cluster().backupHistory()).stream()
                                 .toList())

@@ -3,6 +3,7 @@ package io.millrace.controller;
 import io.millrace.controller.autoscale.AutoscaleSettings;
 import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.transactionstate.TransactionLimits;
+import io.millrace.controller.memory.MemoryLimit;
 import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.controller.undelete.PurgePolicy;
 import java.time.Duration;
@@ -21,6 +22,8 @@ import java.util.function.Supplier;
  * @param kafkaSessions the session timeouts of the members of Kafka groups
  * @param purges how long deleted streams are kept
  * @param maxBackupAge returns the setting {@code backup.max-age}, which can change
+ * @param idleGroupRetention returns the setting {@code retention.idle-groups}, which can change
+ * @param memory returns the heap that the metadata may take, which can change
  */
 public record ControllerSettings(
         PlacementSettings placement,
@@ -31,7 +34,9 @@ public record ControllerSettings(
         Duration maxTransactionTimeout,
         SessionTimeouts kafkaSessions,
         PurgePolicy purges,
-        Supplier<Optional<Duration>> maxBackupAge) {
+        Supplier<Optional<Duration>> maxBackupAge,
+        Supplier<Optional<Duration>> idleGroupRetention,
+        Supplier<MemoryLimit> memory) {
 
     /** Three replicas in three zones; a node is given up after 5 s of silence. */
     public static final ControllerSettings DEFAULT = new ControllerSettings(
@@ -43,7 +48,9 @@ public record ControllerSettings(
             TransactionLimits.DEFAULT_MAX_TIMEOUT,
             SessionTimeouts.DEFAULT,
             PurgePolicy.AT_ONCE,
-            Optional::empty);
+            Optional::empty,
+            Optional::empty,
+            () -> MemoryLimit.NONE);
 
     public ControllerSettings {
         if (nodeTimeout.isNegative() || nodeTimeout.isZero() || tick.isNegative() || tick.isZero()) {
@@ -66,7 +73,9 @@ public record ControllerSettings(
                 maxTransactionTimeout,
                 kafkaSessions,
                 purges,
-                maxBackupAge);
+                maxBackupAge,
+                idleGroupRetention,
+                memory);
     }
 
     public ControllerSettings withAutoscale(AutoscaleSettings other) {
@@ -79,12 +88,24 @@ public record ControllerSettings(
                 maxTransactionTimeout,
                 kafkaSessions,
                 purges,
-                maxBackupAge);
+                maxBackupAge,
+                idleGroupRetention,
+                memory);
     }
 
     public ControllerSettings withMaxTransactionTimeout(Duration other) {
         return new ControllerSettings(
-                placement, nodeTimeout, tick, autoscale, historyRecords, other, kafkaSessions, purges, maxBackupAge);
+                placement,
+                nodeTimeout,
+                tick,
+                autoscale,
+                historyRecords,
+                other,
+                kafkaSessions,
+                purges,
+                maxBackupAge,
+                idleGroupRetention,
+                memory);
     }
 
     public ControllerSettings withKafkaSessions(SessionTimeouts other) {
@@ -97,7 +118,9 @@ public record ControllerSettings(
                 maxTransactionTimeout,
                 other,
                 purges,
-                maxBackupAge);
+                maxBackupAge,
+                idleGroupRetention,
+                memory);
     }
 
     public ControllerSettings withPurges(PurgePolicy other) {
@@ -110,7 +133,9 @@ public record ControllerSettings(
                 maxTransactionTimeout,
                 kafkaSessions,
                 other,
-                maxBackupAge);
+                maxBackupAge,
+                idleGroupRetention,
+                memory);
     }
 
     public ControllerSettings withMaxBackupAge(Supplier<Optional<Duration>> other) {
@@ -123,6 +148,38 @@ public record ControllerSettings(
                 maxTransactionTimeout,
                 kafkaSessions,
                 purges,
+                other,
+                idleGroupRetention,
+                memory);
+    }
+
+    public ControllerSettings withIdleGroupRetention(Supplier<Optional<Duration>> other) {
+        return new ControllerSettings(
+                placement,
+                nodeTimeout,
+                tick,
+                autoscale,
+                historyRecords,
+                maxTransactionTimeout,
+                kafkaSessions,
+                purges,
+                maxBackupAge,
+                other,
+                memory);
+    }
+
+    public ControllerSettings withMemory(Supplier<MemoryLimit> other) {
+        return new ControllerSettings(
+                placement,
+                nodeTimeout,
+                tick,
+                autoscale,
+                historyRecords,
+                maxTransactionTimeout,
+                kafkaSessions,
+                purges,
+                maxBackupAge,
+                idleGroupRetention,
                 other);
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.controller;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
 import io.millrace.common.grpc.GrpcErrors;
@@ -13,6 +14,8 @@ import io.millrace.controller.coordination.CoordinationLimits;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.api.GroupBackend;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Refused;
+import io.millrace.controller.coordination.command.Growth;
+import io.millrace.controller.coordination.command.IdleGroup;
 import io.millrace.controller.coordination.command.ItemResult;
 import io.millrace.controller.coordination.kafka.KafkaCoordinator;
 import io.millrace.controller.coordination.kafka.KafkaGroupReports;
@@ -27,10 +30,12 @@ import io.millrace.controller.coordination.session.ItemWrites;
 import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.controller.coordination.table.ItemExpiry;
 import io.millrace.controller.coordination.transaction.TransactionCoordinator;
+import io.millrace.controller.memory.MetadataBudget;
 import io.millrace.controller.process.DataGroupCommand;
 import io.millrace.controller.process.GroupCommander;
 import io.millrace.controller.registry.RegistryLimits;
 import io.millrace.controller.stall.Stalls;
+import io.millrace.controller.status.Finding;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.WrittenItem;
 import java.time.Duration;
@@ -44,6 +49,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +80,9 @@ final class Coordination implements GroupBackend, CoordinationLog {
     private final GroupMetrics metrics = new GroupMetrics();
     private final Stalls stalls;
     private final GroupMeasurements measurements;
+    private final IdleGroupWatch idleGroups;
+    private final Supplier<Quotas> quotas;
+    private final MetadataBudget budget;
     private final LimitMetrics limitMetrics;
     private final QuotaMetrics quotaMetrics;
     private final DefinitionEnds ends;
@@ -90,6 +99,8 @@ final class Coordination implements GroupBackend, CoordinationLog {
         this.proposer = proposer;
         this.thread = thread;
         this.time = time;
+        quotas = settings.quotas();
+        budget = settings.budget();
         coordinator = new GroupCoordinator(this, time::monotonicNanos, settings.workersPerGroup());
         checkpoints = new WriteQueue<>(this, new CheckpointWrites(coordinator::changed));
         BiConsumer<Duration, Runnable> later = (delay, task) -> {
@@ -130,6 +141,7 @@ final class Coordination implements GroupBackend, CoordinationLog {
                 time::monotonicNanos,
                 time::wallMillis);
         measurements = new GroupMeasurements(reports, lags, stalls, metrics, this::image, thread);
+        idleGroups = new IdleGroupWatch(this, metrics, time, settings.idleGroupRetention());
         quotaMetrics = new QuotaMetrics(machine, this::leads);
         limitMetrics = new LimitMetrics(() -> leads() ? usage(settings.quotas().get(), time.wallMillis()) : List.of());
     }
@@ -149,7 +161,9 @@ final class Coordination implements GroupBackend, CoordinationLog {
             IntSupplier workersPerGroup,
             ShardMeter meter,
             Timers timers,
-            GroupCommander groups) {}
+            GroupCommander groups,
+            Supplier<Optional<Duration>> idleGroupRetention,
+            MetadataBudget budget) {}
 
     private CompletableFuture<Void> onThread(CompletableFuture<Void> future) {
         return future.whenCompleteAsync((done, failure) -> {}, thread);
@@ -188,12 +202,32 @@ final class Coordination implements GroupBackend, CoordinationLog {
         List<LimitUsage> all = new ArrayList<>(LimitUsage.of(image, quotas, nowMillis));
         all.addAll(CoordinationLimits.all(state(), image, quotas, kafka.memberBytes()));
         all.addAll(RegistryLimits.usage(machine.registry()));
+        all.add(budget.usage());
         return all;
     }
 
-    /** Measures the groups for their gauges. */
+    /** Measures the groups for their gauges, and looks for idle ones. */
     void measureSoon() {
-        execute(() -> measurements.measure(coordinator.leads() ? reports.measuredNames() : List.of()));
+        execute(() -> {
+            List<IdleGroup> idle = coordinator.leads() ? reports.idleAfter("").toList() : List.of();
+            measurements.measure(
+                    coordinator.leads() ? reports.measuredNames() : List.of(),
+                    idle.stream()
+                            .filter(group -> group.isIdleFor(GroupMeasurements.IDLE_AFTER, time.wallMillis()))
+                            .map(IdleGroup::name)
+                            .collect(Collectors.toSet()));
+            idleGroups.look(idle, quotas.get());
+        });
+    }
+
+    /** Returns what the cluster's status says about groups. */
+    List<Finding> findings() {
+        return idleGroups.findings();
+    }
+
+    @Override
+    public Optional<String> lackOfMemory() {
+        return budget.shortage();
     }
 
     /** Removes the items of lease tables whose time to live has ended. A failure is made up for by the next call. */
@@ -221,6 +255,7 @@ final class Coordination implements GroupBackend, CoordinationLog {
     }
 
     private void lead() {
+        idleGroups.lead();
         coordinator.lead();
         kafka.lead();
         transactions.lead();
@@ -309,6 +344,12 @@ final class Coordination implements GroupBackend, CoordinationLog {
 
     @Override
     public void propose(CoordinationEntry command, Decision decision) {
+        Optional<String> shortage =
+                lackOfMemory().filter(reason -> Growth.addsGroupOrStream(command, state(), image()));
+        if (shortage.isPresent()) {
+            execute(() -> decision.failed(new MillraceException(ErrorCode.LIMIT_EXCEEDED, shortage.get())));
+            return;
+        }
         CompletableFuture<?> unused = proposer.propose(command, leadingTerm.number())
                 .whenComplete((outcome, failure) -> execute(() -> {
                     if (failure == null) {

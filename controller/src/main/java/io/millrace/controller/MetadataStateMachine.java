@@ -1,8 +1,8 @@
 package io.millrace.controller;
 
-import java.io.FileNotFoundException;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogPosition;
@@ -23,8 +23,8 @@ import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.RegistryCommand;
+import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -89,6 +89,11 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
         this.listener = listener;
     }
 
+    /** Returns the whole state. Thread-safe. */
+    MetadataSnapshot snapshot() {
+        return applied;
+    }
+
     /** Returns the latest metadata. Thread-safe. */
     public MetadataImage image() {
         return applied.image();
@@ -146,6 +151,11 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
                         .withEpochsFrom(after.cluster().restore().firstSequence())
                         .withRestoredShareStarts()
                 : applied.coordination();
+        if (!before.cluster().allows(FeatureLevels.IDLE_GROUPS)
+                && after.cluster().allows(FeatureLevels.IDLE_GROUPS)) {
+            // Nobody knows when these groups stopped, so their idle time begins now.
+            coordination = coordination.withGroupsUsedAt(stamp.nowMillis());
+        }
         RegistryState registry = entry.hasFinishRestore()
                 ? applied.registry().skipIds(after.cluster().restore().skippedSchemaIds())
                 : applied.registry();
@@ -206,7 +216,10 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
     public LogPosition install(Checkpoint checkpoint) {
         MetadataSnapshot snapshot;
         try {
-            long size = checkpoint.file(FILE).orElseThrow(() -> new FileNotFoundException(FILE)).size();
+            long size = checkpoint
+                    .file(FILE)
+                    .orElseThrow(() -> new FileNotFoundException(FILE))
+                    .size();
             snapshot = MetadataSnapshot.readFrom(() -> checkpoint.read(FILE, 0), size);
         } catch (IOException e) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "cannot read the metadata checkpoint", e);

@@ -1,17 +1,17 @@
 package io.millrace.controller;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
+import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogPosition;
 import io.millrace.controller.codec.MetadataSnapshot;
-import java.nio.file.Path;
-import java.io.UncheckedIOException;
-import io.millrace.common.log.Checkpoint;
 import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 
 /** The metadata in a file that has no name, so that neither a crash nor a later snapshot affects it. Thread-safe. */
 final class ScratchCheckpoint implements Checkpoint {

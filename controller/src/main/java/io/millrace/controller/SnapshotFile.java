@@ -1,15 +1,15 @@
 package io.millrace.controller;
 
-import io.millrace.common.log.Checkpoint;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.common.file.DurableFiles;
+import io.millrace.common.log.Checkpoint;
+import io.millrace.controller.codec.MetadataSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** {@link SnapshotStore} in one file. */
 final class SnapshotFile implements SnapshotStore {
@@ -28,7 +28,9 @@ final class SnapshotFile implements SnapshotStore {
         try {
             DurableFiles.createDirectories(directory);
             Path file = directory.resolve(MetadataStateMachine.FILE);
-            return Files.exists(file) ? Optional.of(MetadataSnapshot.readFrom(() -> Files.newInputStream(file), Files.size(file))) : Optional.empty();
+            return Files.exists(file)
+                    ? Optional.of(MetadataSnapshot.readFrom(() -> Files.newInputStream(file), Files.size(file)))
+                    : Optional.empty();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the metadata snapshot in " + directory, e);
         }
@@ -49,7 +51,10 @@ final class SnapshotFile implements SnapshotStore {
         try {
             return ScratchCheckpoint.write(snapshot, directory);
         } catch (IOException e) {
-            LOG.warn("A copy of the metadata cannot be written in {}, so it is kept in memory: {}", directory, e.toString());
+            LOG.warn(
+                    "A copy of the metadata cannot be written in {}, so it is kept in memory: {}",
+                    directory,
+                    e.toString());
             return SnapshotStore.super.checkpoint(snapshot);
         }
     }

@@ -19,6 +19,7 @@ import io.millrace.controller.codec.MetadataEntryCodec;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
+import io.millrace.controller.memory.MemoryLimit;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.millrace.proto.api.v1.ClusterStatusRequest;
@@ -62,6 +63,8 @@ final class ControllerCluster implements AutoCloseable {
     final FakeNodes nodes = new FakeNodes();
     final Replicas replicas = new Replicas();
     Optional<Duration> maxBackupAge = Optional.empty();
+    Optional<Duration> idleGroupRetention = Optional.empty();
+    MemoryLimit memory = MemoryLimit.NONE;
     SealingKeys sealing = SealingKeys.of(List.of("old"));
     private final List<Server> servers = new ArrayList<>();
     private final Map<String, ManagedChannel> channels = new HashMap<>();
@@ -82,7 +85,10 @@ final class ControllerCluster implements AutoCloseable {
                             directory.resolve("c" + i),
                             () -> limits,
                             () -> sealing,
-                            ControllerSettings.DEFAULT.withMaxBackupAge(() -> maxBackupAge)),
+                            ControllerSettings.DEFAULT
+                                    .withMaxBackupAge(() -> maxBackupAge)
+                                    .withIdleGroupRetention(() -> idleGroupRetention)
+                                    .withMemory(() -> memory)),
                     ClusterEnvironment.of(env),
                     toOthers,
                     registry,
@@ -197,6 +203,15 @@ final class ControllerCluster implements AutoCloseable {
                         .setVersion("test")
                         .setFeatureLevel(FeatureLevels.KNOWN)
                         .build());
+    }
+
+    /** Skips a time, and then lets the periodic work of groups run once. */
+    void pass(Duration time) {
+        env.skip(time);
+        for (int i = 0; i < 2; i++) {
+            heartbeats();
+            env.runFor(Duration.ofSeconds(2));
+        }
     }
 
     /** Node i leads group i. */

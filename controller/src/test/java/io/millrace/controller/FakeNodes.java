@@ -25,6 +25,8 @@ final class FakeNodes extends NodeServiceGrpc.NodeServiceImplBase {
     /** Arrival of the oldest record after any position; 0 = nothing is unread. */
     long unreadSinceMillis;
 
+    long measuredShards;
+
     /** All later calls fail like this, until {@link #work}. */
     void fail(MillraceException with) {
         failure = Optional.of(with);
@@ -42,6 +44,7 @@ final class FakeNodes extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void measureShards(MeasureShardsRequest request, StreamObserver<MeasureShardsResponse> caller) {
+        measuredShards += request.getPositionsCount();
         MeasureShardsResponse.Builder response = MeasureShardsResponse.newBuilder();
         request.getPositionsList()
                 .forEach(position -> response.addShards(ShardMeasure.newBuilder()

@@ -1,17 +1,10 @@
 package io.millrace.controller;
 
-import java.util.Arrays;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
-import io.millrace.controller.coordination.ConsumerGroup;
-import io.millrace.controller.coordination.CoordinationCodec;
-import io.millrace.controller.coordination.CoordinationState;
-import io.millrace.controller.codec.MetadataSnapshot;
-import io.millrace.proto.storage.v1.MetadataSnapshotHeader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Iterables;
+import com.google.protobuf.MessageLite;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -20,18 +13,25 @@ import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.codec.MetadataEntryCodec;
+import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.World;
+import io.millrace.controller.coordination.ConsumerGroup;
+import io.millrace.controller.coordination.CoordinationCodec;
+import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
-import com.google.common.collect.Iterables;
-import com.google.protobuf.MessageLite;
+import io.millrace.proto.storage.v1.MetadataSnapshotHeader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,6 +1,5 @@
 package io.millrace.controller;
 
-import io.millrace.controller.codec.MetadataSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.feature.FeatureLevels;
@@ -21,6 +20,7 @@ import io.millrace.common.metadata.StreamOptions;
 import io.millrace.controller.autoscale.ShardLoad;
 import io.millrace.controller.balance.BalanceRounds;
 import io.millrace.controller.codec.MetadataEntryCodec;
+import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.BalanceCommands;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Outcome;

@@ -12,6 +12,7 @@ import io.millrace.controller.MetadataResult;
 import io.millrace.controller.autoscale.AutoscaleSettings;
 import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.encryption.EncryptionSettings;
+import io.millrace.controller.memory.MemoryLimit;
 import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.controller.registry.SubjectAccess;
 import io.millrace.controller.undelete.PurgePolicy;
@@ -20,6 +21,7 @@ import io.millrace.raft.RaftHost;
 import io.millrace.raft.RaftMember;
 import io.millrace.server.config.AutoscaleConfig;
 import io.millrace.server.config.ControllerAddress;
+import io.millrace.server.config.DataSize;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
 import io.millrace.server.grpc.ServerChannels;
@@ -56,6 +58,11 @@ final class ControllerRole implements AutoCloseable {
                         live::sealing,
                         settings(config)
                                 .withMaxBackupAge(() -> live.loaded().backup().maxAge())
+                                .withIdleGroupRetention(
+                                        () -> live.loaded().retention().idleGroups())
+                                .withMemory(() -> new MemoryLimit(
+                                        Runtime.getRuntime().maxMemory(),
+                                        live.loaded().limits().metadataMemory().map(DataSize::bytes)))
                                 .withPurges(new PurgePolicy(
                                         config.retention().deletedStreams(),
                                         () -> live.watermarks().slowAt())),

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "group",
         description = "Inspect consumer groups and their lag, and reset or delete stopped groups.",
-        subcommands = {ResetCommand.class, SetOffsetCommand.class},
+        subcommands = {ResetCommand.class, SetOffsetCommand.class, PruneGroupsCommand.class},
         synopsisSubcommandLabel = "COMMAND")
 public final class GroupCommand {
 

@@ -1,8 +1,11 @@
 package io.millrace.controller.codec;
 
-import java.util.function.Consumer;
+import com.google.common.io.ByteStreams;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.io.OutputStream;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.MetadataDelta;
@@ -13,22 +16,18 @@ import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.MetadataSnapshotHeader;
 import io.millrace.proto.storage.v1.RegistryRecord;
-import com.google.common.io.ByteStreams;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
-import java.util.zip.CheckedInputStream;
-import java.util.zip.CheckedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * An image, the consumer groups, and the log position they stand for, as the bytes of a snapshot file (layout in metadata.proto).
@@ -92,7 +91,9 @@ public record MetadataSnapshot(
             throw e.getCause();
         }
         out.flush();
-        target.write(ByteBuffer.allocate(CRC_BYTES).putInt((int) checked.getChecksum().getValue()).array());
+        target.write(ByteBuffer.allocate(CRC_BYTES)
+                .putInt((int) checked.getChecksum().getValue())
+                .array());
     }
 
     private static long count(Consumer<Consumer<MessageLite>> records) {
@@ -141,10 +142,12 @@ public record MetadataSnapshot(
     }
 
     private static boolean isIntact(InputStream in, long size) throws IOException {
-        CheckedInputStream body = new CheckedInputStream(ByteStreams.limit(in, Math.max(0, size - CRC_BYTES)), new CRC32C());
+        CheckedInputStream body =
+                new CheckedInputStream(ByteStreams.limit(in, Math.max(0, size - CRC_BYTES)), new CRC32C());
         body.transferTo(OutputStream.nullOutputStream());
         byte[] stored = in.readNBytes(CRC_BYTES);
-        return stored.length == CRC_BYTES && ByteBuffer.wrap(stored).getInt() == (int) body.getChecksum().getValue();
+        return stored.length == CRC_BYTES
+                && ByteBuffer.wrap(stored).getInt() == (int) body.getChecksum().getValue();
     }
 
     /** The bytes are not those that were written. */

@@ -36,6 +36,11 @@ public record LimitUsage(String limit, long used, long max) {
                 new LimitUsage("ended-sessions", endedSessions, EndSessionHandler.MAX_SESSIONS));
     }
 
+    /** Returns how much of the limit is in use, rounded down. */
+    public long percent() {
+        return used * 100 / Math.max(1, max);
+    }
+
     private static int count(MetadataImage image, String kind) {
         return image.definitions().of(kind).size();
     }

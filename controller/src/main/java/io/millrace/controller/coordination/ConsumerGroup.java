@@ -21,6 +21,7 @@ import org.pcollections.TreePMap;
  * @param leases leases by unique number of the shard
  * @param counts for the group of a function, the counts that no lease has
  * @param creator the identity toward whose quota the group counts, or empty
+ * @param usedMillis when a lease was last given up or the group was reset; 0 before feature level 10
  */
 public record ConsumerGroup(
         String name,
@@ -29,7 +30,8 @@ public record ConsumerGroup(
         TreePMap<String, LeasePosition> streams,
         PMap<Long, Lease> leases,
         RecordCounts counts,
-        String creator) {
+        String creator,
+        long usedMillis) {
 
     /** A group without counts and without a creator. */
     public ConsumerGroup(
@@ -38,7 +40,7 @@ public record ConsumerGroup(
             GroupSettings settings,
             TreePMap<String, LeasePosition> streams,
             PMap<Long, Lease> leases) {
-        this(name, createdMillis, settings, streams, leases, RecordCounts.getDefaultInstance(), "");
+        this(name, createdMillis, settings, streams, leases, RecordCounts.getDefaultInstance(), "", 0);
     }
 
     /** A group that reads nothing yet. */
@@ -66,17 +68,21 @@ public record ConsumerGroup(
 
     /** The group with other settings and streams. */
     public ConsumerGroup with(GroupSettings nextSettings, TreePMap<String, LeasePosition> nextStreams) {
-        return new ConsumerGroup(name, createdMillis, nextSettings, nextStreams, leases, counts, creator);
+        return new ConsumerGroup(name, createdMillis, nextSettings, nextStreams, leases, counts, creator, usedMillis);
     }
 
     public ConsumerGroup createdBy(String identity) {
-        return new ConsumerGroup(name, createdMillis, settings, streams, leases, counts, identity);
+        return new ConsumerGroup(name, createdMillis, settings, streams, leases, counts, identity, usedMillis);
+    }
+
+    public ConsumerGroup usedAt(long millis) {
+        return new ConsumerGroup(name, createdMillis, settings, streams, leases, counts, creator, millis);
     }
 
     /** Returns the group with higher counts. */
     public ConsumerGroup plus(RecordCounts more) {
         return new ConsumerGroup(
-                name, createdMillis, settings, streams, leases, StoredCounts.sum(counts, more), creator);
+                name, createdMillis, settings, streams, leases, StoredCounts.sum(counts, more), creator, usedMillis);
     }
 
     /** Returns the counts of a function over all shards that it has ever read. */
@@ -106,6 +112,6 @@ public record ConsumerGroup(
     }
 
     private ConsumerGroup withLeases(PMap<Long, Lease> next) {
-        return new ConsumerGroup(name, createdMillis, settings, streams, next, counts, creator);
+        return new ConsumerGroup(name, createdMillis, settings, streams, next, counts, creator, usedMillis);
     }
 }

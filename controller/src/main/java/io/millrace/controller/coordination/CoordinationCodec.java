@@ -30,6 +30,7 @@ public final class CoordinationCodec {
                 .setName(group.name())
                 .setCreatedMillis(group.createdMillis())
                 .setCreator(group.creator())
+                .setUsedMillis(group.usedMillis())
                 .setSettings(encode(group.settings()));
         group.streams().forEach((stream, start) -> state.putStreams(stream, encode(start)));
         if (!group.counts().equals(RecordCounts.getDefaultInstance())) {
@@ -48,7 +49,8 @@ public final class CoordinationCodec {
                 TreePMap.from(streams),
                 leases,
                 state.getCounts(),
-                state.getCreator());
+                state.getCreator(),
+                state.getUsedMillis());
     }
 
     /** The record of a group's lease. */

@@ -1,7 +1,5 @@
 package io.millrace.controller.coordination;
 
-import java.util.Comparator;
-import java.util.function.Consumer;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
@@ -10,8 +8,10 @@ import io.millrace.controller.coordination.transactionstate.Transactions;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.pcollections.TreePMap;
 
 /**
@@ -62,6 +62,13 @@ public record CoordinationState(
                         .setNextEpoch(Math.max(nextEpoch, first))
                         .build())
                 .with(transactions.withNumbersFrom(first));
+    }
+
+    /** Returns a state in which all groups other than Kafka groups were last used at a time. */
+    public CoordinationState withGroupsUsedAt(long millis) {
+        return apply(groups.values().stream()
+                .map(group -> CoordinationCodec.encode(group.usedAt(millis)))
+                .toList());
     }
 
     /** Shards of some streams. */
@@ -141,7 +148,8 @@ public record CoordinationState(
     /** Builds the records of {@link #toRecords} one at a time. */
     public void forEachRecord(Consumer<CoordinationRecord> action) {
         if (nextEpoch != EMPTY.nextEpoch()) {
-            action.accept(CoordinationRecord.newBuilder().setNextEpoch(nextEpoch).build());
+            action.accept(
+                    CoordinationRecord.newBuilder().setNextEpoch(nextEpoch).build());
         }
         groups.values().forEach(group -> {
             action.accept(CoordinationCodec.encode(group));

@@ -38,6 +38,9 @@ public final class DataKeyKeeper {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
     private static final int MAX_IN_FLIGHT = 4;
 
+    /** Keys are never removed, so the search for outdated ones pauses longer as they accumulate. */
+    private static final int KEYS_CHECKED_PER_SECOND = 10_000;
+
     private final Supplier<MetadataImage> image;
     private final Function<MetadataEntry, CompletableFuture<Response>> log;
     private final MasterKeys masterKeys;
@@ -47,6 +50,7 @@ public final class DataKeyKeeper {
     private final Map<Long, Attempt> attempts = new HashMap<>();
 
     private List<String> reported = List.of();
+    private long nextCheckNanos;
 
     private record Attempt(CompletableFuture<?> result, long startedNanos) {}
 
@@ -59,6 +63,7 @@ public final class DataKeyKeeper {
         this.log = log;
         this.masterKeys = masterKeys;
         this.time = time;
+        nextCheckNanos = time.monotonicNanos();
     }
 
     /** Starts what is due, without waiting for the key service. Call it regularly while this controller leads. */
@@ -71,6 +76,9 @@ public final class DataKeyKeeper {
         long inFlight = attempts.values().stream()
                 .filter(attempt -> !attempt.result().isDone())
                 .count();
+        boolean checksOldKeys = nanos - nextCheckNanos >= 0;
+        long oldKeys = 0;
+        boolean anyDue = false;
         List<String> onlyNamed = new ArrayList<>();
         for (StreamInfo stream : image.get().streams().values()) {
             StreamOptions options = stream.options();
@@ -78,12 +86,19 @@ public final class DataKeyKeeper {
                 onlyNamed.add(stream.name());
             }
             boolean needsKey = needsNewKey(options, time.wallMillis());
-            boolean isDue =
-                    needsKey || options.encryption().getKeysList().stream().anyMatch(this::isOutdated);
+            boolean isDue = needsKey
+                    || (checksOldKeys
+                            && options.encryption().getKeysList().stream().anyMatch(this::isOutdated));
+            oldKeys += options.encryption().getKeysCount();
+            anyDue |= isDue;
             if (isDue && inFlight < MAX_IN_FLIGHT && !attempts.containsKey(stream.uid())) {
                 inFlight++;
                 attempts.put(stream.uid(), new Attempt(attempt(stream, needsKey), nanos));
             }
+        }
+        if (checksOldKeys && !anyDue) {
+            nextCheckNanos = nanos
+                    + Duration.ofSeconds(oldKeys / KEYS_CHECKED_PER_SECOND).toNanos();
         }
         report(onlyNamed);
     }

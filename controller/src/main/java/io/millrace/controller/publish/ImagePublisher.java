@@ -1,13 +1,13 @@
 package io.millrace.controller.publish;
 
-import java.util.Collections;
-import java.util.Iterator;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.publish.ImageChange.Kind;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -64,12 +64,14 @@ public final class ImagePublisher {
             if (records.isEmpty()) {
                 history.clear();
                 recordsInHistory = 0;
- bytesInHistory = 0;
+                bytesInHistory = 0;
             } else {
                 history.addLast(new ImageChange(newImage.version(), Kind.DELTA, records));
                 recordsInHistory += records.size();
                 bytesInHistory += bytes(records);
-                while (recordsInHistory > historyRecords || bytesInHistory > HISTORY_BYTES || history.size() > HISTORY_DELTAS) {
+                while (recordsInHistory > historyRecords
+                        || bytesInHistory > HISTORY_BYTES
+                        || history.size() > HISTORY_DELTAS) {
                     List<MetadataRecord> oldest = history.removeFirst().records();
                     recordsInHistory -= oldest.size();
                     bytesInHistory -= bytes(oldest);
@@ -182,7 +184,7 @@ public final class ImagePublisher {
                 whole = image;
             }
             snapshot = whole.records();
- snapshotVersion = whole.version();
+            snapshotVersion = whole.version();
             return nextPart();
         }
     }

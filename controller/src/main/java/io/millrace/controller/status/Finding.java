@@ -48,6 +48,8 @@ public record Finding(Kind kind, String text) {
         BACKUP(Level.WARNING),
         PRUNING(Level.WARNING),
         RESTORE(Level.WARNING),
+        IDLE_GROUPS(Level.WARNING),
+        METADATA_MEMORY(Level.WARNING),
         DELETED_STREAMS(Level.NOTE);
 
         private final Level level;

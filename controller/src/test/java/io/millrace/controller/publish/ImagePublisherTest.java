@@ -1,6 +1,5 @@
 package io.millrace.controller.publish;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.metadata.MetadataDelta;
@@ -12,6 +11,7 @@ import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.testkit.SimulatedThread;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ImagePublisherTest {

@@ -98,6 +98,12 @@ public record LimitsConfig(
         Optional<Integer> leasesPerCluster,
 
         @Setting(
+                doc =
+                        "The estimated heap that the metadata may take. At this size, it stops growing. The default is a third of the leading controller's heap.",
+                live = true)
+        Optional<DataSize> metadataMemory,
+
+        @Setting(
                 doc = "Per-server limits on the calls per second of individual Kinesis API operations, such as"
                         + " `CreateStream:50`. A rate of 0 means unlimited. `millrace limits` shows the effective"
                         + " rates.",

@@ -17,11 +17,19 @@ public record RetentionConfig(
         @Setting(
                 doc =
                         "How long a deleted stream can be brought back with `millrace stream undelete`. With `0s`, streams are deleted at once. The default is `24h`, or `0s` for a cluster that was created below feature level 8.")
-        Optional<Duration> deletedStreams) {
+        Optional<Duration> deletedStreams,
+
+        @Setting(
+                doc =
+                        "How long a consumer group may be idle before it is deleted with its offsets or checkpoints, at least `1h`. By default, only the offsets of Kafka consumer groups expire. Needs feature level 10.",
+                live = true)
+        Optional<Duration> idleGroups) {
 
     public RetentionConfig {
         Check.between(Duration.ofMillis(100), Duration.ofHours(1), "interval", interval);
         Check.between(Duration.ofMillis(100), Duration.ofHours(1), "reclaim-interval", reclaimInterval);
+        idleGroups.ifPresent(
+                period -> Check.between(Duration.ofHours(1), Duration.ofDays(3650), "idle-groups", period));
         deletedStreams.ifPresent(
                 period -> Check.between(Duration.ZERO, Duration.ofDays(365), "deleted-streams", period));
     }

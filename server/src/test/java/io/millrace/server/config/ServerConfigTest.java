@@ -88,7 +88,8 @@ class ServerConfigTest {
                 .isEqualTo(new WriteConfig(
                         DataSize.mib(1), DataSize.parse("256KiB"), 3, DataSize.mib(32), Duration.ofMillis(5)));
         assertThat(config.retention())
-                .isEqualTo(new RetentionConfig(Duration.ofSeconds(5), Duration.ofSeconds(30), Optional.empty()));
+                .isEqualTo(new RetentionConfig(
+                        Duration.ofSeconds(5), Duration.ofSeconds(30), Optional.empty(), Optional.empty()));
         assertThat(config.audit()).isEqualTo(new AuditConfig(DataSize.mib(8), Duration.ofDays(1)));
         assertThat(config.backup().maxAge()).isEmpty();
         assertThat(config.autoscale())
@@ -264,6 +265,7 @@ class ServerConfigTest {
               encryption-changes-per-day: 22
               consumer-groups: 19
               kafka-groups: 23
+              metadata-memory: 2GiB
               workers-per-group: 20
               leases-per-cluster: 21
               call-rates: ["CreateStream:50", "DescribeLimits:0"]
@@ -280,7 +282,7 @@ class ServerConfigTest {
               copy-rate: 50MiB
               flush-interval: 2m
             write: {entry-bytes: 256KiB, block-bytes: 64KiB, entries-in-flight: 4, budget: 16MiB, linger: 2ms}
-            retention: {interval: 1m, reclaim-interval: 3m, deleted-streams: 2h}
+            retention: {interval: 1m, reclaim-interval: 3m, deleted-streams: 2h, idle-groups: 30d}
             storage: {pack-size: 32MiB, pack-delay: 5m}
             cleaner: {read-rate: 5MiB, memory: 7MiB, interval: 2s}
             tier: {place: /mnt/tier, local-retention: 2h, delete-after: 3d, object-size: 8MiB, memory: 40MiB, upload-rate: 9MiB}
@@ -444,7 +446,10 @@ class ServerConfigTest {
                         DataSize.parse("256KiB"), DataSize.parse("64KiB"), 4, DataSize.mib(16), Duration.ofMillis(2)));
         assertThat(config.retention())
                 .isEqualTo(new RetentionConfig(
-                        Duration.ofMinutes(1), Duration.ofMinutes(3), Optional.of(Duration.ofHours(2))));
+                        Duration.ofMinutes(1),
+                        Duration.ofMinutes(3),
+                        Optional.of(Duration.ofHours(2)),
+                        Optional.of(Duration.ofDays(30))));
         assertThat(config.storage()).isEqualTo(new StorageConfig(DataSize.mib(32), Duration.ofMinutes(5)));
         assertThat(config.cleaner())
                 .isEqualTo(new CleanerConfig(DataSize.mib(5), DataSize.mib(7), Duration.ofSeconds(2)));

@@ -104,6 +104,11 @@ public final class SimulatedEnvironment implements Environment {
         now = end;
     }
 
+    /** Moves the time on without any event, as if all processes stood still. What is overdue then happens once. */
+    public void skip(Duration duration) {
+        now += duration.toNanos();
+    }
+
     /** Lets events happen until the condition holds. */
     public void runUntil(String what, BooleanSupplier condition) {
         long end = now + LIMIT.toNanos();

@@ -5,12 +5,14 @@ import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupLag;
 import io.millrace.client.GroupPartition;
 import io.millrace.client.GroupReset;
+import io.millrace.client.IdleGroupDescription;
 import io.millrace.client.ShardExplanation;
 import io.millrace.client.StartPosition;
 import io.millrace.client.internal.net.BlockingCalls;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.proto.api.v1.DeleteGroupRequest;
+import io.millrace.proto.api.v1.DeleteIdleGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.ExplainGroupRequest;
 import io.millrace.proto.api.v1.GroupLagRequest;
@@ -20,12 +22,15 @@ import io.millrace.proto.api.v1.GroupServiceGrpc.GroupServiceStub;
 import io.millrace.proto.api.v1.GroupStream;
 import io.millrace.proto.api.v1.ListGroupsRequest;
 import io.millrace.proto.api.v1.ListGroupsResponse;
+import io.millrace.proto.api.v1.ListIdleGroupsRequest;
+import io.millrace.proto.api.v1.ListIdleGroupsResponse;
 import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.ResetGroupOffsetsResponse;
 import io.millrace.proto.api.v1.ResetGroupRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -206,5 +211,39 @@ public final class GrpcGroupAdmin extends ServiceCalls<GroupServiceStub> impleme
     @Override
     public void deleteGroup(String group) {
         call(DeleteGroupRequest.newBuilder().setGroupName(group).build(), GroupServiceStub::deleteGroup);
+    }
+
+    @Override
+    public List<IdleGroupDescription> listIdleGroups(Duration idle) {
+        List<IdleGroupDescription> groups = new ArrayList<>();
+        ListIdleGroupsResponse page;
+        do {
+            page = call(
+                    ListIdleGroupsRequest.newBuilder()
+                            .setIdleMillis(idle.toMillis())
+                            .setExclusiveStartGroupName(
+                                    groups.isEmpty()
+                                            ? ""
+                                            : groups.get(groups.size() - 1).name())
+                            .build(),
+                    GroupServiceStub::listIdleGroups);
+            page.getGroupsList()
+                    .forEach(group -> groups.add(new IdleGroupDescription(
+                            group.getGroupName(),
+                            Instant.ofEpochMilli(group.getLastUsedMillis()),
+                            group.getPositionCount())));
+        } while (page.getHasMoreGroups());
+        return groups;
+    }
+
+    @Override
+    public void deleteIdleGroup(String group, Duration idle, boolean dryRun) {
+        call(
+                DeleteIdleGroupRequest.newBuilder()
+                        .setGroupName(group)
+                        .setIdleMillis(idle.toMillis())
+                        .setDryRun(dryRun)
+                        .build(),
+                GroupServiceStub::deleteIdleGroup);
     }
 }

@@ -28,6 +28,7 @@ import io.millrace.proto.api.v1.CommitOutputRequest;
 import io.millrace.proto.api.v1.CoordinatorMessage;
 import io.millrace.proto.api.v1.DeleteGroupRequest;
 import io.millrace.proto.api.v1.DeleteGroupResponse;
+import io.millrace.proto.api.v1.DeleteIdleGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupResponse;
 import io.millrace.proto.api.v1.ExplainGroupRequest;
@@ -37,6 +38,8 @@ import io.millrace.proto.api.v1.GroupLagResponse;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.ListGroupsRequest;
 import io.millrace.proto.api.v1.ListGroupsResponse;
+import io.millrace.proto.api.v1.ListIdleGroupsRequest;
+import io.millrace.proto.api.v1.ListIdleGroupsResponse;
 import io.millrace.proto.api.v1.OutputProducer;
 import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.ResetGroupOffsetsResponse;
@@ -57,6 +60,9 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
 
     private static final int MAX_LISTED = 1000;
     private static final int LISTED = 100;
+
+    /** A page ends early when its groups have this many shards, because heartbeats wait while it is built. */
+    private static final int MAX_LISTED_SHARDS = 100_000;
 
     private final GroupBackend backend;
     private final AdminCalls calls;
@@ -136,12 +142,16 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
                     ConstraintMessages.violation("limit", Integer.toUnsignedLong(limit), "be from 1 to " + MAX_LISTED));
         }
         List<String> names = backend.reports().names(request.getExclusiveStartGroupName(), limit + 1);
-        ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder().setHasMoreGroups(names.size() > limit);
-        names.stream()
-                .limit(limit)
-                .flatMap(name -> backend.reports().describe(name).stream())
-                .map(GroupMessages::summary)
-                .forEach(response::addGroups);
+        ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
+        long shards = 0;
+        for (String name : names) {
+            if (response.getGroupsCount() == limit || shards >= MAX_LISTED_SHARDS) {
+                return response.setHasMoreGroups(true).build();
+            }
+            Optional<GroupView> view = backend.reports().describe(name);
+            view.map(GroupMessages::summary).ifPresent(response::addGroups);
+            shards += view.map(it -> it.leases().size()).orElse(0);
+        }
         return response.build();
     }
 
@@ -298,6 +308,21 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
                                         .build(),
                                 it.getGroupName(),
                                 answer -> DeleteGroupResponse.getDefaultInstance())));
+    }
+
+    @Override
+    public void listIdleGroups(ListIdleGroupsRequest request, StreamObserver<ListIdleGroupsResponse> caller) {
+        calls.readLater(
+                GroupServiceGrpc.getListIdleGroupsMethod(), request, caller, new IdleGroupCalls(backend, time)::list);
+    }
+
+    @Override
+    public void deleteIdleGroup(DeleteIdleGroupRequest request, StreamObserver<DeleteGroupResponse> caller) {
+        calls.readLater(
+                GroupServiceGrpc.getDeleteIdleGroupMethod(),
+                request,
+                caller,
+                new IdleGroupCalls(backend, time)::delete);
     }
 
     /** Returns the Kafka group of this name, unless the servers have a group of their own with it. */

@@ -22,7 +22,22 @@ public final class CoordinationHandlers {
      */
     public static CoordinationOutcome decide(
             CoordinationState state, MetadataImage image, Stamp stamp, CoordinationEntry command) {
+        CoordinationOutcome outcome = handle(state, image, stamp, command);
+        String used = switch (command.getCommandCase()) {
+            case MOVE_LEASES -> command.getMoveLeases().getGroup();
+            case RELEASE_LEASES -> command.getReleaseLeases().getGroup();
+            case RESET_GROUP -> command.getResetGroup().getGroup();
+            case IMPORT_CHECKPOINTS -> command.getImportCheckpoints().getGroup();
+            default -> "";
+        };
+        return used.isEmpty() ? outcome : IdleGroupHandler.noteUse(used, outcome, state, image, stamp.nowMillis());
+    }
+
+    private static CoordinationOutcome handle(
+            CoordinationState state, MetadataImage image, Stamp stamp, CoordinationEntry command) {
         return switch (command.getCommandCase()) {
+            case DELETE_IDLE_GROUPS ->
+                IdleGroupHandler.delete(state, image, stamp.nowMillis(), command.getDeleteIdleGroups());
             case STORE_CHECKPOINTS ->
                 CheckpointHandler.decide(state, image, stamp.nowMillis(), command.getStoreCheckpoints());
             case MOVE_LEASES -> MoveLeasesHandler.decide(state, image, stamp.nowMillis(), command.getMoveLeases());
@@ -47,6 +62,9 @@ public final class CoordinationHandlers {
 
     /** The level that a command needs: a controller that does not know of what is in it would decide otherwise. */
     public static int featureLevel(CoordinationEntry command) {
+        if (command.hasDeleteIdleGroups()) {
+            return FeatureLevels.IDLE_GROUPS;
+        }
         if (command.getResetGroup().getCheckpointsCount() > 0) {
             return FeatureLevels.RESTORED_CHECKPOINTS;
         }

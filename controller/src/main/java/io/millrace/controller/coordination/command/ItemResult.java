@@ -25,7 +25,7 @@ public record ItemResult(
         REFUSED
     }
 
-    static ItemResult refused(Refused refusal) {
+    public static ItemResult refused(Refused refusal) {
         return new ItemResult(Kind.REFUSED, Optional.of(refusal), Optional.empty(), Optional.empty());
     }
 

@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.controller.command.Quotas;
+import io.millrace.controller.coordination.command.Growth;
 import io.millrace.controller.coordination.command.KafkaGroupHandler;
 import io.millrace.controller.coordination.kafkastate.CommandResult;
 import io.millrace.controller.coordination.kafkastate.GroupError;
@@ -16,6 +17,8 @@ import io.millrace.controller.coordination.session.CoordinationLog;
 import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaMemberState;
+import io.millrace.proto.storage.v1.KafkaOffsetState;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +28,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,12 +44,16 @@ public final class KafkaCoordinator {
 
     private static final int EXPIRY_INTERVAL_MILLIS = 30_000;
 
+    /** Heartbeats wait while offsets are checked for expiry, so the groups take turns if there are more than this. */
+    static final int MAX_OFFSETS_PER_EXPIRY = 100_000;
+
     private final CoordinationLog log;
     private final Settings settings;
     private final WriteQueue<KafkaGroupCommand, CommandResult> queue;
     private final Map<String, LiveKafkaGroup> groups = new TreeMap<>();
     private boolean leads;
     private long nextExpiry;
+    private String expiredThrough = "";
 
     /** The size of all members. It is updated with each request, and recounted with each tick. */
     private long memberBytes;
@@ -130,7 +138,17 @@ public final class KafkaCoordinator {
     }
 
     private void expire() {
-        for (KafkaGroup group : log.state().kafkaGroups().byName().values()) {
+        int checked = 0;
+        for (KafkaGroup group : log.state()
+                .kafkaGroups()
+                .byName()
+                .tailMap(expiredThrough, false)
+                .values()) {
+            if (checked >= MAX_OFFSETS_PER_EXPIRY) {
+                return;
+            }
+            checked += group.offsets().size();
+            expiredThrough = group.name();
             if (!KafkaGroupHandler.expired(
                             group, log.image(), settings.wallMillis().getAsLong())
                     .isEmpty()) {
@@ -143,6 +161,7 @@ public final class KafkaCoordinator {
                                 .build());
             }
         }
+        expiredThrough = "";
     }
 
     /**
@@ -270,6 +289,39 @@ public final class KafkaCoordinator {
     /** Writes a command other than a change of membership, and returns the result for each of its offsets. */
     public CompletableFuture<List<GroupError>> write(KafkaGroupCommand command) {
         requireLeading();
+        return log.lackOfMemory()
+                .map(reason -> writeWithoutGrowth(command, reason))
+                .orElseGet(() -> offer(command));
+    }
+
+    /** Offsets that a group already has are stored even if the same commit has new ones. */
+    private CompletableFuture<List<GroupError>> writeWithoutGrowth(KafkaGroupCommand command, String reason) {
+        KafkaGroups stored = log.state().kafkaGroups();
+        if (command.getConfigure().getSetCount() > 0 && !stored.configs().containsKey(command.getGroup())) {
+            throw GroupError.POLICY_VIOLATION.because(reason);
+        }
+        if (!command.hasCommit()) {
+            return offer(command);
+        }
+        Predicate<KafkaOffsetState> exists = offset -> Growth.hasOffset(stored, command.getGroup(), offset);
+        List<KafkaOffsetState> offsets = command.getCommit().getOffsetsList();
+        KafkaGroupCommand.Builder rest = command.toBuilder();
+        rest.getCommitBuilder()
+                .clearOffsets()
+                .addAllOffsets(offsets.stream().filter(exists).toList());
+        if (stored.group(command.getGroup()).isEmpty()
+                || (!offsets.isEmpty() && rest.getCommit().getOffsetsCount() == 0)) {
+            throw GroupError.INVALID_COMMIT_OFFSET_SIZE.because(reason);
+        }
+        return offer(rest.build()).thenApply(results -> {
+            Iterator<GroupError> next = results.iterator();
+            return offsets.stream()
+                    .map(offset -> exists.test(offset) ? next.next() : GroupError.INVALID_COMMIT_OFFSET_SIZE)
+                    .toList();
+        });
+    }
+
+    private CompletableFuture<List<GroupError>> offer(KafkaGroupCommand command) {
         LiveKafkaGroup group = groups.get(command.getGroup());
         if (group == null) {
             return KafkaWrites.offer(queue, command);
@@ -324,6 +376,11 @@ public final class KafkaCoordinator {
     private void checkCreation(String name, String creator) {
         Quotas quotas = settings.quotas().get();
         KafkaGroupHandler.checkAvailable(name, creator, log.state(), log.image(), quotas);
+        log.lackOfMemory()
+                .filter(reason -> log.state().kafkaGroups().group(name).isEmpty())
+                .ifPresent(reason -> {
+                    throw GroupError.POLICY_VIOLATION.because(reason);
+                });
         int maxGroups = quotas.separatesGroups() ? quotas.kafkaGroups() : quotas.consumerGroups();
         // Groups whose first member has only asked for an ID are not in the log.
         if (groups.size() >= maxGroups && log.state().kafkaGroups().group(name).isEmpty()) {

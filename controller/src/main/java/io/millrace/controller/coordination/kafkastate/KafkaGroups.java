@@ -1,6 +1,5 @@
 package io.millrace.controller.coordination.kafkastate;
 
-import java.util.function.Consumer;
 import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.storage.v1.CoordinationRecord;
@@ -9,10 +8,9 @@ import io.millrace.proto.storage.v1.KafkaGroupRecord;
 import io.millrace.proto.storage.v1.KafkaGroupState;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -98,12 +96,16 @@ public record KafkaGroups(
 
     /** Builds the records from which {@link #with} rebuilds an equal value. */
     public void forEachRecord(Consumer<CoordinationRecord> action) {
-        Consumer<KafkaGroupRecord.Builder> write = change ->
-                action.accept(CoordinationRecord.newBuilder().setKafkaGroup(change).build());
+        Consumer<KafkaGroupRecord.Builder> write = change -> action.accept(
+                CoordinationRecord.newBuilder().setKafkaGroup(change).build());
         byName.forEach((name, group) -> {
             write.accept(recordOf(name).setState(group.state()));
-            group.members().values().forEach(member -> write.accept(recordOf(name).setMember(member)));
-            group.offsets().values().forEach(offset -> write.accept(recordOf(name).setOffset(offset)));
+            group.members()
+                    .values()
+                    .forEach(member -> write.accept(recordOf(name).setMember(member)));
+            group.offsets()
+                    .values()
+                    .forEach(offset -> write.accept(recordOf(name).setOffset(offset)));
         });
         configs.forEach((name, values) -> write.accept(recordOf(name, values)));
     }

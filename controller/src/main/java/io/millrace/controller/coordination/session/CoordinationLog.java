@@ -5,6 +5,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.command.CoordinationOutcome;
 import io.millrace.proto.storage.v1.CoordinationEntry;
+import java.util.Optional;
 
 /** The replicated log as the coordinator needs it. */
 public interface CoordinationLog {
@@ -14,6 +15,11 @@ public interface CoordinationLog {
 
     /** Metadata, as applied here. */
     MetadataImage image();
+
+    /** Returns why the state must not grow at the moment, or empty if it may. */
+    default Optional<String> lackOfMemory() {
+        return Optional.empty();
+    }
 
     /**
      * Puts a command in the log. The answer comes on the coordinator's thread, once the command is applied here or has failed;

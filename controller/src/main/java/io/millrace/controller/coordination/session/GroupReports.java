@@ -4,6 +4,7 @@ import io.millrace.controller.coordination.ConsumerGroup;
 import io.millrace.controller.coordination.Lease;
 import io.millrace.controller.coordination.ShardStanding;
 import io.millrace.controller.coordination.ShardStandings;
+import io.millrace.controller.coordination.command.IdleGroup;
 import io.millrace.controller.coordination.table.LeaseTable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * What people ask about groups, answered from the log and from what the coordinator knows. Kafka groups and applications of the Kinesis Client Library are
@@ -88,6 +90,18 @@ public final class GroupReports {
                 .skip(MAX_MEASURED_EMPTY_KAFKA_GROUPS)
                 .forEach(group -> names.remove(group.getKey()));
         return List.copyOf(names);
+    }
+
+    /** Returns the groups after a name that nobody uses, in the order of their names. */
+    public Stream<IdleGroup> idleAfter(String name) {
+        return IdleGroup.after(name, log.state(), log.image())
+                .filter(group -> workers(group.name()).isEmpty());
+    }
+
+    /** Finds a group that nobody uses. A worker without leases is known only to the coordinator. */
+    public Optional<IdleGroup> idle(String name) {
+        return IdleGroup.find(name, log.state(), log.image())
+                .filter(group -> workers(name).isEmpty());
     }
 
     private NavigableSet<String> allNames() {

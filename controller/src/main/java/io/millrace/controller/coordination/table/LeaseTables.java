@@ -1,13 +1,11 @@
 package io.millrace.controller.coordination.table;
 
-import java.util.function.Consumer;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.ItemGone;
 import io.millrace.proto.storage.v1.ItemState;
 import io.millrace.proto.storage.v1.TableState;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.pcollections.TreePMap;
 
 /**
@@ -81,8 +79,12 @@ public record LeaseTables(TreePMap<String, LeaseTable> byName) {
     /** Builds the records of the tables, each table before its items. */
     public void forEachRecord(Consumer<CoordinationRecord> action) {
         for (LeaseTable table : byName.values()) {
-            action.accept(CoordinationRecord.newBuilder().setTable(table.definition()).build());
-            table.items().values().forEach(item -> action.accept(CoordinationRecord.newBuilder().setItem(item).build()));
+            action.accept(
+                    CoordinationRecord.newBuilder().setTable(table.definition()).build());
+            table.items()
+                    .values()
+                    .forEach(item -> action.accept(
+                            CoordinationRecord.newBuilder().setItem(item).build()));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.controller.coordination.transaction;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.controller.coordination.command.Growth;
 import io.millrace.controller.coordination.command.TransactionHandler;
 import io.millrace.controller.coordination.kafkastate.CommandResult;
 import io.millrace.controller.coordination.kafkastate.GroupError;
@@ -21,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -125,6 +127,12 @@ public final class TransactionCoordinator {
      * transaction, the future completes when that one has ended too.
      */
     public CompletableFuture<TransactionResult> submit(TransactionCommand command) {
+        Optional<String> shortage = log.lackOfMemory().filter(reason -> Growth.addsIdOrOffset(command, log.state()));
+        if (shortage.isPresent()) {
+            GroupError error =
+                    command.hasOffsets() ? GroupError.INVALID_COMMIT_OFFSET_SIZE : GroupError.POLICY_VIOLATION;
+            return CompletableFuture.failedFuture(error.because(shortage.get()));
+        }
         return awaitCompletion(command.getTransactionalId())
                 .thenCompose(ready -> isSettled(command) ? confirm(command) : write(command))
                 .thenCompose(result -> awaitCompletion(result.state()).thenApply(ended -> result));

@@ -1,6 +1,5 @@
 package io.millrace.controller.coordination.transactionstate;
 
-import java.util.function.Consumer;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.proto.storage.v1.CoordinationRecord;
@@ -10,11 +9,10 @@ import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionPhase;
 import io.millrace.proto.storage.v1.TransactionRecord;
 import io.millrace.proto.storage.v1.TransactionState;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -138,7 +136,9 @@ public record Transactions(
         if (nextNumber != EMPTY.nextNumber()) {
             action.accept(recordOf(TransactionRecord.newBuilder().setNextNumber(nextNumber)));
         }
-        byId.values().forEach(state -> action.accept(recordOf(TransactionRecord.newBuilder().setState(state))));
+        byId.values()
+                .forEach(state ->
+                        action.accept(recordOf(TransactionRecord.newBuilder().setState(state))));
     }
 
     public static CoordinationRecord recordOf(TransactionRecord.Builder change) {

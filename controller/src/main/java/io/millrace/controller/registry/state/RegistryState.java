@@ -1,6 +1,5 @@
 package io.millrace.controller.registry.state;
 
-import java.util.function.Consumer;
 import io.millrace.proto.storage.v1.RegistryCounters;
 import io.millrace.proto.storage.v1.RegistryRecord;
 import io.millrace.proto.storage.v1.StoredReference;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -282,10 +282,16 @@ public final class RegistryState {
         if (revision == 0) {
             return;
         }
-        schemas.values().forEach(schema -> action.accept(RegistryRecord.newBuilder().setSchema(schema).build()));
-        subjects.values().forEach(versions -> versions.values()
-                        .forEach(version -> action.accept(RegistryRecord.newBuilder().setVersion(version).build())));
-        settings.values().forEach(own -> action.accept(RegistryRecord.newBuilder().setSettings(own).build()));
+        schemas.values()
+                .forEach(schema -> action.accept(
+                        RegistryRecord.newBuilder().setSchema(schema).build()));
+        subjects.values()
+                .forEach(versions -> versions.values()
+                        .forEach(version -> action.accept(
+                                RegistryRecord.newBuilder().setVersion(version).build())));
+        settings.values()
+                .forEach(own -> action.accept(
+                        RegistryRecord.newBuilder().setSettings(own).build()));
         action.accept(RegistryRecord.newBuilder()
                 .setCounters(RegistryCounters.newBuilder().setRevision(revision).setNextId(nextId))
                 .build());

@@ -1,6 +1,5 @@
 package io.millrace.controller.coordination.kafka;
 
-import java.util.ArrayList;
 import static io.millrace.controller.coordination.kafka.KafkaRig.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +16,7 @@ import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -125,4 +125,17 @@ class LagReportsTest {
         tips.put(uid(0), new ShardMeter.Measure(600, 9100, 1, 10));
         assertThat(measure().drainMillis()).as("it falls behind").isEmpty();
     }
+
+    @Test
+    void aShardThatAppearsDoesNotCountItsPastAsProgress() {
+        tips.put(uid(0), new ShardMeter.Measure(0, 1000, 1, 10));
+        measure();
+        nanos += Duration.ofSeconds(10).toNanos();
+        tips.put(uid(0), new ShardMeter.Measure(600, 1100, 1, 10));
+        measure();
+        nanos += Duration.ofSeconds(10).toNanos();
+        tips.put(uid(1), new ShardMeter.Measure(1_000_000, 1_000_000, 0, 0));
+
+        assertThat(measure().recordsPerSecond()).isEqualTo(60);
+    }
 }

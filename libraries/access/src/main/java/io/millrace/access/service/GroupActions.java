@@ -10,6 +10,7 @@ import io.millrace.proto.api.v1.BeginOutputRequest;
 import io.millrace.proto.api.v1.CheckpointRequest;
 import io.millrace.proto.api.v1.CommitOutputRequest;
 import io.millrace.proto.api.v1.DeleteGroupRequest;
+import io.millrace.proto.api.v1.DeleteIdleGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.ExplainGroupRequest;
 import io.millrace.proto.api.v1.GroupLagRequest;
@@ -51,7 +52,9 @@ final class GroupActions {
                             DESCRIBE,
                             (request, names) ->
                                     toSeeOffsets(request.getStreamsList(), request.getOffsetsList(), names)),
-            group("DeleteGroup", "millrace:DeleteGroup", DeleteGroupRequest::getGroupName));
+            group("DeleteGroup", "millrace:DeleteGroup", DeleteGroupRequest::getGroupName),
+            rule("ListIdleGroups", "millrace:ListGroups", (request, names) -> names.group("*")),
+            group("DeleteIdleGroup", "millrace:DeleteGroup", DeleteIdleGroupRequest::getGroupName));
 
     static final PublicService SERVICE = new PublicService(
             GroupServiceGrpc.getServiceDescriptor(),

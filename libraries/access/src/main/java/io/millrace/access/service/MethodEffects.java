@@ -166,7 +166,7 @@ final class MethodEffects {
                     methods(
                             GroupServiceGrpc.SERVICE_NAME,
                             "Work Checkpoint BeginOutput CommitOutput ListGroups DescribeGroup GroupLag ExplainGroup"
-                                    + " ResetGroup ResetGroupOffsets DeleteGroup"),
+                                    + " ResetGroup ResetGroupOffsets DeleteGroup ListIdleGroups DeleteIdleGroup"),
                     methods(ImportServiceGrpc.SERVICE_NAME, "DescribeImports"),
                     methods(
                             KafkaGroupServiceGrpc.SERVICE_NAME,

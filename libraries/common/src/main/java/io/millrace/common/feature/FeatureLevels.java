@@ -293,6 +293,9 @@ public final class FeatureLevels {
     /** The record of the last backup says whether its pruning has failed. */
     public static final int FAILED_PRUNING = 10;
 
+    /** A consumer group records when it was last used, and idle groups can be deleted. */
+    public static final int IDLE_GROUPS = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 

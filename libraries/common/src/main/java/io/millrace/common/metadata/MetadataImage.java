@@ -1,15 +1,15 @@
 package io.millrace.common.metadata;
 
-import java.util.Collection;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.Iterator;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -195,7 +195,9 @@ public record MetadataImage(
                         each(access.acls().all(), MetadataRecords::acl),
                         each(quotas.byIdentity().values(), MetadataRecords::quota),
                         each(quotas.clients().byKey().values(), MetadataRecords::clientQuota),
-                        each(quotas.streamCreators().entrySet(), it -> MetadataRecords.streamCreator(it.getKey(), it.getValue())),
+                        each(
+                                quotas.streamCreators().entrySet(),
+                                it -> MetadataRecords.streamCreator(it.getKey(), it.getValue())),
                         each(account.equals(AccountInfo.NONE) ? List.of() : List.of(account), MetadataRecords::account),
                         each(definitions.byKey().values(), MetadataRecords::definition),
                         collected(balance::addRecords))

@@ -40,7 +40,23 @@ public final class OptionCodec {
                 state.getWarmThroughputMibps(),
                 distribution(state.getDistribution()),
                 state.getPolicy(),
-                state.getEncryption());
+                compact(state.getEncryption()));
+    }
+
+    /** A stream gains a key each week and keeps all, so the strings that they have in common are shared. */
+    private static EncryptionState compact(EncryptionState state) {
+        if (state.getKeysCount() == 0) {
+            return state;
+        }
+        EncryptionState.Builder shared = state.toBuilder().clearKeys();
+        state.getKeysList()
+                .forEach(key -> shared.addKeys(key.toBuilder()
+                        .setKeyId(key.getKeyId().intern())
+                        .setKeyService(key.getKeyService().intern())
+                        .setMasterKey(key.getMasterKey().intern())
+                        .setMasterKeyVersion(key.getMasterKeyVersion().intern())
+                        .setSalt(key.getSalt().intern())));
+        return shared.build();
     }
 
     /** An access key as it stands in records and commands. */

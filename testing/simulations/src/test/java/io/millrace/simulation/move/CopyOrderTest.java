@@ -1,6 +1,5 @@
 package io.millrace.simulation.move;
 
-import io.millrace.controller.codec.MetadataSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.feature.FeatureLevels;
@@ -18,6 +17,7 @@ import io.millrace.controller.SnapshotStore;
 import io.millrace.controller.balance.MovePorts;
 import io.millrace.controller.balance.MoveRunner;
 import io.millrace.controller.codec.MetadataEntryCodec;
+import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.BalanceCommands;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Quotas;

@@ -1,6 +1,5 @@
 package io.millrace.simulation.reshard;
 
-import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -17,6 +16,7 @@ import io.millrace.controller.MetadataResult;
 import io.millrace.controller.MetadataStateMachine;
 import io.millrace.controller.SnapshotStore;
 import io.millrace.controller.codec.MetadataEntryCodec;
+import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Response;

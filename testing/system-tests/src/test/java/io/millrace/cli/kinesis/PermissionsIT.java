@@ -9,6 +9,8 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.millrace.cli.CommandLineHarness;
+import io.millrace.client.GroupDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.common.error.ErrorCode;
@@ -274,6 +276,41 @@ class PermissionsIT {
                         DeleteGroupRequest.newBuilder().setGroupName(group).build()),
                 "belongs to");
         assertThat(join(consumer, "delivery.of-parcels")).isEqualTo("JOINED");
+    }
+
+    @Test
+    void pruningSkipsAGroupThatIsDeniedAndFails() {
+        KinesisStreams.create(admin, "pruned", 1);
+        List.of("old-kept", "old-test", "other")
+                .forEach(group -> operator.groups().commitOffset(group, "pruned", 0, 0));
+        NewAccessKey key = user(
+                "janitor",
+                ALLOW_ALL,
+                "{'Effect':'Deny','Action':'millrace:DeleteGroup','Resource':'arn:aws:*:*:*:*/old-kept'}");
+        try (CommandLineHarness cli = CommandLineHarness.connected()) {
+            cli.variables.putAll(Map.of(
+                    "MILLRACE_ACCESS_KEY_ID",
+                    key.key().id(),
+                    "MILLRACE_SECRET_ACCESS_KEY",
+                    key.secret()));
+            assertThat(cli.run("group", "prune", "--endpoint", cluster.endpoint(), "--idle", "1h")).isZero();
+            assertThat(cli.err).contains("No consumer group");
+            assertThat(cli.run("group", "prune", "--endpoint", cluster.endpoint(), "--idle", "0s")).isEqualTo(2);
+
+            assertThat(cli.run("group", "prune", "--endpoint", cluster.endpoint(), "--idle", "1ms", "--prefix", "old-", "--dry-run"))
+                    .isOne();
+            assertThat(cli.out)
+                    .containsPattern("old-kept .* access denied")
+                    .containsPattern("old-test .* would be deleted");
+            assertThat(cli.run("group", "prune", "--endpoint", cluster.endpoint(), "--idle", "1ms", "--prefix", "old-"))
+                    .isOne();
+            assertThat(cli.out).containsPattern("old-test .* 1 +deleted");
+            assertThat(cli.err).contains("not allowed on 1 idle group");
+        }
+        assertThat(operator.groups().listGroups())
+                .extracting(GroupDescription::name)
+                .contains("old-kept", "other")
+                .doesNotContain("old-test");
     }
 
     @Test

@@ -1,0 +1,58 @@
+package io.millrace.controller.coordination.command;
+
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.coordination.CoordinationCodec;
+import io.millrace.controller.coordination.CoordinationState;
+import io.millrace.controller.coordination.kafkastate.KafkaGroups;
+import io.millrace.proto.storage.v1.CoordinationRecord;
+import io.millrace.proto.storage.v1.DeleteIdleGroupsCommand;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Records when groups are used, and deletes idle ones. */
+final class IdleGroupHandler {
+
+    private IdleGroupHandler() {}
+
+    /** Checks each group again, because it may have been used since the leader chose it. */
+    static CoordinationOutcome delete(
+            CoordinationState state, MetadataImage image, long nowMillis, DeleteIdleGroupsCommand command) {
+        List<CoordinationRecord> records = command.getGroupsList().stream()
+                .flatMap(name -> IdleGroup.find(name, state, image).stream())
+                .filter(group -> group.isIdleFor(Duration.ofMillis(command.getIdleMillis()), nowMillis))
+                .map(group -> group.kafka()
+                        ? CoordinationRecord.newBuilder()
+                                .setKafkaGroup(
+                                        KafkaGroups.recordOf(group.name()).setGroupGone(true))
+                                .build()
+                        : CoordinationRecord.newBuilder()
+                                .setGroupGone(group.name())
+                                .build())
+                .toList();
+        return new CoordinationOutcome.Accepted(records, new CoordinationOutcome.Answer.Forgotten(records.size()));
+    }
+
+    /** Adds the time to the outcome of a command that changes a group, unless the command only assigns leases. */
+    static CoordinationOutcome noteUse(
+            String name, CoordinationOutcome outcome, CoordinationState state, MetadataImage image, long nowMillis) {
+        if (!image.cluster().allows(FeatureLevels.IDLE_GROUPS)
+                || !(outcome instanceof CoordinationOutcome.Accepted accepted)
+                || accepted.records().stream().noneMatch(IdleGroupHandler::mayLeaveIdle)) {
+            return outcome;
+        }
+        List<CoordinationRecord> records = new ArrayList<>(accepted.records());
+        state.apply(accepted.records().stream()
+                        .filter(CoordinationRecord::hasGroup)
+                        .toList())
+                .group(name)
+                .ifPresent(group -> records.add(CoordinationCodec.encode(group.usedAt(nowMillis))));
+        return new CoordinationOutcome.Accepted(records, accepted.answer());
+    }
+
+    private static boolean mayLeaveIdle(CoordinationRecord change) {
+        return change.hasGroup()
+                || (change.hasLease() && change.getLease().getOwner().isEmpty());
+    }
+}

@@ -1,0 +1,263 @@
+package io.millrace.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.limits.Limits;
+import io.millrace.common.metadata.MetadataDelta;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.MetadataRecords;
+import io.millrace.common.metadata.MirrorStreams;
+import io.millrace.controller.command.Quotas;
+import io.millrace.controller.command.Stamp;
+import io.millrace.controller.coordination.command.CoordinationHandlers;
+import io.millrace.controller.coordination.command.CoordinationOutcome;
+import io.millrace.controller.memory.RetainedHeap;
+import io.millrace.proto.api.v1.DeleteIdleGroupRequest;
+import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
+import io.millrace.proto.api.v1.IdleGroupSummary;
+import io.millrace.proto.api.v1.ListGroupsRequest;
+import io.millrace.proto.api.v1.ListGroupsResponse;
+import io.millrace.proto.api.v1.ListIdleGroupsRequest;
+import io.millrace.proto.storage.v1.CoordinationEntry;
+import io.millrace.proto.storage.v1.DefinitionState;
+import io.millrace.proto.storage.v1.DeleteIdleGroupsCommand;
+import io.millrace.proto.storage.v1.MirrorStreamState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Groups that nobody uses cost little, are reported, and are deleted only on request. */
+class IdleGroupsTest {
+
+    private static final Duration DAY = Duration.ofDays(1);
+
+    @TempDir
+    private Path directory;
+
+    private ControllerCluster cluster;
+    private Applications apps;
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void create() throws IOException {
+        cluster = new ControllerCluster(directory, Limits.AWS_2026);
+        apps = new Applications(cluster);
+    }
+
+    private void start() {
+        cluster.ready();
+        apps.createStream("s", 2);
+    }
+
+    private List<String> idle(Duration time) {
+        return apps
+                .groups()
+                .listIdleGroups(ListIdleGroupsRequest.newBuilder()
+                        .setIdleMillis(time.toMillis())
+                        .build())
+                .getGroupsList()
+                .stream()
+                .map(IdleGroupSummary::getGroupName)
+                .toList();
+    }
+
+    private void delete(String group, Duration time, boolean dryRun) {
+        var unused = apps.groups()
+                .deleteIdleGroup(DeleteIdleGroupRequest.newBuilder()
+                        .setGroupName(group)
+                        .setIdleMillis(time.toMillis())
+                        .setDryRun(dryRun)
+                        .build());
+    }
+
+    private void letWorkersExpire() {
+        for (int i = 0; i < 15; i++) {
+            cluster.pass(Duration.ZERO);
+        }
+    }
+
+    private @Nullable Double gauge(String name, String group) {
+        return cluster.registries
+                .get(0)
+                .getSampleValue("millrace_consumer_group_" + name, new String[] {"group"}, new String[] {group});
+    }
+
+    @Test
+    void groupsOfEveryKindAreDeletedOnlyAfterTheirIdleTime() {
+        start();
+        apps.commit("kafka", "s", 2, 5);
+        apps.commit("used", "s", 2, 5);
+        assertThat(apps.kafka()
+                        .shareHeartbeat(Applications.joining("share", "m", "s"))
+                        .hasError())
+                .isFalse();
+        apps.startWorker("sdk", "s");
+        assertThat(idle(Duration.ofMillis(1))).doesNotContain("share", "sdk");
+        letWorkersExpire();
+        cluster.pass(DAY.multipliedBy(3));
+        apps.commit("used", "s", 1, 6);
+
+        assertThat(idle(DAY.multipliedBy(4))).isEmpty();
+        assertThat(idle(DAY)).containsExactly("kafka", "sdk", "share");
+        assertThatThrownBy(() -> delete("used", DAY, true)).hasMessageContaining("has not been idle");
+        assertThatThrownBy(() -> delete("none", DAY, false)).hasMessageContaining("not found");
+        assertThatThrownBy(() -> delete("used", Duration.ZERO, false)).hasMessageContaining("at least 1");
+        idle(DAY).forEach(group -> delete(group, DAY, true));
+        assertThat(idle(DAY)).hasSize(3).allSatisfy(group -> delete(group, DAY, false));
+
+        assertThat(apps.state().groups()).isEmpty();
+        assertThat(apps.state().kafkaGroups().byName()).containsOnlyKeys("used");
+    }
+
+    @Test
+    void aGroupThatRanWithoutCheckpointsIsIdleOnlySinceItStopped() {
+        start();
+        apps.startWorker("quiet", "s");
+        cluster.pass(DAY.multipliedBy(100));
+        assertThat(apps.state().group("quiet").orElseThrow().isHeld()).isTrue();
+        letWorkersExpire();
+
+        assertThat(idle(Duration.ofSeconds(1))).containsExactly("quiet");
+        assertThat(idle(DAY)).isEmpty();
+    }
+
+    @Test
+    void theIdleTimeOfAnOlderGroupBeginsWhenTheUpgradeIsFinalized() {
+        cluster.madeAtLevel(FeatureLevels.IDLE_GROUPS - 1);
+        start();
+        apps.startWorker("old", "s");
+        letWorkersExpire();
+        apps.commit("kafka", "s", 1, 0);
+        cluster.idleGroupRetention = Optional.of(DAY);
+        cluster.pass(DAY.multipliedBy(3));
+        assertThat(apps.state().group("old").orElseThrow().usedMillis()).isZero();
+        assertThat(apps.state().kafkaGroups().byName()).hasSize(1);
+        assertThatThrownBy(() -> idle(DAY)).hasMessageContaining("finalize-upgrade");
+
+        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
+
+        assertThat(idle(DAY)).containsExactly("kafka");
+    }
+
+    @Test
+    void aLateDeletionSkipsGroupsThatAreUsedAgainOrBelongToOthers() {
+        start();
+        List.of("again", "delivery.lake", "plain").forEach(group -> apps.commit(group, "s", 1, 0));
+        apps.createStream("copy", 1);
+        apps.commit("mirrored", "copy", 1, 0);
+        cluster.pass(DAY.multipliedBy(2));
+        apps.commit("again", "s", 1, 1);
+        MetadataImage stored = cluster.controllers.get(0).image();
+        MetadataImage image = MetadataDelta.next(
+                stored,
+                stored.version() + 1,
+                List.of(
+                        MetadataRecords.definition(DefinitionState.newBuilder()
+                                .setKind("delivery")
+                                .setName("lake")
+                                .build()),
+                        MirrorStreams.record(MirrorStreamState.newBuilder()
+                                .setStreamUid(
+                                        stored.stream("copy").orElseThrow().uid())
+                                .setOwner("source"))));
+
+        CoordinationOutcome outcome = CoordinationHandlers.decide(
+                apps.state(),
+                image,
+                new Stamp(cluster.env.time().wallMillis(), Quotas.of(Limits.AWS_2026), Optional.empty()),
+                CoordinationEntry.newBuilder()
+                        .setDeleteIdleGroups(DeleteIdleGroupsCommand.newBuilder()
+                                .addAllGroups(
+                                        apps.state().kafkaGroups().byName().keySet())
+                                .setIdleMillis(DAY.toMillis()))
+                        .build());
+
+        assertThat(((CoordinationOutcome.Accepted) outcome).records())
+                .extracting(change -> change.getKafkaGroup().getGroup())
+                .containsExactly("plain");
+    }
+
+    @Test
+    void theSettingDeletesIdleGroupsButNotRightAfterAnOutage() {
+        start();
+        apps.commit("g", "s", 2, 5);
+        cluster.pass(DAY.multipliedBy(6));
+        assertThat(idle(DAY)).as("without the setting").containsExactly("g");
+
+        cluster.idleGroupRetention = Optional.of(DAY);
+        cluster.logs.lead(ControllerCluster.controller(1));
+        cluster.pass(Coordination.MEASURE);
+        assertThat(idle(DAY)).as("after an election").containsExactly("g");
+
+        cluster.pass(IdleGroupWatch.LEADER_GRACE);
+        assertThat(apps.state().kafkaGroups().byName()).isEmpty();
+    }
+
+    @Test
+    void anAbandonedGroupWarnsButOneThatRanForLongPages() {
+        start();
+        apps.commit("test-4711", "s", 2, 0);
+        apps.commit("billing", "s", 2, 0);
+        cluster.pass(DAY);
+        apps.commit("billing", "s", 2, 0);
+        assertThat(cluster.findings(1)).doesNotContainKey("warning idle-groups");
+        cluster.nodes.unreadSinceMillis = cluster.env.time().wallMillis();
+        cluster.pass(Duration.ofHours(20));
+
+        assertThat(gauge("retention_used_ratio", "billing")).isGreaterThan(0.75);
+        assertThat(gauge("abandoned", "billing")).isZero();
+        assertThat(gauge("abandoned", "test-4711")).isOne();
+        assertThat(cluster.status(1).getImbalancesList()).anyMatch(text -> text.contains("seem abandoned: test-4711."));
+    }
+
+    @Test
+    void manyIdleGroupsTakeTurnsAndKeepNoViews() {
+        start();
+        apps.createStream("wide", 1000);
+        cluster.pass(Coordination.MEASURE);
+        long before = RetainedHeap.bytes(cluster.controllers.get(0));
+        IntStream.range(0, 110).forEach(i -> apps.commit("random-" + i, "wide", 1, 0));
+        cluster.env.skip(GroupMeasurements.IDLE_AFTER);
+        apps.commit("used", "wide", 1, 0);
+
+        for (int round = 0; round < 3; round++) {
+            cluster.nodes.measuredShards = 0;
+            cluster.pass(Coordination.MEASURE);
+            assertThat(cluster.nodes.measuredShards).isEqualTo(GroupMeasurements.MAX_IDLE_SHARDS_PER_ROUND + 1000);
+        }
+
+        assertThat(apps.state().kafkaGroups().byName().keySet()).allMatch(group -> gauge("lag_records", group) != null);
+        assertThat(RetainedHeap.bytes(cluster.controllers.get(0)) - before).isLessThan(111 * 3000);
+        ListGroupsResponse page = apps.groups()
+                .listGroups(ListGroupsRequest.newBuilder().setLimit(1000).build());
+        assertThat(page.getGroupsCount()).isEqualTo(100);
+        assertThat(page.getHasMoreGroups()).isTrue();
+    }
+
+    @Test
+    void theStatusWarnsWhenIdleGroupsTakeAQuarterOfALimit() {
+        start();
+        IntStream.range(0, 250).forEach(i -> apps.startWorker("random-" + i, "s"));
+        letWorkersExpire();
+        assertThat(cluster.findings(1)).doesNotContainKey("warning idle-groups");
+
+        cluster.pass(DAY);
+
+        assertThat(cluster.status(1).getImbalancesList())
+                .anyMatch(text -> text.contains("25% of the limit consumer-groups"));
+    }
+}
