@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
  * such as files; for other sources, {@link Producer} is simpler.
  *
  * <p>Handle one batch at a time: persist it, send it, and prepare the next one after the result arrives. A shard
- * remembers the last five blocks of each producer, and a batch never contains more than that. A shard remembers at least
- * 1,000 producers and evicts the one that has been inactive the longest.
+ * remembers the last five blocks of each producer, and a batch never contains more than that. A shard remembers its latest
+ * 1,000 producers for at least a day, and longer unless very many producers write to the cluster.
  *
  * <p>Prepare and send batches from a single thread. Futures complete on the client's threads, which must not be
  * blocked.

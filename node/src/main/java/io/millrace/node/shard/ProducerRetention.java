@@ -8,12 +8,18 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Decides how long shards remember producers. A shard always keeps its {@link #MIN_PER_SHARD} latest producers. It keeps the
- * others, its surplus, for a day, within one limit for the shard and one for its replica group. Replicas must agree on these
+ * Decides how long shards remember producers. A shard keeps its {@link #MIN_PER_SHARD} latest producers for at least a day. It keeps
+ * the others, its surplus, for at most a day, within one limit for the shard and one for its replica group. Replicas must agree on these
  * numbers, so they cannot change within a feature level. Pure.
+ *
+ * <p>After their day, the latest producers stay while there is room, because a Flink job or an agent may repeat a stored batch after
+ * weeks. From feature level 10, that room is {@link #ROOM_PER_GROUP}. Beyond it, each shard keeps an equal share, so that the
+ * short-lived producers of one topic do not displace the few of another. The heap therefore holds the producers of one day and a
+ * fixed amount of history.
  *
  * <p>The rule covers the producers of Kafka and of the SDK, from feature level 8. A Kafka producer cannot be told that an outcome
  * is unknown, so a forgotten one stores its retry again. With thousands of producers on a partition, the latest 1,000 change within
@@ -28,6 +34,9 @@ public final class ProducerRetention {
     static final int MIN_PER_SHARD = 1_000;
     private static final int MAX_PER_SHARD = 100_000;
     private static final int MAX_SURPLUS_PER_GROUP = 250_000;
+
+    /** The number of producers up to which a replica group keeps the idle ones among the latest of each shard. */
+    public static final int ROOM_PER_GROUP = 100_000;
 
     /** A move carries its producers in one log entry, which may be limited to 1 MiB. */
     private static final int MAX_SURPLUS_PER_MOVE = 4_000;
@@ -47,24 +56,59 @@ public final class ProducerRetention {
         return featureLevel >= FeatureLevels.PRODUCERS_BY_TIME ? MAX_PER_SHARD : MIN_PER_SHARD;
     }
 
-    /** If it is this entry's turn, forgets the surplus that has expired or exceeds the group's limit, oldest first. */
+    /**
+     * If it is this entry's turn, forgets the producers that have expired or exceed the group's limit, oldest first.
+     *
+     * @param changed is notified of each shard whose own row has changed too
+     */
     public static void sweep(
-            Collection<Shard> shards, long logIndex, long nowMillis, BiConsumer<Shard, ProducerId> forgotten) {
+            Collection<Shard> shards,
+            int featureLevel,
+            long logIndex,
+            long nowMillis,
+            BiConsumer<Shard, ProducerId> forgotten,
+            Consumer<Shard> changed) {
         if (logIndex % SWEEP_INTERVAL != 0) {
             return;
         }
+        long excess = shards.stream().mapToLong(shard -> Math.max(0, surplus(shard))).sum() - MAX_SURPLUS_PER_GROUP;
+        forEachOldest(
+                shards,
+                MIN_PER_SHARD,
+                excess,
+                MAX_EXPIRED_PER_SWEEP,
+                nowMillis,
+                shard -> forgotten.accept(shard, shard.producers().forgetOldest()));
+        long beyondRoom = shards.stream().mapToLong(Shard::producerCount).sum() - ROOM_PER_GROUP;
+        if (featureLevel >= FeatureLevels.IDLE_PRODUCERS && beyondRoom > 0) {
+            long share = ROOM_PER_GROUP / shards.stream().filter(shard -> shard.producerCount() > 0).count();
+            forEachOldest(shards, share, 0, Math.min(beyondRoom, MAX_EXPIRED_PER_SWEEP), nowMillis, shard -> {
+                forgotten.accept(shard, shard.producers().expireOldest());
+                changed.accept(shard);
+            });
+        }
+    }
+
+    /**
+     * Has the oldest producers of a group forgotten, one at a time.
+     *
+     * @param kept the number of producers that each shard keeps
+     * @param required the number to forget even if they have not expired
+     * @param wanted the number to forget if enough of them have expired
+     */
+    private static void forEachOldest(
+            Collection<Shard> shards, long kept, long required, long wanted, long nowMillis, Consumer<Shard> forget) {
         PriorityQueue<Shard> crowded = new PriorityQueue<>(
                 Comparator.comparingLong((Shard shard) -> shard.producers().oldestArrivalMillis())
                         .thenComparingLong(shard -> shard.spec().uid()));
-        shards.stream().filter(shard -> surplus(shard) > 0).forEach(crowded::add);
-        long excess = crowded.stream().mapToLong(ProducerRetention::surplus).sum() - MAX_SURPLUS_PER_GROUP;
-        for (int count = 0; count < Math.max(excess, MAX_EXPIRED_PER_SWEEP) && !crowded.isEmpty(); count++) {
+        shards.stream().filter(shard -> shard.producerCount() > kept).forEach(crowded::add);
+        for (int count = 0; count < Math.max(required, wanted) && !crowded.isEmpty(); count++) {
             Shard shard = crowded.remove();
-            if (count >= excess && nowMillis - shard.producers().oldestArrivalMillis() < EXPIRY.toMillis()) {
+            if (count >= required && nowMillis - shard.producers().oldestArrivalMillis() < EXPIRY.toMillis()) {
                 return;
             }
-            forgotten.accept(shard, shard.producers().forgetOldest());
-            if (surplus(shard) > 0) {
+            forget.accept(shard);
+            if (shard.producerCount() > kept) {
                 crowded.add(shard);
             }
         }

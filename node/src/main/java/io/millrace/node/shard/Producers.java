@@ -39,6 +39,9 @@ final class Producers {
     /** Built when it is first needed, because most shards never forget a producer. */
     private @Nullable NavigableSet<Map.Entry<ProducerId, ProducerMemory>> byAge;
 
+    /** The time of the latest write by a producer that has {@linkplain #expireOldest expired}, or 0. */
+    private volatile long expiredMillis;
+
     @Nullable ProducerMemory get(ProducerId producer) {
         return memories.get(producer);
     }
@@ -61,7 +64,7 @@ final class Producers {
         }
     }
 
-    /** Returns whether a producer may have been forgotten. Once one was, the memory stays full. */
+    /** Returns whether producers may have been forgotten to make room for others. Only an expiry ends that state. */
     boolean isFull() {
         return memories.size() >= ProducerRetention.MIN_PER_SHARD;
     }
@@ -95,12 +98,9 @@ final class Producers {
         return Optional.empty();
     }
 
-    /**
-     * Refuses a block of a producer that may have been here and was forgotten: an earlier attempt of it may be stored. Once a
-     * producer was forgotten the memory stays full.
-     */
+    /** Refuses a block of a producer that may have been here and was forgotten: an earlier attempt of it may be stored. */
     Optional<AppendOutcome> forgotten(BlockOffer offer, long nowMillis) {
-        if (!isFull() || memories.containsKey(offer.producer())) {
+        if (memories.containsKey(offer.producer()) || (!isFull() && expiredMillis == 0)) {
             return Optional.empty();
         }
         if (offer.sequence() > 0) {
@@ -109,14 +109,15 @@ final class Producers {
         return offer.retryAgeMillis() > 0 && !remembersSince(nowMillis - RETRY_MARGIN_MILLIS - offer.retryAgeMillis())
                 ? Optional.of(new AppendOutcome.Refused(
                         ErrorCode.UNKNOWN_PRODUCER,
-                        "an earlier attempt may have stored this block, and at least " + ProducerRetention.MIN_PER_SHARD
-                                + " other producers have written to the shard since"))
+                        "an earlier attempt may have stored this block, and the shard has forgotten producers since"))
                 : Optional.empty();
     }
 
     /** Producers are forgotten oldest first, so none that wrote later than a remembered one has been forgotten. */
     private boolean remembersSince(long millis) {
-        return memories.values().stream().anyMatch(memory -> memory.lastArrivalMillis() < millis);
+        return isFull()
+                ? memories.values().stream().anyMatch(memory -> memory.lastArrivalMillis() < millis)
+                : expiredMillis < millis;
     }
 
     private static AppendOutcome unknown(BlockOffer offer) {
@@ -153,6 +154,21 @@ final class Producers {
         ProducerId oldest = Objects.requireNonNull(byAge().pollFirst()).getKey();
         memories.remove(oldest);
         return oldest;
+    }
+
+    /** Like {@link #forgetOldest}, for a memory that need not be full afterward. */
+    ProducerId expireOldest() {
+        // This comes first, so that another thread that misses the producer also sees why.
+        noteExpired(Math.max(1, oldestArrivalMillis()));
+        return forgetOldest();
+    }
+
+    void noteExpired(long arrivalMillis) {
+        expiredMillis = Math.max(expiredMillis, arrivalMillis);
+    }
+
+    long expiredMillis() {
+        return expiredMillis;
     }
 
     /** Returns when the producer that would be forgotten next has last written. */

@@ -79,6 +79,18 @@ public final class Shard {
         producers().restore(producer, memory);
     }
 
+    /** Restores the value of {@link #expiredProducersMillis}. */
+    public void restoreExpiredProducers(long millis) {
+        if (millis > 0) {
+            producers().noteExpired(millis);
+        }
+    }
+
+    /** Returns the time of the latest write by a producer that was forgotten to relieve the replica group, or 0. */
+    public long expiredProducersMillis() {
+        return producers == null ? 0 : producers.expiredMillis();
+    }
+
     /**
      * Decides whether to store a block and, if so, updates the shard's state.
      *
@@ -196,6 +208,11 @@ public final class Shard {
         boolean changed = !sealed;
         sealed = true;
         return changed;
+    }
+
+    /** Undoes a seal, for a restore whose metadata does not have the reshard yet. */
+    public void reopen() {
+        sealed = false;
     }
 
     /**

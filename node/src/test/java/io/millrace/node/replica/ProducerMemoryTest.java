@@ -12,6 +12,7 @@ import io.millrace.node.shard.BlockOffer;
 import io.millrace.proto.storage.v1.BlockAppend;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +74,38 @@ class ProducerMemoryTest {
             rig.apply(Commands.append(nowMillis, next(firstProducer + i, 0)).toBuilder()
                     .setFeatureLevel(FeatureLevels.PRODUCERS_BY_TIME)
                     .build());
+        }
+    }
+
+    @Test
+    void aShardKnowsAfterARestartThatItHasForgottenIdleProducers() {
+        long now = Duration.ofDays(3).toMillis();
+        try (ReplicaRig rig = new ReplicaRig(directory)) {
+            rig.apply(Commands.open(LongStream.rangeClosed(1, 200).toArray()));
+            for (int producer = 0; producer < 520; producer++) {
+                ProducerId id = new ProducerId(2, producer + 1);
+                BlockAppend[] blocks = LongStream.rangeClosed(1, 200)
+                        .mapToObj(uid -> Commands.block(uid, id, 0, Commands.records("x")))
+                        .toArray(BlockAppend[]::new);
+                rig.apply(Commands.append(1_000 + producer, blocks));
+            }
+            for (int i = 0; i < 251; i++) {
+                rig.apply(Commands.append(now).toBuilder().setFeatureLevel(FeatureLevels.IDLE_PRODUCERS).build());
+            }
+        }
+        try (ReplicaRig rig = new ReplicaRig(directory)) {
+            assertThat(rig.replica.transactions().producers(1)).hasSize(500);
+            assertThat(code(rig.append(now, next(0, 0).toBuilder().setRetryAgeMillis(now).build())))
+                    .as("a forgotten producer repeats its first block")
+                    .isEqualTo(ErrorCode.UNKNOWN_PRODUCER);
+            assertThat(rig.append(now, next(9_000, 0).toBuilder().setRetryAgeMillis(60_000).build()))
+                    .as("a new producer retries")
+                    .isEqualTo(Commands.stored(1, 520, now, false));
+
+            rig.apply(Commands.reshard(java.util.List.of(1L), java.util.List.of(201L)));
+            assertThat(code(rig.append(now, next(0, 1))))
+                    .as("a closed shard cannot say that it lacks the block")
+                    .isEqualTo(ErrorCode.UNKNOWN_PRODUCER);
         }
     }
 

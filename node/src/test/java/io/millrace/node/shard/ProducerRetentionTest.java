@@ -8,6 +8,7 @@ import io.millrace.common.hash.HashKeyRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,37 @@ class ProducerRetentionTest {
     }
 
     @Test
+    void aCrowdedGroupForgetsIdleProducersButLeavesEachShardItsShare() {
+        Shard quiet = shard(1, 400, 1);
+        List<Shard> shards = shards(199, 600, 2);
+        shards.add(quiet);
+
+        assertThat(sweepUpgraded(DAY + 1, shards)).as("within their day").isEqualTo(119_800);
+        assertThat(sweep(400 * DAY, shards.toArray(Shard[]::new))).as("before the upgrade").isEmpty();
+        assertThat(sweepUpgraded(400 * DAY, shards)).isEqualTo(ProducerRetention.ROOM_PER_GROUP);
+        assertThat(quiet.producerCount()).isEqualTo(400);
+        assertThat(shards.get(0).kafkaProducer(KafkaSequences.producer(599))).isPresent();
+    }
+
+    @Test
+    void aYearOfDeploymentsLeavesNoMoreProducersThanTwoMonths() {
+        List<Shard> shards = shards(500, 0, 1);
+        List<Integer> monthly = new ArrayList<>();
+        for (int day = 1; day <= 360; day++) {
+            for (Shard shard : shards) {
+                for (int pod = 0; pod < 5; pod++) {
+                    isRepeat(shard, day * 5L + pod, day * DAY);
+                }
+            }
+            ProducerRetention.sweep(shards, FeatureLevels.KNOWN, 0, day * DAY, (shard, producer) -> {}, shard -> {});
+            if (day % 30 == 0) {
+                monthly.add(shards.stream().mapToInt(Shard::producerCount).sum());
+            }
+        }
+        assertThat(monthly.subList(1, 12)).containsOnly(ProducerRetention.ROOM_PER_GROUP);
+    }
+
+    @Test
     void aMoveTakesTheLatestProducers() {
         assertThat(ProducerRetention.moving(shard(1, 6_000, 1)))
                 .hasSize(5_000)
@@ -56,8 +88,25 @@ class ProducerRetentionTest {
 
     private static List<Long> sweep(long nowMillis, Shard... shards) {
         List<Long> forgotten = new ArrayList<>();
-        ProducerRetention.sweep(List.of(shards), 0, nowMillis, (shard, producer) -> forgotten.add(producer.low()));
+        ProducerRetention.sweep(
+                List.of(shards),
+                FeatureLevels.PRODUCERS_BY_TIME,
+                0,
+                nowMillis,
+                (shard, producer) -> forgotten.add(producer.low()),
+                shard -> {});
         return forgotten;
+    }
+
+    private static int sweepUpgraded(long nowMillis, List<Shard> shards) {
+        for (int round = 0; round < 12; round++) {
+            ProducerRetention.sweep(shards, FeatureLevels.IDLE_PRODUCERS, 0, nowMillis, (shard, producer) -> {}, shard -> {});
+        }
+        return shards.stream().mapToInt(Shard::producerCount).sum();
+    }
+
+    private List<Shard> shards(int count, int producers, long nowMillis) {
+        return IntStream.range(100, 100 + count).mapToObj(uid -> shard(uid, producers, nowMillis)).collect(Collectors.toCollection(ArrayList::new));
     }
 
     private Shard shard(int uid, int producers, long nowMillis) {

@@ -296,6 +296,9 @@ public final class FeatureLevels {
     /** A consumer group records when it was last used, and idle groups can be deleted. */
     public static final int IDLE_GROUPS = 10;
 
+    /** A replica group that remembers many producers forgets idle ones, even among the latest 1,000 of a shard. */
+    public static final int IDLE_PRODUCERS = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 

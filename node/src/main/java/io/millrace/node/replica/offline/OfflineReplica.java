@@ -321,14 +321,8 @@ public final class OfflineReplica {
     }
 
     private static Shard reopened(Shard sealed) {
-        Shard.Progress at = sealed.progress();
-        Shard shard = Shard.restore(
-                sealed.spec(),
-                new Shard.Progress(at.firstOffset(), at.nextOffset(), at.lastArrivalMillis(), false, at.correction()));
-        sealed.timeIndex().ifPresent(shard::restoreTimeIndex);
-        shard.restoreLayout(sealed.layout());
-        shard.setMove(sealed.move());
-        shard.restoreTransactions(sealed.transactions());
+        Shard shard = RowCodec.shard(RowCodec.shard(sealed));
+        shard.reopen();
         return shard;
     }
 

@@ -59,6 +59,9 @@ public final class ShardDigest {
             update(correction.toString());
         }
         shard.timeIndex().ifPresent(index -> update(index.toString()));
+        if (shard.expiredProducersMillis() > 0) {
+            update("expired=" + shard.expiredProducersMillis());
+        }
         Map<ProducerId, ProducerMemory> sorted = new TreeMap<>(shard.producerMemories());
         sorted.forEach((producer, memory) -> update(producer + "=" + memory));
     }

@@ -139,7 +139,7 @@ public final class GroupState {
         return switch (command.getCommandCase()) {
             case APPEND ->
                 command.getAppend().hasImported()
-                        ? imported(command.getAppend(), logIndex, changes)
+                        ? imported(command.getAppend(), command.getFeatureLevel(), logIndex, changes)
                         : append(command.getAppend(), command.getFeatureLevel(), logIndex, changes);
             case OPEN_SHARDS -> reshard(List.of(), command.getOpenShards().getShardsList(), changes);
             case RESHARD -> reshard(command.getReshard(), changes);
@@ -168,7 +168,7 @@ public final class GroupState {
         for (int number = 0; number < append.getBlocksCount(); number++) {
             results.add(append(append, number, featureLevel, logIndex, changes));
         }
-        ProducerRetention.sweep(shards.values(), logIndex, append.getArrivalMillis(), changes::producer);
+        sweepProducers(append, featureLevel, logIndex, changes);
         List<StepResult> steps = new ArrayList<>(append.getQueueStepsCount());
         for (QueueStep step : append.getQueueStepsList()) {
             steps.add(queues.apply(step, append.getArrivalMillis(), number -> sentBlock(append, results, number)));
@@ -239,7 +239,15 @@ public final class GroupState {
         return outcome;
     }
 
-    private GroupResult imported(Append append, long logIndex, Changes changes) {
+    private void sweepProducers(Append append, int featureLevel, long logIndex, Changes changes) {
+        ProducerRetention.sweep(
+                shards.values(), featureLevel, logIndex, append.getArrivalMillis(), changes::producer, changes::shard);
+    }
+
+    private GroupResult imported(Append append, int featureLevel, long logIndex, Changes changes) {
+        if (featureLevel >= FeatureLevels.MIRRORED_PRODUCERS) {
+            sweepProducers(append, featureLevel, logIndex, changes);
+        }
         long uid = append.getImported().getShardUid();
         if (moves.isElsewhere(uid)) {
             return MOVING;

@@ -91,6 +91,7 @@ public final class RowCodec {
                 .setTransactionalBelow(shard.transactions().writtenBelow())
                 .setFirstOffset(progress.firstOffset())
                 .setDeferredFirstOffset(shard.deferredTrim())
+                .setExpiredProducersMillis(shard.expiredProducersMillis())
                 .setNextOffset(progress.nextOffset())
                 .setLastArrivalMillis(progress.lastArrivalMillis())
                 .setSealed(progress.sealed())
@@ -118,6 +119,7 @@ public final class RowCodec {
             restored.restoreLayout(new ShardLayout(
                     shard.getLocalOffset(), shard.getGeneration(), shard.getReplacedBelow(), shard.getHiddenBelow()));
             restored.deferTrim(shard.getDeferredFirstOffset());
+            restored.restoreExpiredProducers(shard.getExpiredProducersMillis());
             if (shard.hasKafkaProducersFrom()) {
                 restored.countKafkaProducersFrom(shard.getKafkaProducersFrom());
             }
