@@ -21,6 +21,8 @@ tests:
         values: '0x240'
       - series: 'millrace_transaction_oldest_age_seconds{instance="a"}'
         values: '600x240'
+      - series: 'millrace_heap_retained_ratio{instance="a"}'
+        values: '0.7x240'
       - series: 'millrace_limit_used{limit="kafka-groups",instance="a"}'
         values: '15000x240'
       - series: 'millrace_limit_max{limit="kafka-groups",instance="a"}'
@@ -275,6 +277,12 @@ tests:
         exp_alerts: []
       - eval_time: 60m
         alertname: MillraceCompactedTopicGrows
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: MillraceHeapNearlyFull
+        exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceHeapNearlyFull
         exp_alerts: []
       - eval_time: 20m
         alertname: MillraceServerRestarts
@@ -648,6 +656,22 @@ tests:
             exp_annotations:
               summary: "a keeps failing to delete expired records"
               runbook: docs/operate/alerts.md#millraceretentionstalled
+  - name: MillraceHeapNearlyFull
+    interval: 15s
+    input_series:
+      - series: 'millrace_heap_retained_ratio{instance="a"}'
+        values: '0.85x40'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MillraceHeapNearlyFull
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: MillraceHeapNearlyFull
+        exp_alerts:
+          - exp_labels: {severity: page, instance: a}
+            exp_annotations:
+              summary: "the heap of a stays 85% full after garbage collection"
+              runbook: docs/operate/alerts.md#millraceheapnearlyfull
   - name: MillraceServerRestarts
     interval: 15s
     input_series:

@@ -39,7 +39,7 @@ groups:
       # Every kind of finding, including future ones, except those that other alerts cover completely.
       # The gauge moves with the leading controller, so the last minute bridges an election.
       - alert: MillraceStatusNeedsAttention
-        expr: max by (kind) (max_over_time(millrace_status_findings{level!="note",kind!~"backup|early-purge|metadata-memory"}[1m])) > 0
+        expr: max by (kind) (max_over_time(millrace_status_findings{level!="note",kind!~"backup|early-purge|heap|metadata-memory"}[1m])) > 0
         for: 15m
         labels: {severity: ticket}
         annotations:
@@ -158,6 +158,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} was started {{ $value }} times within half an hour"
           runbook: docs/operate/alerts.md#millraceserverrestarts
+      - alert: MillraceHeapNearlyFull
+        expr: millrace_heap_retained_ratio >= 0.8
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "the heap of {{ $labels.instance }} stays {{ $value | humanizePercentage }} full after garbage collection"
+          runbook: docs/operate/alerts.md#millraceheapnearlyfull
       - alert: MillraceSlowDisk
         expr: millrace_raft_log_flush_seconds{quantile="0.99"} > 0.25
         for: 10m

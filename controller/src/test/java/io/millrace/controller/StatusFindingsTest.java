@@ -67,6 +67,14 @@ class StatusFindingsTest {
     }
 
     @Test
+    void aFullHeapIsAWarningSoThatItsRestartsCanProceed() {
+        send(ControllerCluster.request(1, 1).setHeapWarning("It needs 2 GiB."));
+
+        assertThat(cluster.status(1).getImbalancesList()).containsExactly("Node n1 reports: It needs 2 GiB.");
+        assertThat(cluster.findings(1)).containsOnlyKeys("warning heap");
+    }
+
+    @Test
     void theRunbookExplainsEveryKind() throws IOException {
         String runbook = Files.readString(Path.of("..", "docs", "operate", "alerts.md"));
 

@@ -31,6 +31,7 @@ import io.millrace.server.data.DataDisk;
 import io.millrace.server.data.DiskMetrics;
 import io.millrace.server.data.DiskSampler;
 import io.millrace.server.grpc.ServerChannels;
+import io.millrace.server.health.HeapWatch;
 import io.millrace.server.health.NodeReadiness;
 import io.millrace.server.health.Readiness;
 import io.millrace.server.identity.IdentityWatch;
@@ -80,7 +81,8 @@ final class NodeRole implements AutoCloseable {
             NodeCluster cluster,
             ControllerCalls controllers,
             IdentityWatch identity,
-            ServerCertificates certificates) {
+            ServerCertificates certificates,
+            HeapWatch heap) {
         environment = context.environment();
         ComponentSettings settings = new ComponentSettings(config);
         storage = new NodeStorage(
@@ -145,6 +147,7 @@ final class NodeRole implements AutoCloseable {
                         .toList(),
                 () -> tier.report(dataPlane.tierProblems()),
                 certificates::report,
+                heap::warning,
                 environment);
         raft.watchController(heartbeats::silence);
         readiness = new NodeReadiness(

@@ -26,6 +26,7 @@ import io.millrace.server.grpc.ServerChannels;
 import io.millrace.server.grpc.StandardServices;
 import io.millrace.server.health.AdminHttp;
 import io.millrace.server.health.DiagnosticsApi;
+import io.millrace.server.health.HeapWatch;
 import io.millrace.server.health.Readiness;
 import io.millrace.server.health.StartProgress;
 import io.millrace.server.identity.CallCheck;
@@ -59,6 +60,7 @@ public final class Server implements AutoCloseable {
     private final ServerContext context;
     private final LiveSettings live;
     private final StartProgress progress = new StartProgress();
+    private final HeapWatch heap = new HeapWatch();
     /** The shutdown actions, in reverse order of creation. */
     private final Deque<Runnable> closing = new ArrayDeque<>();
 
@@ -148,6 +150,8 @@ public final class Server implements AutoCloseable {
     private void open() throws IOException {
         config.warnings().forEach(warning -> LOG.warn("{}", SafeText.of(warning)));
         context.metrics().register(new ClockMetrics(context.environment().time()));
+        context.metrics().register(heap);
+        closing.push(context.environment().timers().every(HeapWatch.PERIOD, heap::sample)::cancel);
         DataDirectory directory =
                 DataDirectory.open(config.data().dir(), config.node().id());
         closing.push(directory::close);
@@ -327,7 +331,8 @@ public final class Server implements AutoCloseable {
                         cluster,
                         controllers,
                         watch,
-                        certificates))
+                        certificates,
+                        heap))
                 : Optional.empty();
         running = new Roles(controllerRole, nodeRole);
         return running;

@@ -186,7 +186,7 @@ public final class ClusterReport {
         }
         return liveness.report(node).stream()
                 .flatMap(report ->
-                        Stream.concat(report.jobStalls().stream().map(Kind.NODE::of), report.certificates().stream()))
+                        Stream.concat(report.jobStalls().stream().map(Kind.NODE::of), report.findings().stream()))
                 .map(finding -> finding.kind().of("Node " + node + " reports: " + finding.text()))
                 .toList();
     }

@@ -259,12 +259,17 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 request.getCleanerStallsMap(),
                 request.getJobStallsList(),
                 request.hasTier() ? Optional.of(TierViews.read(request.getTier())) : Optional.empty(),
-                Stream.concat(
-                                request.getCertificates().getProblemsList().stream()
-                                        .map(Finding.Kind.CERTIFICATE_EXPIRY::of),
-                                request.getCertificates().getWarningsList().stream()
-                                        .map(Finding.Kind.CERTIFICATE::of))
-                        .toList());
+                findings(request));
+    }
+
+    private static List<Finding> findings(HeartbeatRequest request) {
+        List<Finding> findings = new ArrayList<>();
+        findings.addAll(Finding.Kind.CERTIFICATE_EXPIRY.ofAll(request.getCertificates().getProblemsList()));
+        findings.addAll(Finding.Kind.CERTIFICATE.ofAll(request.getCertificates().getWarningsList()));
+        if (!request.getHeapWarning().isEmpty()) {
+            findings.add(Finding.Kind.HEAP.of(request.getHeapWarning()));
+        }
+        return findings;
     }
 
     private HeartbeatResponse news(NodeId node) {

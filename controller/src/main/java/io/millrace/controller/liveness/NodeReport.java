@@ -28,7 +28,7 @@ import java.util.Optional;
  * @param cleanerStalls why its cleaner keeps failing, by the UID of the stream
  * @param jobStalls a sentence for everything else that makes no progress there
  * @param tier what it knows of the tier; empty when it has not looked yet, or its version has no tier
- * @param certificates what is wrong with its certificates
+ * @param findings what is wrong with its certificates and its heap
  */
 public record NodeReport(
         NodeId node,
@@ -47,14 +47,14 @@ public record NodeReport(
         Map<Long, String> cleanerStalls,
         List<String> jobStalls,
         Optional<TierReport> tier,
-        List<Finding> certificates) {
+        List<Finding> findings) {
 
     public NodeReport {
         replicas = List.copyOf(replicas);
         roles = List.copyOf(roles);
         cleanerStalls = Map.copyOf(cleanerStalls);
         jobStalls = List.copyOf(jobStalls);
-        certificates = List.copyOf(certificates);
+        findings = List.copyOf(findings);
     }
 
     /** Of a server that does not say what its roles are. */

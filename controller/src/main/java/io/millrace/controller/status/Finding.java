@@ -42,6 +42,7 @@ public record Finding(Kind kind, String text) {
         MIRROR(Level.PROBLEM),
         CERTIFICATE_EXPIRY(Level.PROBLEM),
         CERTIFICATE(Level.WARNING),
+        HEAP(Level.WARNING),
         BALANCER(Level.WARNING),
         PLACEMENT(Level.WARNING),
         EARLY_PURGE(Level.WARNING),

@@ -74,6 +74,7 @@ public final class Heartbeats implements AutoCloseable {
     private final Supplier<List<String>> jobStalls;
     private final Supplier<NodeTierReport> tier;
     private final Supplier<CertificateReport> certificates;
+    private final Supplier<Optional<String>> heapWarning;
     private final AtomicBoolean underWay = new AtomicBoolean();
     private final Set<GroupId> transferring = ConcurrentHashMap.newKeySet();
     private long loadReported;
@@ -97,6 +98,7 @@ public final class Heartbeats implements AutoCloseable {
             Supplier<List<String>> jobStalls,
             Supplier<NodeTierReport> tier,
             Supplier<CertificateReport> certificates,
+            Supplier<Optional<String>> heapWarning,
             ClusterEnvironment env) {
         this.self = self;
         this.identity = identity;
@@ -110,6 +112,7 @@ public final class Heartbeats implements AutoCloseable {
         this.jobStalls = jobStalls;
         this.tier = tier;
         this.certificates = certificates;
+        this.heapWarning = heapWarning;
         this.env = env;
         clock = env.time();
         answeredNanos = clock.monotonicNanos();
@@ -255,6 +258,7 @@ public final class Heartbeats implements AutoCloseable {
                 .addAllJobStalls(jobStalls.get())
                 .setTier(tier.get())
                 .setCertificates(certificates.get())
+                .setHeapWarning(heapWarning.get().orElse(""))
                 .setCores(self.cores())
                 .putAllKafkaAddresses(self.kafkaAddresses());
         cluster.replicas().forEach(replica -> request.addReplicas(report(replica)));
