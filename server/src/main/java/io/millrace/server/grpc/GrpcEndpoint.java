@@ -9,6 +9,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.millrace.common.tls.TlsFiles;
+import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.server.config.ServerConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -69,7 +70,12 @@ public final class GrpcEndpoint implements AutoCloseable {
         if (CalledAddress.isNeeded(config)) {
             builder.intercept(new CalledAddress(config.advertisedEndpoint()));
         }
+        // Netty's buffers are limited to the size of the heap, and these shares leave room for calls between servers.
+        long heap = Runtime.getRuntime().maxMemory();
+        builder.intercept(new ResponseMemory(StreamServiceGrpc.getGetRecordsMethod(), heap / 8))
+                .intercept(new ResponseMemory(StreamServiceGrpc.getSubscribeMethod(), heap / 2));
         InlinePuts.install(builder, executor);
+        PutMemory.install(builder, heap / 4);
         if (tls.isPresent()) {
             Duration age = config.tls().maxConnectionAge();
             builder.sslContext(TlsContexts.server(tls.get()))

@@ -9,6 +9,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.millrace.common.fetch.FetchBuffers;
+import io.millrace.proto.api.v1.StreamServiceGrpc;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -38,6 +39,10 @@ public final class InProcessEndpoint implements AutoCloseable {
                 .addServices(guarded)
                 .intercept(new ErrorTranslation())
                 .intercept(new FetchBuffers());
+        // These responses wait on the heap.
+        long share = Runtime.getRuntime().maxMemory() / 8;
+        builder.intercept(new ResponseMemory(StreamServiceGrpc.getGetRecordsMethod(), share))
+                .intercept(new ResponseMemory(StreamServiceGrpc.getSubscribeMethod(), share));
         InlinePuts.install(builder, executor);
         server = builder.build().start();
         channel = InProcessChannelBuilder.forName(name).executor(executor).build();

@@ -61,7 +61,11 @@ final class InlinePuts implements ServerCallExecutorSupplier, ServerInterceptor 
     }
 
     private static boolean isPut(ServerCall<?, ?> call) {
-        return PUTS.contains(call.getMethodDescriptor().getFullMethodName());
+        return isPut(call.getMethodDescriptor().getFullMethodName());
+    }
+
+    static boolean isPut(String method) {
+        return PUTS.contains(method);
     }
 
     private static boolean isSmall(Object request) {

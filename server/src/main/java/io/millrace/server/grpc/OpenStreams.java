@@ -22,7 +22,7 @@ final class OpenStreams implements ServerInterceptor, AutoCloseable {
     private final int limit;
 
     // Guarded by this.
-    private final Set<OpenStream<?, ?>> open = new HashSet<>();
+    private final Set<ClosableCall<?, ?>> open = new HashSet<>();
     private boolean isClosed;
 
     OpenStreams(int limit) {
@@ -35,7 +35,7 @@ final class OpenStreams implements ServerInterceptor, AutoCloseable {
         if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
             return next.startCall(call, headers);
         }
-        OpenStream<Q, A> stream = new OpenStream<>(call);
+        ClosableCall<Q, A> stream = new ClosableCall<>(call);
         ServerCall.Listener<Q> handler = next.startCall(stream, headers);
         add(stream);
         return new SimpleForwardingServerCallListener<>(handler) {
@@ -53,7 +53,7 @@ final class OpenStreams implements ServerInterceptor, AutoCloseable {
         };
     }
 
-    private synchronized void add(OpenStream<?, ?> stream) {
+    private synchronized void add(ClosableCall<?, ?> stream) {
         if (isClosed) {
             throw stopping();
         }
@@ -67,57 +67,24 @@ final class OpenStreams implements ServerInterceptor, AutoCloseable {
         open.add(stream);
     }
 
-    private synchronized void remove(OpenStream<?, ?> stream) {
+    private synchronized void remove(ClosableCall<?, ?> stream) {
         open.remove(stream);
     }
 
     /** Ends the open calls with UNAVAILABLE, and rejects new ones. */
     @Override
     public void close() {
-        List<OpenStream<?, ?>> all;
+        List<ClosableCall<?, ?>> all;
         synchronized (this) {
             isClosed = true;
             all = List.copyOf(open);
         }
-        for (OpenStream<?, ?> stream : all) {
-            StatusRuntimeException end = GrpcErrors.toStatus(stopping());
-            stream.close(end.getStatus(), Objects.requireNonNullElseGet(end.getTrailers(), Metadata::new));
+        for (ClosableCall<?, ?> stream : all) {
+            stream.fail(stopping());
         }
     }
 
     private static MillraceException stopping() {
         return new MillraceException(ErrorCode.UNAVAILABLE, "this server is stopping; call another one");
-    }
-
-    /** A call that another thread may close while its handler writes to it. */
-    private static final class OpenStream<Q, A> extends SimpleForwardingServerCall<Q, A> {
-
-        private boolean isClosed;
-
-        OpenStream(ServerCall<Q, A> call) {
-            super(call);
-        }
-
-        @Override
-        public synchronized void sendHeaders(Metadata headers) {
-            if (!isClosed) {
-                super.sendHeaders(headers);
-            }
-        }
-
-        @Override
-        public synchronized void sendMessage(A message) {
-            if (!isClosed) {
-                super.sendMessage(message);
-            }
-        }
-
-        @Override
-        public synchronized void close(Status status, Metadata trailers) {
-            if (!isClosed) {
-                isClosed = true;
-                super.close(status, trailers);
-            }
-        }
     }
 }

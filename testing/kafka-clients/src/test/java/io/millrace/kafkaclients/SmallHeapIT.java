@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,7 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server process with a small heap keeps serving whatever one Kafka client sends (INV-12). */
+/** A server process with a small heap keeps serving whatever its clients send or leave unread (INV-12). */
 class SmallHeapIT {
 
     private static final int PARTITIONS = 80;
@@ -67,7 +69,7 @@ class SmallHeapIT {
                 .servers(1)
                 .profile("unlimited")
                 .kafka()
-                .setting("roles", "[controller, node, delivery]")
+                .setting("roles", "[controller, node, gateway, delivery]")
                 .jvmOptions("-Xmx512m", "-XX:+ExitOnOutOfMemoryError")
                 .setting("delivery.memory", "64MiB")
                 .setting("delivery.places", objects.toString())
@@ -167,6 +169,47 @@ class SmallHeapIT {
         } finally {
             for (Socket socket : silent) {
                 socket.close();
+            }
+        }
+    }
+
+    @Test
+    void kinesisClientsThatDoNotReadTheirResponsesDoNotExhaustTheHeap() throws Exception {
+        createTopic("backlog", 1);
+        try (KafkaProducer<String, String> producer = producer("none");
+                MillraceClient client =
+                        MillraceClient.builder().endpoint(server.endpoint()).build()) {
+            for (int i = 0; i < 20; i++) {
+                Future<?> sent = producer.send(new ProducerRecord<>("backlog", "k", VALUE));
+                producer.flush();
+                sent.get();
+            }
+            String body = "{\"ShardIterator\":\""
+                    + client.getShardIterator("backlog", "shardId-000000000000", StartPosition.trimHorizon()) + "\"}";
+            byte[] request = ("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-amz-json-1.1\r\n"
+                            + "X-Amz-Target: Kinesis_20131202.GetRecords\r\nContent-Length: " + body.length() + "\r\n\r\n"
+                            + body)
+                    .getBytes(StandardCharsets.UTF_8);
+            List<Socket> readers = new ArrayList<>();
+            try {
+                for (int i = 0; i < 80; i++) {
+                    readers.add(new Socket(
+                            InetAddress.getLoopbackAddress(),
+                            URI.create(server.kinesisUrl()).getPort()));
+                }
+                for (Socket reader : readers) {
+                    reader.getOutputStream().write(request);
+                }
+                Set<String> statuses = new HashSet<>();
+                for (Socket reader : readers) {
+                    statuses.add(new String(reader.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
+                }
+                assertThat(isAlive()).isTrue();
+                assertThat(statuses).containsExactlyInAnyOrder("HTTP/1.1 200", "HTTP/1.1 400");
+            } finally {
+                for (Socket reader : readers) {
+                    reader.close();
+                }
             }
         }
     }

@@ -50,6 +50,8 @@ final class KinesisService implements HttpService {
     private static final AsciiString REQUEST_ID = HttpHeaderNames.of("x-amzn-RequestId");
     private static final AsciiString EXTENDED_ID = HttpHeaderNames.of("x-amz-id-2");
 
+    private static final int SMALL_RESPONSE_BYTES = 64 << 10;
+
     private final GatewaySettings settings;
     private final Operations operations;
     private final CallReader reader;
@@ -281,10 +283,26 @@ final class KinesisService implements HttpService {
         try {
             ChunkedBody body = new ChunkedBody();
             OutputWriter.write(call.format(), output, model.output(), body);
-            return Answer.success(call.format(), body.finish());
+            Answer answer = Answer.success(call.format(), body.finish());
+            return mayDrop(model, answer)
+                    ? Answer.failure(
+                            call.format(),
+                            new AwsException(
+                                    "ProvisionedThroughputExceededException",
+                                    400,
+                                    "Too many records are waiting for slow readers on this server; try again."))
+                    : answer;
         } catch (RuntimeException failure) {
             return failed(exchange, call, failure);
         }
+    }
+
+    /** Reads can be repeated, and must leave half of the memory to other requests. Many may have begun while it was free. */
+    private boolean mayDrop(OperationModel model, Answer answer) {
+        int length = answer.body().length();
+        return model.name().equals("GetRecords")
+                && length > SMALL_RESPONSE_BYTES
+                && bytes.held() > settings.limits().maxBytesInFlight() / 2;
     }
 
     private static Answer failed(Exchange exchange, Call call, Throwable failure) {
