@@ -124,7 +124,7 @@ final class Coordination implements GroupBackend, CoordinationLog {
                 this,
                 new KafkaCoordinator.Settings(
                         () -> TimeUnit.NANOSECONDS.toMillis(time.monotonicNanos()),
-                        time::wallMillis,
+                        time::clusterTime,
                         settings.quotas(),
                         settings.workersPerGroup(),
                         settings.kafkaSessions(),
@@ -213,7 +213,7 @@ final class Coordination implements GroupBackend, CoordinationLog {
             measurements.measure(
                     coordinator.leads() ? reports.measuredNames() : List.of(),
                     idle.stream()
-                            .filter(group -> group.isIdleFor(GroupMeasurements.IDLE_AFTER, time.wallMillis()))
+                            .filter(group -> group.isIdleFor(IdleGroup.RESTART_TIME, time.wallMillis()))
                             .map(IdleGroup::name)
                             .collect(Collectors.toSet()));
             idleGroups.look(idle, quotas.get());

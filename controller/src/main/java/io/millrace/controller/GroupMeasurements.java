@@ -5,7 +5,6 @@ import io.millrace.controller.coordination.lag.LagReports;
 import io.millrace.controller.coordination.session.GroupReports;
 import io.millrace.controller.coordination.session.GroupView;
 import io.millrace.controller.stall.Stalls;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
@@ -20,9 +19,6 @@ import java.util.function.Supplier;
  * round. Idle ones take turns, as many in a round as a fixed number of shards allows. Used only on the coordinator's thread.
  */
 final class GroupMeasurements {
-
-    /** A group that was used more recently may only be restarting. */
-    static final Duration IDLE_AFTER = Duration.ofMinutes(10);
 
     static final int MAX_IDLE_SHARDS_PER_ROUND = 50_000;
     static final int MAX_SHARDS_IN_PROGRESS = 20_000;

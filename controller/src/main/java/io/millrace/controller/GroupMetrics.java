@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
@@ -24,13 +24,13 @@ import java.util.function.ToLongFunction;
  */
 final class GroupMetrics extends Collector {
 
+    /** Of a gauge with too many series, only the largest values are exported. Those of abandoned groups must not hide the others. */
+    static final int MAX_ABANDONED_SHOWN = 500;
+
     private static final List<String> LABELS = List.of("group");
     private static final long NEVER = -1;
 
     private static final List<Gauge> GAUGES = gauges();
-
-    /** A group that ended sooner than this after its creation was probably a tool or a test. */
-    private static final Duration SHORT_LIFE = Duration.ofHours(1);
 
     /** After a group has lost records for this long, nobody is going to start it because of a page. */
     private static final Duration GIVEN_UP_AFTER = Duration.ofDays(7);
@@ -38,7 +38,7 @@ final class GroupMetrics extends Collector {
     /** The threshold of the alert MillraceGroupLosesRecords. */
     private static final double LOSING_RATIO = 0.75;
 
-    private final Map<String, Shown> latest = new ConcurrentHashMap<>();
+    private final Map<String, Shown> latest = new ConcurrentSkipListMap<>();
 
     /** @param value is NaN if a group has no such gauge */
     private record Gauge(String name, String help, ToDoubleFunction<Measured> value) {}
@@ -46,13 +46,15 @@ final class GroupMetrics extends Collector {
     /** Only numbers are kept, because the view of a group takes about 800 bytes for each partition. */
     private static final class Shown {
         private final double[] values;
-        private final boolean losesUnnoticed;
+        private final boolean abandoned;
+        private final boolean losing;
 
         Shown(Measured measured) {
             values = GAUGES.stream()
                     .mapToDouble(gauge -> gauge.value().applyAsDouble(measured))
                     .toArray();
-            losesUnnoticed = measured.abandoned() && measured.retentionUsed() > LOSING_RATIO;
+            abandoned = measured.abandoned();
+            losing = measured.retentionUsed() > LOSING_RATIO;
         }
     }
 
@@ -88,9 +90,8 @@ final class GroupMetrics extends Collector {
                     .map(StreamInfo::retention)
                     .max(Comparator.naturalOrder())
                     .orElse(Duration.ZERO);
-            return group.lastUsedMillis() - group.createdMillis() < SHORT_LIFE.toMillis()
-                    ? group.isIdleFor(GroupMeasurements.IDLE_AFTER, nowMillis)
-                    : group.isIdleFor(retention.plus(GIVEN_UP_AFTER), nowMillis);
+            return IdleGroup.wasTemporary(group.createdMillis(), group.lastUsedMillis(), nowMillis)
+                    || group.isIdleFor(retention.plus(GIVEN_UP_AFTER), nowMillis);
         }
 
         /**
@@ -116,9 +117,8 @@ final class GroupMetrics extends Collector {
     /** Returns the abandoned groups whose unread records expire, for which no alert pages. */
     List<String> abandonedAndLosing() {
         return latest.entrySet().stream()
-                .filter(group -> group.getValue().losesUnnoticed)
+                .filter(group -> group.getValue().abandoned && group.getValue().losing)
                 .map(Map.Entry::getKey)
-                .sorted()
                 .toList();
     }
 
@@ -132,13 +132,18 @@ final class GroupMetrics extends Collector {
         List<GaugeMetricFamily> families = GAUGES.stream()
                 .map(gauge -> new GaugeMetricFamily("millrace_consumer_group_" + gauge.name(), gauge.help(), LABELS))
                 .toList();
-        latest.forEach((group, shown) -> {
+        int abandoned = 0;
+        for (Map.Entry<String, Shown> group : latest.entrySet()) {
+            Shown shown = group.getValue();
+            if (shown.abandoned && ++abandoned > MAX_ABANDONED_SHOWN) {
+                continue;
+            }
             for (int i = 0; i < families.size(); i++) {
                 if (!Double.isNaN(shown.values[i])) {
-                    families.get(i).addMetric(List.of(group), shown.values[i]);
+                    families.get(i).addMetric(List.of(group.getKey()), shown.values[i]);
                 }
             }
-        });
+        }
         return List.copyOf(families);
     }
 

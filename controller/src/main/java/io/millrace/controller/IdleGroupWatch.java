@@ -78,7 +78,7 @@ final class IdleGroupWatch {
     }
 
     private Stream<IdleGroup> idleFor(List<IdleGroup> idle, Duration period) {
-        return idle.stream().filter(group -> group.isIdleFor(period, time.wallMillis()));
+        return idle.stream().filter(group -> group.isIdleFor(period, time.clusterTime()));
     }
 
     private static Optional<Finding> crowding(List<IdleGroup> idle, Quotas quotas) {

@@ -2,7 +2,6 @@ package io.millrace.controller;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogPosition;
@@ -19,6 +18,7 @@ import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.command.CoordinationDecider;
 import io.millrace.controller.coordination.command.CoordinationHandlers;
 import io.millrace.controller.coordination.command.CoordinationOutcome;
+import io.millrace.controller.coordination.command.IdleGroupHandler;
 import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
@@ -151,11 +151,7 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
                         .withEpochsFrom(after.cluster().restore().firstSequence())
                         .withRestoredShareStarts()
                 : applied.coordination();
-        if (!before.cluster().allows(FeatureLevels.IDLE_GROUPS)
-                && after.cluster().allows(FeatureLevels.IDLE_GROUPS)) {
-            // Nobody knows when these groups stopped, so their idle time begins now.
-            coordination = coordination.withGroupsUsedAt(stamp.nowMillis());
-        }
+        coordination = IdleGroupHandler.restartIdleTimes(coordination, entry, before, after, stamp.nowMillis());
         RegistryState registry = entry.hasFinishRestore()
                 ? applied.registry().skipIds(after.cluster().restore().skippedSchemaIds())
                 : applied.registry();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import io.millrace.controller.coordination.CoordinationState;
+import io.millrace.proto.api.v1.CommitOffsetsInTransactionRequest;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.ConsumerHeartbeatRequest;
 import io.millrace.proto.api.v1.CoordinatorMessage;
@@ -17,6 +18,7 @@ import io.millrace.proto.api.v1.KafkaAssignment;
 import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.KafkaMemberId;
+import io.millrace.proto.api.v1.KafkaOffset;
 import io.millrace.proto.api.v1.KafkaTopicNames;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
@@ -90,6 +92,22 @@ final class Applications {
                                 .setProducerId(-1)
                                 .setEpoch(-1))
                         .setTimeoutMillis(60_000)
+                        .build());
+    }
+
+    /** Commits the offset of the first partition in a transaction that stays open. */
+    TransactionResponse commitInTransaction(String group, String topic) {
+        TransactionResponse producer = initTransactions("of-" + group);
+        return TransactionServiceGrpc.newBlockingStub(channel)
+                .commitOffsetsInTransaction(CommitOffsetsInTransactionRequest.newBuilder()
+                        .setProducer(TransactionalProducer.newBuilder()
+                                .setTransactionalId("of-" + group)
+                                .setProducerId(producer.getProducerId())
+                                .setEpoch(producer.getEpoch()))
+                        .setGroupName(group)
+                        .setGeneration(-1)
+                        .setMayBegin(true)
+                        .addOffsets(KafkaOffset.newBuilder().setTopicName(topic))
                         .build());
     }
 

@@ -9,6 +9,7 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.env.ClusterClock;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.Channels;
@@ -60,6 +61,7 @@ final class ControllerCluster implements AutoCloseable {
     final FakeMetadataLogs logs = new FakeMetadataLogs();
     final List<Controller> controllers = new ArrayList<>();
     final List<CollectorRegistry> registries = new ArrayList<>();
+    final List<ClusterClock> clocks = new ArrayList<>();
     final FakeNodes nodes = new FakeNodes();
     final Replicas replicas = new Replicas();
     Optional<Duration> maxBackupAge = Optional.empty();
@@ -78,6 +80,8 @@ final class ControllerCluster implements AutoCloseable {
         for (int i = 1; i <= 3; i++) {
             CollectorRegistry registry = new CollectorRegistry();
             registries.add(registry);
+            ClusterEnvironment own = ClusterEnvironment.of(env);
+            clocks.add(own.time());
             Controller controller = new Controller(
                     new ControllerConfig(
                             controller(i),
@@ -89,7 +93,7 @@ final class ControllerCluster implements AutoCloseable {
                                     .withMaxBackupAge(() -> maxBackupAge)
                                     .withIdleGroupRetention(() -> idleGroupRetention)
                                     .withMemory(() -> memory)),
-                    ClusterEnvironment.of(env),
+                    own,
                     toOthers,
                     registry,
                     new ControllerThreads(

@@ -3,6 +3,7 @@ package io.millrace.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.MetadataDelta;
@@ -11,22 +12,33 @@ import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
+import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.command.CoordinationHandlers;
 import io.millrace.controller.coordination.command.CoordinationOutcome;
+import io.millrace.controller.coordination.command.IdleGroup;
+import io.millrace.controller.coordination.session.GroupReports;
 import io.millrace.controller.memory.RetainedHeap;
 import io.millrace.proto.api.v1.DeleteIdleGroupRequest;
 import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
+import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.IdleGroupSummary;
+import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.api.v1.ListGroupsRequest;
 import io.millrace.proto.api.v1.ListGroupsResponse;
 import io.millrace.proto.api.v1.ListIdleGroupsRequest;
+import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
+import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.DeleteIdleGroupsCommand;
+import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.MirrorStreamState;
+import io.millrace.proto.storage.v1.ReleaseLeasesCommand;
+import io.millrace.proto.storage.v1.ResetGroupCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -136,6 +148,38 @@ class IdleGroupsTest {
     }
 
     @Test
+    void aHeldLeaseAReleaseAndAResetCountAsUse() {
+        start();
+        apps.startWorker("sdk", "s");
+        CoordinationState running = apps.state();
+        MetadataImage image = cluster.controllers.get(0).image();
+        assertThat(IdleGroup.find("sdk", running, image)).isEmpty();
+        ReleaseLeasesCommand.Builder release =
+                ReleaseLeasesCommand.newBuilder().setGroup("sdk").setWorker("worker");
+        running.group("sdk")
+                .orElseThrow()
+                .leases()
+                .forEach((uid, lease) ->
+                        release.addLeasesBuilder().setShardUid(uid).setEpoch(lease.epoch()));
+        ResetGroupCommand.Builder reset = ResetGroupCommand.newBuilder().setGroup("sdk");
+        reset.addStreamsBuilder().setStream("s").setTrimHorizon(true);
+
+        CoordinationState state = running;
+        long now = cluster.env.time().wallMillis();
+        for (CoordinationEntry.Builder command : List.of(
+                CoordinationEntry.newBuilder().setReleaseLeases(release),
+                CoordinationEntry.newBuilder().setResetGroup(reset))) {
+            now += DAY.toMillis();
+            Stamp stamp = new Stamp(now, Quotas.of(Limits.AWS_2026), Optional.empty());
+            state = state.apply(
+                    ((CoordinationOutcome.Accepted) CoordinationHandlers.decide(state, image, stamp, command.build()))
+                            .records());
+            assertThat(IdleGroup.find("sdk", state, image).orElseThrow().lastUsedMillis())
+                    .isEqualTo(now);
+        }
+    }
+
+    @Test
     void theIdleTimeOfAnOlderGroupBeginsWhenTheUpgradeIsFinalized() {
         cluster.madeAtLevel(FeatureLevels.IDLE_GROUPS - 1);
         start();
@@ -208,6 +252,110 @@ class IdleGroupsTest {
     }
 
     @Test
+    void aJumpOfTheClocksNeitherDeletesGroupsNorExpiresOffsetsForADay() {
+        start();
+        apps.commit("g", "s", 2, 5);
+        cluster.idleGroupRetention = Optional.of(DAY.multipliedBy(30));
+        cluster.pass(IdleGroupWatch.LEADER_GRACE);
+        long jump = DAY.multipliedBy(400).toMillis();
+        long later = cluster.env.time().wallMillis() + jump;
+        cluster.clocks.forEach(clock -> clock.set(new ClusterTime(
+                later, ClusterTime.Doubt.NONE, new ClusterTime.Followed(jump, later + DAY.toMillis()))));
+        cluster.pass(Duration.ofHours(1));
+
+        assertThat(apps.state().kafkaGroups().byName()).containsOnlyKeys("g");
+        assertThat(idle(DAY)).isEmpty();
+        assertThatThrownBy(() -> delete("g", DAY, false)).hasMessageContaining("has not been idle");
+
+        cluster.pass(DAY);
+        assertThat(apps.state().kafkaGroups().byName()).isEmpty();
+    }
+
+    @Test
+    void theIdleTimeOfAMirroredGroupBeginsWithThePromotion() {
+        start();
+        var mirrors = MirrorStreamServiceGrpc.newBlockingStub(cluster.channel(cluster.endpoint("c1")));
+        var unusedCopy = mirrors.followSource(FollowSourceRequest.newBuilder()
+                .setStreamName("copy")
+                .setOwner("mirror dr")
+                .setLineage(Lineage.newBuilder().setOrigin("east"))
+                .setPartitionCount(1)
+                .build());
+        cluster.pass(Duration.ZERO);
+        apps.commit("kafka", "s", 1, 0);
+        apps.commit("kafka", "copy", 1, 0);
+        apps.startWorker("sdk", "copy");
+        apps.commit("other-kafka", "s", 1, 0);
+        apps.startWorker("other-sdk", "s");
+        letWorkersExpire();
+        cluster.pass(DAY.multipliedBy(3));
+        assertThat(idle(DAY)).containsExactly("other-kafka", "other-sdk");
+
+        var unused = mirrors.promoteStream(PromoteStreamRequest.newBuilder()
+                .setStreamName("copy")
+                .setOwner("mirror dr")
+                .build());
+
+        assertThat(idle(DAY)).containsExactly("other-kafka", "other-sdk");
+        cluster.pass(DAY);
+        assertThat(idle(DAY)).contains("kafka", "sdk");
+    }
+
+    @Test
+    void theIdleTimeBeginsAgainAfterARestore() {
+        start();
+        apps.commit("kafka", "s", 1, 0);
+        apps.startWorker("sdk", "s");
+        letWorkersExpire();
+        MetadataImage stored = cluster.controllers.get(0).image();
+        long started = cluster.env.time().wallMillis() + DAY.toMillis();
+        MetadataRecord.Builder restored = MetadataRecords.cluster(stored.cluster()).toBuilder();
+        restored.getClusterBuilder()
+                .getRestoreBuilder()
+                .setProvisionalId("restoring-1")
+                .setStartedMillis(started);
+        MetadataImage image = MetadataDelta.next(stored, stored.version() + 1, List.of(restored.build()));
+
+        assertThat(IdleGroup.after("", apps.state(), image).map(IdleGroup::lastUsedMillis))
+                .containsExactly(started, started);
+    }
+
+    @Test
+    void aGroupWithAWaitingWorkerOrAnOpenTransactionIsInUse() {
+        start();
+        apps.commit("kafka", "s", 1, 0);
+        cluster.pass(DAY);
+        assertThat(apps.commitInTransaction("kafka", "s").getResultsList()).containsExactly("NONE");
+        apps.startWorker("waiting", "missing");
+        cluster.pass(Duration.ZERO);
+
+        assertThat(apps.state().group("waiting").orElseThrow().isHeld()).isFalse();
+        assertThat(idle(Duration.ofMillis(1))).isEmpty();
+        assertThat(List.of("kafka", "waiting"))
+                .allSatisfy(group -> assertThatThrownBy(() -> delete(group, Duration.ofMillis(1), false))
+                        .hasMessageContaining("has not been idle"));
+    }
+
+    @Test
+    void aFloodOfTemporaryGroupsDoesNotHideAnApplicationThatHasStopped() {
+        start();
+        apps.commit("billing", "s", 1, 0);
+        cluster.pass(DAY);
+        apps.commit("billing", "s", 1, 0);
+        cluster.pass(Duration.ZERO);
+        IntStream.range(0, GroupReports.MAX_MEASURED_EMPTY_KAFKA_GROUPS)
+                .forEach(i -> apps.commit("random-" + i, "s", 1, 0));
+
+        cluster.pass(IdleGroup.RESTART_TIME);
+
+        assertThat(gauge("abandoned", "billing")).isZero();
+        assertThat(Collections.list(cluster.registries.get(0).metricFamilySamples()))
+                .filteredOn(family -> family.name.equals("millrace_consumer_group_retention_used_ratio"))
+                .flatExtracting(family -> family.samples)
+                .hasSize(1 + GroupMetrics.MAX_ABANDONED_SHOWN);
+    }
+
+    @Test
     void anAbandonedGroupWarnsButOneThatRanForLongPages() {
         start();
         apps.commit("test-4711", "s", 2, 0);
@@ -231,7 +379,7 @@ class IdleGroupsTest {
         cluster.pass(Coordination.MEASURE);
         long before = RetainedHeap.bytes(cluster.controllers.get(0));
         IntStream.range(0, 110).forEach(i -> apps.commit("random-" + i, "wide", 1, 0));
-        cluster.env.skip(GroupMeasurements.IDLE_AFTER);
+        cluster.env.skip(IdleGroup.RESTART_TIME);
         apps.commit("used", "wide", 1, 0);
 
         for (int round = 0; round < 3; round++) {

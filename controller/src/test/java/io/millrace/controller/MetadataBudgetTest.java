@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.limits.Limits;
+import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.memory.MemoryLimit;
 import io.millrace.controller.memory.MetadataBudget;
 import io.millrace.proto.api.v1.AttributeValue;
 import io.millrace.proto.api.v1.Attributes;
+import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
 import io.millrace.proto.api.v1.CreateTableRequest;
 import io.millrace.proto.api.v1.ItemWrite;
 import io.millrace.proto.api.v1.TableServiceGrpc;
@@ -53,7 +55,6 @@ class MetadataBudgetTest {
         apps.createStream("s", 2);
         apps.commit("kafka", "s", 1, 5);
         apps.startWorker("sdk", "s");
-        apps.initTransactions("known");
         createTable("leases");
         cluster.memory = new MemoryLimit(1 << 20, Optional.empty());
         cluster.pass(MetadataBudget.INTERVAL);
@@ -87,8 +88,6 @@ class MetadataBudgetTest {
                 () -> apps.createStream("new", 1),
                 () -> createTable("more"),
                 () -> propose(MetadataCommands.tagStream("s", "", Map.of("team", "a"))),
-                () -> propose(MetadataCommands.registerConsumer("s", "reader", Map.of())),
-                () -> propose(MetadataCommands.updateShardCount("s", 4)),
                 () -> propose(MetadataCommands.putIdentityPolicy("large", " ".repeat(10_000))),
                 () -> propose(MetadataEntry.newBuilder()
                         .setRegistry(RegistryCommand.newBuilder()
@@ -101,7 +100,7 @@ class MetadataBudgetTest {
         }
         assertThat(List.of(
                         apps.commit("new", "s", 1, 0).getError().getMessage(),
-                        apps.commit("kafka", "large", 1, 0).getError().getMessage(),
+                        apps.commitInTransaction("new", "s").getError().getMessage(),
                         apps.kafka()
                                 .consumerHeartbeat(Applications.joining("new", "m", "s"))
                                 .getError()
@@ -110,7 +109,13 @@ class MetadataBudgetTest {
                                 .shareHeartbeat(Applications.joining("new", "m", "s"))
                                 .getError()
                                 .getMessage(),
-                        apps.initTransactions("new").getError().getMessage()))
+                        apps.kafka()
+                                .configureKafkaGroup(ConfigureKafkaGroupRequest.newBuilder()
+                                        .setGroupName("new")
+                                        .putSet("share.auto.offset.reset", "earliest")
+                                        .build())
+                                .getError()
+                                .getMessage()))
                 .allSatisfy(error -> assertThat(error).contains(ADVICE));
         assertThat(cluster.status(1).getImbalancesList()).anyMatch(text -> text.contains(ADVICE));
     }
@@ -118,7 +123,8 @@ class MetadataBudgetTest {
     @Test
     void whatExistsKeepsWorking() {
         assertThat(apps.commit("kafka", "s", 2, 6).getResultsList())
-                .containsExactly("NONE", "INVALID_COMMIT_OFFSET_SIZE");
+                .as("the second partition had no offset")
+                .containsExactly("NONE", "NONE");
         assertThat(apps.state()
                         .kafkaGroups()
                         .group("kafka")
@@ -126,18 +132,28 @@ class MetadataBudgetTest {
                         .offsets()
                         .values())
                 .extracting(KafkaOffsetState::getOffset)
-                .containsExactly(6L);
+                .containsExactly(6L, 6L);
+        assertThat(apps.commitInTransaction("kafka", "large").getResultsList())
+                .as("Flink and Kafka Streams use new transactional IDs while they run")
+                .containsExactly("NONE");
         assertThat(apps.kafka()
                         .consumerHeartbeat(Applications.joining("kafka", "m", "s"))
                         .hasError())
                 .isFalse();
         assertThat(apps.work("sdk", "restarted", "s", Duration.ofSeconds(20))).isNotDone();
-        assertThat(apps.initTransactions("known").hasError()).isFalse();
+        propose(MetadataCommands.registerConsumer("s", "reader", Map.of()));
+        propose(MetadataCommands.putPolicy("s", "", "{}"));
+        propose(MetadataCommands.updateShardCount("s", 3));
+        ShardInfo hot = cluster.controllers.get(0).image().stream("large")
+                .orElseThrow()
+                .allShards()
+                .iterator()
+                .next();
+        propose(MetadataCommands.splitShard("large", hot.id(), hot.range().middle()));
         propose(MetadataCommands.putIdentityPolicy("deny", "{}"));
         var unused = tables().writeItems(WriteItemsRequest.newBuilder()
                 .setTableName("leases")
                 .addWrites(put("k".repeat(600)))
-                .addWrites(put("small"))
                 .build());
         assertThat(apps.state().tables().table("leases").orElseThrow().items()).hasSize(1);
     }

@@ -264,7 +264,8 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
 
     private static List<Finding> findings(HeartbeatRequest request) {
         List<Finding> findings = new ArrayList<>();
-        findings.addAll(Finding.Kind.CERTIFICATE_EXPIRY.ofAll(request.getCertificates().getProblemsList()));
+        findings.addAll(
+                Finding.Kind.CERTIFICATE_EXPIRY.ofAll(request.getCertificates().getProblemsList()));
         findings.addAll(Finding.Kind.CERTIFICATE.ofAll(request.getCertificates().getWarningsList()));
         if (!request.getHeapWarning().isEmpty()) {
             findings.add(Finding.Kind.HEAP.of(request.getHeapWarning()));

@@ -64,13 +64,6 @@ public record CoordinationState(
                 .with(transactions.withNumbersFrom(first));
     }
 
-    /** Returns a state in which all groups other than Kafka groups were last used at a time. */
-    public CoordinationState withGroupsUsedAt(long millis) {
-        return apply(groups.values().stream()
-                .map(group -> CoordinationCodec.encode(group.usedAt(millis)))
-                .toList());
-    }
-
     /** Shards of some streams. */
     public static long shardCount(Collection<String> streams, MetadataImage image) {
         return streams.stream()

@@ -83,16 +83,17 @@ public final class MetadataBudget {
                 command.getRegistry().getRecordsList().stream()
                         .anyMatch(change -> change.hasSchema()
                                 || (change.hasVersion() && !change.getVersion().getDeleted()));
-            case CREATE_STREAM,
-                    TAG_STREAM,
-                    TAG_DEFINITION,
-                    REGISTER_CONSUMER,
+            case CREATE_STREAM, TAG_STREAM, TAG_DEFINITION -> exceeds(0, command, stamp);
+            case TOPIC,
+                    QUEUE,
+                    PUT_DEFINITION,
+                    FOLLOW_SOURCE,
                     PUT_POLICY,
-                    SPLIT_SHARD,
-                    UPDATE_SHARD_COUNT -> exceeds(0, command, stamp);
-            case TOPIC, QUEUE, PUT_DEFINITION, FOLLOW_SOURCE, PUT_IDENTITY, PUT_IDENTITY_POLICY, CREATE_ACLS ->
-                exceeds(SMALL_CHANGE_BYTES, command, stamp);
-            // The others remove something, keep the cluster running or secure, or have a small limit of their own.
+                    PUT_IDENTITY,
+                    PUT_IDENTITY_POLICY,
+                    CREATE_ACLS -> exceeds(SMALL_CHANGE_BYTES, command, stamp);
+            // The others remove something, keep the cluster or an application running or secure, or have a small limit
+            // of their own.
             default -> false;
         };
     }
@@ -116,7 +117,7 @@ public final class MetadataBudget {
         return "The metadata takes about " + used / MIB + " MiB, and limits.metadata-memory allows " + now.bytes() / MIB
                 + " MiB of this controller's heap of " + now.heapBytes() / MIB + " MiB. "
                 + (used < now.bytes() ? "At the limit, new" : "New")
-                + " streams, consumer groups, offsets and schemas are rejected. Delete unused ones, or give every controller a heap of at least "
+                + " streams, consumer groups and schemas are rejected. Delete unused ones, or give every controller a heap of at least "
                 + heapGib + " GiB" + (now.configuredBytes().isPresent() ? " and remove that setting." : ".");
     }
 }

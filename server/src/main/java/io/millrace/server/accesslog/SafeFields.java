@@ -52,6 +52,7 @@ final class SafeFields {
             DeleteDeliveryRequest name id
             DeleteGroupRequest group_name
             DeleteIdentityRequest name
+            DeleteIdleGroupRequest group_name idle_millis dry_run
             DeleteOffsetsRequest group_name share
             DeletePolicyRequest name
             DeleteQueueRequest name id
@@ -120,6 +121,7 @@ final class SafeFields {
             ListErrorsRequest name
             ListFunctionsRequest after_name
             ListGroupsRequest limit exclusive_start_group_name
+            ListIdleGroupsRequest idle_millis exclusive_start_group_name
             ListMirrorsRequest stream_name
             ListQueuesRequest name_prefix stream_name after_name limit kind dead_letter_queue
             ListShardsRequest stream_name exclusive_start_shard_id max_results filter filter_shard_id

@@ -34,9 +34,6 @@ public interface GroupBackend {
     /** Latest metadata. */
     MetadataImage image();
 
-    /** Returns why the state must not grow at the moment, or empty if it may. */
-    Optional<String> lackOfMemory();
-
     /** Runs a short task on the coordinator's thread, in order. */
     void execute(Runnable task);
 

@@ -37,7 +37,7 @@ final class IdleGroupCalls {
         return backend.ask(() -> {
             List<IdleGroup> groups = backend.reports()
                     .idleAfter(request.getExclusiveStartGroupName())
-                    .filter(group -> group.isIdleFor(idle, time.wallMillis()))
+                    .filter(group -> group.isIdleFor(idle, time.clusterTime()))
                     .limit(PAGE + 1)
                     .toList();
             ListIdleGroupsResponse.Builder response =
@@ -59,7 +59,7 @@ final class IdleGroupCalls {
         backend.execute(() -> {
             if (backend.reports()
                     .idle(name)
-                    .filter(group -> group.isIdleFor(idle, time.wallMillis()))
+                    .filter(group -> group.isIdleFor(idle, time.clusterTime()))
                     .isEmpty()) {
                 deleted.complete(0);
             } else if (request.getDryRun()) {

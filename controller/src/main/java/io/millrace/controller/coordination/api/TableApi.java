@@ -3,7 +3,6 @@ package io.millrace.controller.coordination.api;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Timers;
-import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
@@ -11,9 +10,7 @@ import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.Creators;
-import io.millrace.controller.coordination.command.CoordinationOutcome;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Answer;
-import io.millrace.controller.coordination.command.Growth;
 import io.millrace.controller.coordination.command.ItemResult;
 import io.millrace.controller.coordination.command.TableRefusals;
 import io.millrace.controller.coordination.session.WriteQueue;
@@ -34,11 +31,8 @@ import io.millrace.proto.api.v1.WriteItemsResponse;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.TableCommand;
 import io.millrace.proto.storage.v1.WrittenItem;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /** TableService on a controller. The leader answers; the others pass calls on to it. Handlers do not block. */
 public final class TableApi extends TableServiceGrpc.TableServiceImplBase {
@@ -153,33 +147,11 @@ public final class TableApi extends TableServiceGrpc.TableServiceImplBase {
     private CompletableFuture<WriteItemsResponse> write(WriteItemsRequest request) {
         List<WrittenItem> writes = TableRequests.writes(request);
         requireLevel(TableFeatures.areUsed(writes));
-        return backend.lackOfMemory()
-                .map(reason -> writeWithoutGrowth(writes, reason))
-                .orElseGet(() -> offer(writes))
-                .thenApply(results -> TableMessages.results(request.getWritesList(), results));
-    }
-
-    /** A request may have the writes of many callers, so only those that add something are rejected. */
-    private CompletableFuture<List<ItemResult>> writeWithoutGrowth(List<WrittenItem> writes, String reason) {
-        Set<WrittenItem> growing = writes.stream()
-                .filter(write -> Growth.enlargesTable(write, backend.state()))
-                .collect(Collectors.toSet());
-        ItemResult rejected = ItemResult.refused(CoordinationOutcome.refused(ErrorCode.LIMIT_EXCEEDED, reason));
-        return offer(writes.stream().filter(write -> !growing.contains(write)).toList())
-                .thenApply(results -> {
-                    Iterator<ItemResult> next = results.iterator();
-                    return writes.stream()
-                            .map(write -> growing.contains(write) ? rejected : next.next())
-                            .toList();
-                });
-    }
-
-    private CompletableFuture<List<ItemResult>> offer(List<WrittenItem> writes) {
-        CompletableFuture<List<ItemResult>> answer = new CompletableFuture<>();
+        CompletableFuture<WriteItemsResponse> answer = new CompletableFuture<>();
         backend.execute(() -> backend.itemWrites().offer(writes, new WriteQueue.Reply<>() {
             @Override
             public void answered(List<ItemResult> results) {
-                answer.complete(results);
+                answer.complete(TableMessages.results(request.getWritesList(), results));
             }
 
             @Override

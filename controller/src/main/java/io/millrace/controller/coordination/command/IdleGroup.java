@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.command;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
@@ -7,7 +8,6 @@ import io.millrace.controller.coordination.ConsumerGroup;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.Lease;
 import io.millrace.controller.coordination.kafkastate.KafkaGroup;
-import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import java.time.Duration;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -24,6 +24,12 @@ import java.util.stream.Stream;
  * @param positions the number of its offsets or leases
  */
 public record IdleGroup(String name, boolean kafka, long createdMillis, long lastUsedMillis, int positions) {
+
+    /** A group that was used more recently may only be restarting. */
+    public static final Duration RESTART_TIME = Duration.ofMinutes(10);
+
+    /** A group that ended sooner than this after its creation was probably a tool or a test. */
+    private static final Duration SHORT_LIFE = Duration.ofHours(1);
 
     /** Returns the groups after a name that are not in use, in the order of their names. */
     public static Stream<IdleGroup> after(String name, CoordinationState state, MetadataImage image) {
@@ -78,17 +84,23 @@ public record IdleGroup(String name, boolean kafka, long createdMillis, long las
     }
 
     private static boolean readsMirror(KafkaGroup group, MetadataImage image) {
-        StreamPartition next = group.offsets().ceilingKey(new StreamPartition(Long.MIN_VALUE, 0));
-        while (next != null
-                && image.stream(next.streamUid()).filter(StreamInfo::isMirror).isEmpty()) {
-            next = group.offsets().higherKey(new StreamPartition(next.streamUid(), Integer.MAX_VALUE));
-        }
-        return next != null;
+        return group.streamUids().flatMap(uid -> image.stream(uid).stream()).anyMatch(StreamInfo::isMirror);
     }
 
     /** The lost cluster may have used a group long after its backup. */
     private static long notBeforeRestore(long millis, MetadataImage image) {
         return Math.max(millis, image.cluster().restore().startedMillis());
+    }
+
+    /** Returns whether a group was used only briefly, and has not come back. */
+    public static boolean wasTemporary(long createdMillis, long lastUsedMillis, long nowMillis) {
+        return lastUsedMillis - createdMillis < SHORT_LIFE.toMillis()
+                && nowMillis - lastUsedMillis >= RESTART_TIME.toMillis();
+    }
+
+    /** Time that has passed only because the clocks jumped, or because the cluster was down, does not count for a day. */
+    public boolean isIdleFor(Duration time, ClusterTime now) {
+        return isIdleFor(time, now.expiryMillis());
     }
 
     public boolean isIdleFor(Duration time, long nowMillis) {

@@ -25,7 +25,7 @@ public record ItemResult(
         REFUSED
     }
 
-    public static ItemResult refused(Refused refusal) {
+    static ItemResult refused(Refused refusal) {
         return new ItemResult(Kind.REFUSED, Optional.of(refusal), Optional.empty(), Optional.empty());
     }
 

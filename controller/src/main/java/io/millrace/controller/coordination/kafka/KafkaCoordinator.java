@@ -1,10 +1,10 @@
 package io.millrace.controller.coordination.kafka;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.controller.command.Quotas;
-import io.millrace.controller.coordination.command.Growth;
 import io.millrace.controller.coordination.command.KafkaGroupHandler;
 import io.millrace.controller.coordination.kafkastate.CommandResult;
 import io.millrace.controller.coordination.kafkastate.GroupError;
@@ -16,9 +16,8 @@ import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.session.CoordinationLog;
 import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
+import io.millrace.proto.storage.v1.KafkaGroupRecord;
 import io.millrace.proto.storage.v1.KafkaMemberState;
-import io.millrace.proto.storage.v1.KafkaOffsetState;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,12 +63,12 @@ public final class KafkaCoordinator {
      * What a coordinator works with.
      *
      * @param millis a monotonic clock
-     * @param wallMillis milliseconds since the epoch
+     * @param time the cluster time
      * @param events receives the name of a group and a sentence for the log
      */
     public record Settings(
             LongSupplier millis,
-            LongSupplier wallMillis,
+            Supplier<ClusterTime> time,
             Supplier<Quotas> quotas,
             IntSupplier maxMembers,
             SessionTimeouts sessions,
@@ -149,9 +148,7 @@ public final class KafkaCoordinator {
             }
             checked += group.offsets().size();
             expiredThrough = group.name();
-            if (!KafkaGroupHandler.expired(
-                            group, log.image(), settings.wallMillis().getAsLong())
-                    .isEmpty()) {
+            if (isDue(group, settings.time().get())) {
                 // After a failure, the next check finds the same group.
                 var unused = KafkaWrites.offer(
                         queue,
@@ -162,6 +159,16 @@ public final class KafkaCoordinator {
             }
         }
         expiredThrough = "";
+    }
+
+    /** The command goes by the time of its entry, so it waits while it would remove something only because the clocks have jumped. */
+    private boolean isDue(KafkaGroup group, ClusterTime time) {
+        LongFunction<List<KafkaGroupRecord>> expired =
+                millis -> KafkaGroupHandler.expired(group, log.image(), millis).stream()
+                        .map(KafkaGroupRecord.Builder::build)
+                        .toList();
+        List<KafkaGroupRecord> certain = expired.apply(time.expiryMillis());
+        return time.isKnown() && !certain.isEmpty() && certain.equals(expired.apply(time.millis()));
     }
 
     /**
@@ -289,39 +296,11 @@ public final class KafkaCoordinator {
     /** Writes a command other than a change of membership, and returns the result for each of its offsets. */
     public CompletableFuture<List<GroupError>> write(KafkaGroupCommand command) {
         requireLeading();
-        return log.lackOfMemory()
-                .map(reason -> writeWithoutGrowth(command, reason))
-                .orElseGet(() -> offer(command));
-    }
-
-    /** Offsets that a group already has are stored even if the same commit has new ones. */
-    private CompletableFuture<List<GroupError>> writeWithoutGrowth(KafkaGroupCommand command, String reason) {
-        KafkaGroups stored = log.state().kafkaGroups();
-        if (command.getConfigure().getSetCount() > 0 && !stored.configs().containsKey(command.getGroup())) {
-            throw GroupError.POLICY_VIOLATION.because(reason);
+        if (command.hasCommit()) {
+            log.requireRoomForKafkaGroup(command.getGroup(), GroupError.INVALID_COMMIT_OFFSET_SIZE);
+        } else if (command.getConfigure().getSetCount() > 0) {
+            log.requireRoomForKafkaGroup(command.getGroup(), GroupError.POLICY_VIOLATION);
         }
-        if (!command.hasCommit()) {
-            return offer(command);
-        }
-        Predicate<KafkaOffsetState> exists = offset -> Growth.hasOffset(stored, command.getGroup(), offset);
-        List<KafkaOffsetState> offsets = command.getCommit().getOffsetsList();
-        KafkaGroupCommand.Builder rest = command.toBuilder();
-        rest.getCommitBuilder()
-                .clearOffsets()
-                .addAllOffsets(offsets.stream().filter(exists).toList());
-        if (stored.group(command.getGroup()).isEmpty()
-                || (!offsets.isEmpty() && rest.getCommit().getOffsetsCount() == 0)) {
-            throw GroupError.INVALID_COMMIT_OFFSET_SIZE.because(reason);
-        }
-        return offer(rest.build()).thenApply(results -> {
-            Iterator<GroupError> next = results.iterator();
-            return offsets.stream()
-                    .map(offset -> exists.test(offset) ? next.next() : GroupError.INVALID_COMMIT_OFFSET_SIZE)
-                    .toList();
-        });
-    }
-
-    private CompletableFuture<List<GroupError>> offer(KafkaGroupCommand command) {
         LiveKafkaGroup group = groups.get(command.getGroup());
         if (group == null) {
             return KafkaWrites.offer(queue, command);
@@ -376,11 +355,7 @@ public final class KafkaCoordinator {
     private void checkCreation(String name, String creator) {
         Quotas quotas = settings.quotas().get();
         KafkaGroupHandler.checkAvailable(name, creator, log.state(), log.image(), quotas);
-        log.lackOfMemory()
-                .filter(reason -> log.state().kafkaGroups().group(name).isEmpty())
-                .ifPresent(reason -> {
-                    throw GroupError.POLICY_VIOLATION.because(reason);
-                });
+        log.requireRoomForKafkaGroup(name, GroupError.POLICY_VIOLATION);
         int maxGroups = quotas.separatesGroups() ? quotas.kafkaGroups() : quotas.consumerGroups();
         // Groups whose first member has only asked for an ID are not in the log.
         if (groups.size() >= maxGroups && log.state().kafkaGroups().group(name).isEmpty()) {

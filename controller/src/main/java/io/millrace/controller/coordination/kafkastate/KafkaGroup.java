@@ -6,9 +6,11 @@ import io.millrace.proto.storage.v1.KafkaGroupState;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /**
@@ -61,6 +63,15 @@ public record KafkaGroup(
         return offsets.values().stream()
                 .mapToLong(KafkaOffsetState::getCommittedMillis)
                 .reduce(state.getChangedMillis(), Math::max);
+    }
+
+    /** Returns the streams in which the group has offsets, without visiting each offset. */
+    public Stream<Long> streamUids() {
+        return Stream.iterate(
+                        offsets.ceilingKey(new StreamPartition(Long.MIN_VALUE, 0)),
+                        Objects::nonNull,
+                        last -> offsets.higherKey(new StreamPartition(last.streamUid(), Integer.MAX_VALUE)))
+                .map(StreamPartition::streamUid);
     }
 
     /** Returns whether the members agree on their partitions. */

@@ -4,6 +4,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.command.CoordinationOutcome;
+import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import java.util.Optional;
 
@@ -19,6 +20,14 @@ public interface CoordinationLog {
     /** Returns why the state must not grow at the moment, or empty if it may. */
     default Optional<String> lackOfMemory() {
         return Optional.empty();
+    }
+
+    /** Throws an error of the Kafka protocol if a group does not exist and there is no memory for it. */
+    default void requireRoomForKafkaGroup(String name, GroupError error) {
+        Optional<String> shortage = lackOfMemory();
+        if (shortage.isPresent() && state().kafkaGroups().group(name).isEmpty()) {
+            throw error.because(shortage.get());
+        }
     }
 
     /**

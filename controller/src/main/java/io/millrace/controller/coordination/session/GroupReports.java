@@ -8,6 +8,7 @@ import io.millrace.controller.coordination.command.IdleGroup;
 import io.millrace.controller.coordination.table.LeaseTable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,16 +80,25 @@ public final class GroupReports {
         return List.copyOf(allNames());
     }
 
-    /** Returns the groups that have metrics: all but the Kafka groups without members that were used longest ago. */
+    /**
+     * Returns the groups that have metrics: all but the Kafka groups without members that were used longest ago. Temporary groups are left
+     * out first, so that a flood of them cannot hide an application that has stopped.
+     */
     public List<String> measuredNames() {
+        record Use(String name, boolean temporary, long millis) {}
+        long now = wallMillis.getAsLong();
         NavigableSet<String> names = allNames();
         log.state().kafkaGroups().byName().values().stream()
                 .filter(group -> group.members().isEmpty()
                         && log.state().group(group.name()).isEmpty())
-                .map(group -> Map.entry(group.name(), group.lastUsedMillis()))
-                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .map(group -> {
+                    long used = group.lastUsedMillis();
+                    return new Use(
+                            group.name(), IdleGroup.wasTemporary(group.state().getCreatedMillis(), used, now), used);
+                })
+                .sorted(Comparator.comparing(Use::temporary).thenComparing(Use::millis, Comparator.reverseOrder()))
                 .skip(MAX_MEASURED_EMPTY_KAFKA_GROUPS)
-                .forEach(group -> names.remove(group.getKey()));
+                .forEach(group -> names.remove(group.name()));
         return List.copyOf(names);
     }
 

@@ -2,10 +2,10 @@ package io.millrace.controller.coordination.transaction;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.controller.coordination.command.Growth;
 import io.millrace.controller.coordination.command.TransactionHandler;
 import io.millrace.controller.coordination.kafkastate.CommandResult;
 import io.millrace.controller.coordination.kafkastate.GroupError;
+import io.millrace.controller.coordination.kafkastate.GroupException;
 import io.millrace.controller.coordination.session.CoordinationLog;
 import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.controller.coordination.transactionstate.TransactionLimits;
@@ -22,7 +22,6 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -127,11 +126,12 @@ public final class TransactionCoordinator {
      * transaction, the future completes when that one has ended too.
      */
     public CompletableFuture<TransactionResult> submit(TransactionCommand command) {
-        Optional<String> shortage = log.lackOfMemory().filter(reason -> Growth.addsIdOrOffset(command, log.state()));
-        if (shortage.isPresent()) {
-            GroupError error =
-                    command.hasOffsets() ? GroupError.INVALID_COMMIT_OFFSET_SIZE : GroupError.POLICY_VIOLATION;
-            return CompletableFuture.failedFuture(error.because(shortage.get()));
+        if (command.hasOffsets()) {
+            try {
+                log.requireRoomForKafkaGroup(command.getOffsets().getGroup(), GroupError.INVALID_COMMIT_OFFSET_SIZE);
+            } catch (GroupException shortage) {
+                return CompletableFuture.failedFuture(shortage);
+            }
         }
         return awaitCompletion(command.getTransactionalId())
                 .thenCompose(ready -> isSettled(command) ? confirm(command) : write(command))

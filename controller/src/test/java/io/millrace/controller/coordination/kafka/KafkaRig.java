@@ -2,6 +2,7 @@ package io.millrace.controller.coordination.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -65,7 +66,7 @@ public final class KafkaRig implements CoordinationLog {
                 log,
                 new KafkaCoordinator.Settings(
                         () -> 0,
-                        () -> 0,
+                        () -> ClusterTime.UNKNOWN,
                         () -> Quotas.of(Limits.UNLIMITED),
                         () -> 0,
                         SessionTimeouts.DEFAULT,
@@ -81,7 +82,7 @@ public final class KafkaRig implements CoordinationLog {
                 this,
                 new KafkaCoordinator.Settings(
                         () -> millis,
-                        world::nowMillis,
+                        () -> ClusterTime.of(world.nowMillis()),
                         this::quotas,
                         () -> maxMembers,
                         sessions,
