@@ -1,6 +1,7 @@
 package io.millrace.cli.cluster;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * What a load needs, from the figures of docs/operate/sizing.md. Pure. MB is 10^6 bytes.
@@ -13,6 +14,7 @@ import java.time.Duration;
  * @param servers number of servers, a multiple of three
  * @param groupsPerThreeServers setting cluster.groups-per-three-nodes
  * @param shardsNeeded shards that the write rate needs by the default profile
+ * @param replacement the time in which an empty disk is filled, or empty if writers outpace the copy
  */
 record CapacityPlan(
         double cores,
@@ -22,7 +24,9 @@ record CapacityPlan(
         double networkPerServer,
         int servers,
         int groupsPerThreeServers,
-        int shardsNeeded) {
+        int shardsNeeded,
+        StateHeap state,
+        Optional<Duration> replacement) {
 
     /** CPU seconds of all three replicas per GB that is written in blocks of 8 KB and packed (bench storage, on warm JVMs: 39 to 40). */
     static final double CPU_PER_GB_WRITTEN = 40;
@@ -51,11 +55,13 @@ record CapacityPlan(
     /** What a leader sends to other servers and to readers, on the slowest network that is usual: 1 Gbit/s. */
     static final double MB_SENT_BY_LEADER = 100;
 
+    /** A server copies two replica groups at a time, from one sender or from two. */
+    private static final double MEAN_SENDERS = 1.5;
+
     private static final int REPLICAS = 3;
     private static final double MB = 1e6;
     private static final double BASE_MEMORY = 1.5e9;
     private static final double MEMORY_PER_GROUP = 0.12e9;
-    private static final double MEMORY_PER_SHARD = 6_000;
     private static final double SHARD_BYTES = 1e6;
 
     /**
@@ -67,6 +73,9 @@ record CapacityPlan(
      * @param consumers readers of everything
      * @param coresPerServer cores of a server
      * @param diskPerServer bytes of a server's disk; 0 = any
+     * @param producers producer instances that write to each shard within a day
+     * @param consumerGroups groups that keep a position in each shard
+     * @param copyRate the setting raft.copy-rate, in bytes per second
      */
     record Load(
             double writeBytes,
@@ -74,7 +83,10 @@ record CapacityPlan(
             Duration retention,
             int consumers,
             int coresPerServer,
-            double diskPerServer) {}
+            double diskPerServer,
+            int producers,
+            int consumerGroups,
+            double copyRate) {}
 
     static CapacityPlan of(Load load) {
         double gigabytes = load.writeBytes() / 1e9;
@@ -91,8 +103,10 @@ record CapacityPlan(
         int groups = oneIsEnough ? 1 : threes((int) Math.ceil(ofSet / MB / MB_PER_GROUP));
         int needed = (int) Math.max(1, Math.ceil(load.writeBytes() / SHARD_BYTES));
         int shards = Math.max(load.shards(), needed);
-        double memory =
-                BASE_MEMORY + groups * MEMORY_PER_GROUP + (double) shards * REPLICAS / servers * MEMORY_PER_SHARD;
+        double records = ofSet * load.retention().toSeconds();
+        StateHeap state = StateHeap.of(load, shards, sets, groups, records);
+        // The heap is half of the memory.
+        double memory = 2 * state.heapWith((BASE_MEMORY + groups * MEMORY_PER_GROUP) / 2);
         double network = oneIsEnough ? sent : Math.max(ofSet, sent / REPLICAS);
         return new CapacityPlan(
                 busy / BUSY + IDLE_CORES_PER_THREE * sets,
@@ -102,7 +116,18 @@ record CapacityPlan(
                 network,
                 servers,
                 groups,
-                needed);
+                needed,
+                state,
+                replacement(records, ofSet, groups, load.copyRate()));
+    }
+
+    /** A copy fetches the newest records first, so old ones expire unfetched as fast as writers add new ones. */
+    private static Optional<Duration> replacement(double records, double writeBytes, int groups, double copyRate) {
+        double rate = groups == 1 ? copyRate : copyRate * MEAN_SENDERS;
+        double writtenDuringCopy = writeBytes / groups * Math.min(groups, 2);
+        return writtenDuringCopy >= copyRate
+                ? Optional.empty()
+                : Optional.of(Duration.ofSeconds((long) Math.ceil(records / rate)));
     }
 
     private static int threes(int atLeast) {

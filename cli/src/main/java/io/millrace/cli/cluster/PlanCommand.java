@@ -5,12 +5,14 @@ import io.millrace.cli.input.ByteCountConverter;
 import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -61,6 +63,27 @@ public final class PlanCommand implements Callable<Integer> {
             description = "Number of consumers that each read all data (default: ${DEFAULT-VALUE}).")
     private int consumers;
 
+    @Option(
+            names = "--consumer-groups",
+            description = "Number of consumer groups with a position in each shard, including idle ones (default: as"
+                    + " --consumers).")
+    private @Nullable Integer consumerGroups;
+
+    @Option(
+            names = "--producers",
+            defaultValue = "10",
+            description = "Number of producers that write to each shard within a day; each restart counts (default:"
+                    + " ${DEFAULT-VALUE}).")
+    private int producers;
+
+    @Option(
+            names = "--copy-rate",
+            paramLabel = "RATE",
+            converter = ByteCountConverter.class,
+            defaultValue = "100MiB/s",
+            description = "The setting raft.copy-rate (default: ${DEFAULT-VALUE}).")
+    private double copyRate;
+
     @Option(names = "--cores", defaultValue = "8", description = "CPU cores per server (default: ${DEFAULT-VALUE}).")
     private int cores;
 
@@ -87,8 +110,13 @@ public final class PlanCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         check();
-        CapacityPlan plan = CapacityPlan.of(new CapacityPlan.Load(write, shards, onDisk(), consumers, cores, disk));
+        CapacityPlan plan = CapacityPlan.of(
+                new CapacityPlan.Load(write, shards, onDisk(), consumers, cores, disk, producers, groups(), copyRate));
         return output.print(json(plan), () -> page(plan));
+    }
+
+    private int groups() {
+        return Objects.requireNonNullElse(consumerGroups, consumers);
     }
 
     private Duration onDisk() {
@@ -102,10 +130,11 @@ public final class PlanCommand implements Callable<Integer> {
     }
 
     private void check() {
-        if (write <= 0 || shards < 0 || consumers < 0 || cores < 1 || onDisk().isZero()) {
-            throw CommandFailure.usage(
-                    "--write, --retention and --cores must be greater than zero, and --shards and --consumers"
-                            + " must not be negative");
+        if (write <= 0 || copyRate <= 0 || cores < 1 || onDisk().isZero()) {
+            throw CommandFailure.usage("--write, --retention, --copy-rate and --cores must be greater than zero");
+        }
+        if (shards < 0 || consumers < 0 || groups() < 0 || producers < 0) {
+            throw CommandFailure.usage("--shards, --consumers, --consumer-groups and --producers must not be negative");
         }
     }
 
@@ -119,9 +148,11 @@ public final class PlanCommand implements Callable<Integer> {
                 .row(
                         "memory per server",
                         size(plan.memoryPerServer()) + " (heap " + size(plan.memoryPerServer() / 2) + ")")
+                .row("state on the heap", stateAdvice(plan.state()))
                 .row(
                         "disk per server",
                         size(plan.diskPerServer()) + ", written at " + size(plan.diskWritesPerServer()) + "/s")
+                .row("disk replacement", replacementAdvice(plan))
                 .row("network per server", size(plan.networkPerServer()) + "/s each way")
                 .row("replica groups", "cluster.groups-per-three-nodes: " + plan.groupsPerThreeServers())
                 .row("shards", shardAdvice(plan));
@@ -129,6 +160,18 @@ public final class PlanCommand implements Callable<Integer> {
             page.row("tier", size(tierBytes()) + " with the default tier.delete-after");
         }
         return List.copyOf(page.body());
+    }
+
+    private static String stateAdvice(StateHeap state) {
+        return "up to " + size(state.total()) + ": log files " + size(state.logFiles()) + ", producers "
+                + size(state.producers()) + ", shards and groups " + size(state.shards() + state.metadata());
+    }
+
+    private String replacementAdvice(CapacityPlan plan) {
+        String rate = " at a raft.copy-rate of " + size(copyRate) + "/s";
+        return plan.replacement()
+                .map(time -> "about " + Human.duration(time) + rate)
+                .orElse("never ends" + rate + ", because writers are faster; raise it");
     }
 
     private String shardAdvice(CapacityPlan plan) {
@@ -144,6 +187,8 @@ public final class PlanCommand implements Callable<Integer> {
         json.put("servers", plan.servers());
         json.put("cores", plan.cores());
         json.put("memoryBytesPerServer", Math.round(plan.memoryPerServer()));
+        json.put("stateHeapBytesPerServer", Math.round(plan.state().total()));
+        plan.replacement().ifPresent(time -> json.put("diskReplacementSeconds", time.toSeconds()));
         json.put("diskBytesPerServer", Math.round(plan.diskPerServer()));
         json.put("diskWriteBytesPerSecondPerServer", Math.round(plan.diskWritesPerServer()));
         json.put("networkBytesPerSecondPerServer", Math.round(plan.networkPerServer()));

@@ -2,6 +2,9 @@ package io.millrace.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.ObjectArrays;
 import io.millrace.cli.CommandLineHarness;
 import io.millrace.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -56,6 +59,55 @@ class PlanCommandTest {
         assertThat(plan(300e6, 32).groupsPerThreeServers()).isEqualTo(9);
     }
 
+    /** The expected figures are those of benchmarks.md. */
+    @Test
+    void agreesWithTheMeasuredHeapOfAnAgedCluster() throws IOException {
+        assertThat(json("--write", "1MB/s", "--retention", "3355443s", "--shards", "16")
+                        .get("stateHeapBytesPerServer")
+                        .asDouble())
+                .as("200,000 log files")
+                .isBetween(110e6 / 1.5, 110e6 * 1.5);
+        assertThat(json("--write", "1kB/s", "--shards", "1000", "--consumer-groups", "1000")
+                        .get("stateHeapBytesPerServer")
+                        .asDouble())
+                .as("a million offsets, and the idle producers of one replica group")
+                .isBetween(185e6 / 1.5, 185e6 * 1.5);
+    }
+
+    @Test
+    void asksForAHeapInWhichTheMetadataCausesNoWarning() throws IOException {
+        double metadata = 10_000 * 1_000 * 200.0;
+        double memory = json("--write", "1kB/s", "--shards", "10000", "--consumer-groups", "1000")
+                .get("memoryBytesPerServer")
+                .asDouble();
+        assertThat(memory / 2 / 3 * 0.8).isGreaterThan(metadata);
+    }
+
+    @Test
+    void countsEachProducerOfADayInEachShard() throws IOException {
+        assertThat(json("--write", "1kB/s", "--shards", "10000", "--producers", "1000")
+                        .get("stateHeapBytesPerServer")
+                        .asDouble())
+                .isBetween(3e9, 4e9);
+    }
+
+    @Test
+    void saysHowLongADiskReplacementTakesOrThatItNeverEnds() throws IOException {
+        assertThat(json("--write", "10MB/s", "--retention", "10h", "--copy-rate", "100MB/s")
+                        .get("diskReplacementSeconds")
+                        .asLong())
+                .isEqualTo(3600);
+        assertThat(cli.run("plan", "--write", "10MB/s", "--copy-rate", "10MB/s"))
+                .isZero();
+        assertThat(cli.out).contains("never ends at a raft.copy-rate of 10 MB/s");
+    }
+
+    private JsonNode json(String... options) throws IOException {
+        assertThat(cli.run(ObjectArrays.concat(new String[] {"plan", "-o", "json"}, options, String.class)))
+                .isZero();
+        return new ObjectMapper().readTree(cli.out);
+    }
+
     @Test
     void saysWhenThereAreTooFewShards() {
         assertThat(cli.run("plan", "--write", "50MB/s", "--shards", "10")).isZero();
@@ -70,6 +122,7 @@ class PlanCommandTest {
     }
 
     private static CapacityPlan plan(double writeBytes, int cores) {
-        return CapacityPlan.of(new CapacityPlan.Load(writeBytes, 0, Duration.ofHours(24), 1, cores, 0));
+        return CapacityPlan.of(
+                new CapacityPlan.Load(writeBytes, 0, Duration.ofHours(24), 1, cores, 0, 10, 1, 100 << 20));
     }
 }
