@@ -116,7 +116,8 @@ class FullMetadataIT {
         }
         MetadataSnapshot state = Collections.max(
                 stored, Comparator.comparingLong(it -> it.position().index()));
-        FullMetadata full = new FullMetadata(state, TOPIC, state.image().stream(TOPIC).orElseThrow().createdMillis(), share);
+        FullMetadata full = new FullMetadata(
+                state, TOPIC, state.image().stream(TOPIC).orElseThrow().createdMillis(), share);
         for (FullMetadata.Kind kind : FullMetadata.Kind.values()) {
             state = full.add(kind);
         }

@@ -72,8 +72,8 @@ public final class GrpcEndpoint implements AutoCloseable {
         }
         // Netty's buffers are limited to the size of the heap, and these shares leave room for calls between servers.
         long heap = Runtime.getRuntime().maxMemory();
-        builder.intercept(new ResponseMemory(StreamServiceGrpc.getGetRecordsMethod(), heap / 8))
-                .intercept(new ResponseMemory(StreamServiceGrpc.getSubscribeMethod(), heap / 2));
+        builder.intercept(new ResponseMemory(StreamServiceGrpc.getGetRecordsMethod(), heap / 8, Runnable::run))
+                .intercept(new ResponseMemory(StreamServiceGrpc.getSubscribeMethod(), heap / 2, Runnable::run));
         InlinePuts.install(builder, executor);
         PutMemory.install(builder, heap / 4);
         if (tls.isPresent()) {

@@ -41,8 +41,8 @@ public final class InProcessEndpoint implements AutoCloseable {
                 .intercept(new FetchBuffers());
         // These responses wait on the heap.
         long share = Runtime.getRuntime().maxMemory() / 8;
-        builder.intercept(new ResponseMemory(StreamServiceGrpc.getGetRecordsMethod(), share))
-                .intercept(new ResponseMemory(StreamServiceGrpc.getSubscribeMethod(), share));
+        builder.intercept(new ResponseMemory(StreamServiceGrpc.getGetRecordsMethod(), share, executor))
+                .intercept(new ResponseMemory(StreamServiceGrpc.getSubscribeMethod(), share, executor));
         InlinePuts.install(builder, executor);
         server = builder.build().start();
         channel = InProcessChannelBuilder.forName(name).executor(executor).build();

@@ -11,6 +11,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.web.BytesInFlight;
+import java.util.concurrent.Executor;
 
 /**
  * Bounds the records that wait for the readers of one method. Each reader has at most one response waiting, but a thousand readers that
@@ -28,8 +29,16 @@ final class ResponseMemory implements ServerInterceptor {
     private final String method;
     private final long maxBytes;
     private final BytesInFlight waiting;
+    private final Executor releases;
 
-    ResponseMemory(MethodDescriptor<?, ?> method, long maxBytes) {
+    /**
+     * Creates a budget.
+     *
+     * @param releases frees the bytes of a response that was passed on. Within a process, that response then waits in an executor's
+     *     queue, so its release must wait in the same one.
+     */
+    ResponseMemory(MethodDescriptor<?, ?> method, long maxBytes, Executor releases) {
+        this.releases = releases;
         this.method = method.getFullMethodName();
         this.maxBytes = Math.max(maxBytes, 2L * GrpcLimits.MESSAGE_BYTES);
         waiting = new BytesInFlight(this.maxBytes);
@@ -86,6 +95,7 @@ final class ResponseMemory implements ServerInterceptor {
     private final class ChargedCall<Q, A> extends ClosableCall<Q, A> {
 
         private final BytesInFlight.Reservation reservation = waiting.reservation();
+        private long chargedBytes;
         private boolean hasEnded;
         private boolean isRejected;
 
@@ -106,6 +116,7 @@ final class ResponseMemory implements ServerInterceptor {
                     return;
                 }
                 reservation.remove(bytes);
+                chargedBytes += bytes;
             }
             super.sendMessage(message);
         }
@@ -113,15 +124,23 @@ final class ResponseMemory implements ServerInterceptor {
         /** The event may be older than the last response, so the call is asked again. */
         synchronized void passedOn() {
             if (isReady()) {
-                reservation.release();
+                release();
             }
         }
 
         /** Returns whether this interceptor has ended the call. */
         synchronized boolean end() {
             hasEnded = true;
-            reservation.release();
+            release();
             return isRejected;
+        }
+
+        private void release() {
+            long bytes = chargedBytes;
+            chargedBytes = 0;
+            if (bytes > 0) {
+                releases.execute(() -> reservation.remove(bytes));
+            }
         }
     }
 }

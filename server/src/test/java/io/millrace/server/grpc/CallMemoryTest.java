@@ -54,8 +54,8 @@ class CallMemoryTest {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .maxInboundMessageSize(GrpcLimits.MESSAGE_BYTES)
                 .addService(new Service())
-                .intercept(new ResponseMemory(StreamServiceGrpc.getGetRecordsMethod(), BUDGET))
-                .intercept(new ResponseMemory(StreamServiceGrpc.getSubscribeMethod(), BUDGET));
+                .intercept(new ResponseMemory(StreamServiceGrpc.getGetRecordsMethod(), BUDGET, Runnable::run))
+                .intercept(new ResponseMemory(StreamServiceGrpc.getSubscribeMethod(), BUDGET, Runnable::run));
         InlinePuts.install(builder, Runnable::run);
         PutMemory.install(builder, BUDGET);
         server = builder.build().start();

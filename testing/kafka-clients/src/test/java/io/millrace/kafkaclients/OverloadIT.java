@@ -123,7 +123,9 @@ class OverloadIT {
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(name)) {
             consumer.subscribe(List.of(name));
             AtomicInteger read = new AtomicInteger();
-            Await.until("a new group reads", () -> read.addAndGet(consumer.poll(POLL).count()) == PARTITIONS);
+            Await.until(
+                    "a new group reads",
+                    () -> read.addAndGet(consumer.poll(POLL).count()) == PARTITIONS);
             consumer.commitSync();
         }
         System.out.println(name + ": served again after " + (System.nanoTime() - start) / 1_000_000
@@ -284,7 +286,12 @@ class OverloadIT {
             for (int batch = 0; batch < batches / 20; batch++) {
                 List<QueueMessage> messages = client.queues().receive("jobs", ReceiveOptions.upTo(100));
                 messages.forEach(message -> received.add(message.messageId()));
-                client.queues().delete("jobs", messages.stream().map(QueueMessage::receiptHandle).toList());
+                client.queues()
+                        .delete(
+                                "jobs",
+                                messages.stream()
+                                        .map(QueueMessage::receiptHandle)
+                                        .toList());
             }
         });
         assertThat(received).hasSizeGreaterThan(senders * batches);
@@ -299,8 +306,10 @@ class OverloadIT {
                 admin.deleteTopics(List.of(topic)).all().get();
             }
         });
-        Await.until("the topics are gone", () -> client.admin().listStreams().stream()
-                .noneMatch(stream -> stream.toString().contains("loop-")));
+        Await.until(
+                "the topics are gone",
+                () -> client.admin().listStreams().stream()
+                        .noneMatch(stream -> stream.toString().contains("loop-")));
     }
 
     private static int scaled(int full) {

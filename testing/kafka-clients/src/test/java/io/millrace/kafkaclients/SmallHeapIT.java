@@ -70,6 +70,7 @@ class SmallHeapIT {
                 .profile("unlimited")
                 .kafka()
                 .setting("roles", "[controller, node, gateway, delivery]")
+                .setting("gateway.authentication", "none")
                 .jvmOptions("-Xmx512m", "-XX:+ExitOnOutOfMemoryError")
                 .setting("delivery.memory", "64MiB")
                 .setting("delivery.places", objects.toString())
@@ -187,7 +188,8 @@ class SmallHeapIT {
             String body = "{\"ShardIterator\":\""
                     + client.getShardIterator("backlog", "shardId-000000000000", StartPosition.trimHorizon()) + "\"}";
             byte[] request = ("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-amz-json-1.1\r\n"
-                            + "X-Amz-Target: Kinesis_20131202.GetRecords\r\nContent-Length: " + body.length() + "\r\n\r\n"
+                            + "X-Amz-Target: Kinesis_20131202.GetRecords\r\nContent-Length: " + body.length()
+                            + "\r\n\r\n"
                             + body)
                     .getBytes(StandardCharsets.UTF_8);
             List<Socket> readers = new ArrayList<>();
@@ -205,7 +207,7 @@ class SmallHeapIT {
                     statuses.add(new String(reader.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
                 }
                 assertThat(isAlive()).isTrue();
-                assertThat(statuses).containsExactlyInAnyOrder("HTTP/1.1 200", "HTTP/1.1 400");
+                assertThat(statuses).as(server::logTail).containsExactlyInAnyOrder("HTTP/1.1 200", "HTTP/1.1 400");
             } finally {
                 for (Socket reader : readers) {
                     reader.close();

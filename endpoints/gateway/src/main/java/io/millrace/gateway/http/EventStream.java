@@ -13,6 +13,7 @@ import io.millrace.gateway.wire.BodyFormat;
 import io.millrace.gateway.wire.EventFrames;
 import io.millrace.web.BytesInFlight.Reservation;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,10 @@ final class EventStream implements EventSink {
     private final StructureShape shape;
     private final BodyFormat format;
     private final Reservation reservation;
+
+    /** Whether there is no memory for an event of this size. */
+    private final IntPredicate isDropped;
+
     private final AtomicBoolean ended = new AtomicBoolean();
 
     private volatile boolean started;
@@ -41,7 +46,9 @@ final class EventStream implements EventSink {
             HttpHeaders common,
             StructureShape shape,
             BodyFormat format,
-            Reservation reservation) {
+            Reservation reservation,
+            IntPredicate isDropped) {
+        this.isDropped = isDropped;
         this.response = response;
         this.common = common;
         this.shape = shape;
@@ -88,8 +95,15 @@ final class EventStream implements EventSink {
 
     @Override
     public void event(String type, ObjectNode payload) {
-        if (!gone) {
-            write(EventFrames.event(type, payload, shape));
+        if (gone) {
+            return;
+        }
+        byte[] event = EventFrames.event(type, payload, shape);
+        if (isDropped.test(event.length)) {
+            // The client subscribes again after the last event that it has received.
+            shutDown();
+        } else {
+            write(event);
         }
     }
 

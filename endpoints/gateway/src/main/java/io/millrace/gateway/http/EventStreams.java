@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The open event streams, so that closing the gateway ends them. Thread-safe. */
@@ -20,9 +21,14 @@ final class EventStreams {
         this.metrics = metrics;
     }
 
-    EventStream open(HttpResponseWriter response, HttpHeaders common, Call call, Reservation reservation) {
-        EventStream stream =
-                new EventStream(response, common, call.model().event().orElseThrow(), call.format(), reservation);
+    EventStream open(
+            HttpResponseWriter response,
+            HttpHeaders common,
+            Call call,
+            Reservation reservation,
+            IntPredicate isDropped) {
+        EventStream stream = new EventStream(
+                response, common, call.model().event().orElseThrow(), call.format(), reservation, isDropped);
         open.add(stream);
         metrics.streamOpened();
         return stream;

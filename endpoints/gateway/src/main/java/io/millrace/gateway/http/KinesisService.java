@@ -261,7 +261,8 @@ final class KinesisService implements HttpService {
         exchange.context()
                 .setRequestTimeout(TimeoutMode.SET_FROM_START, settings.limits().streamTimeout());
         HttpResponseWriter writer = HttpResponse.streaming();
-        EventStream stream = streams.open(writer, commonHeaders(exchange), call, exchange.reservation());
+        EventStream stream =
+                streams.open(writer, commonHeaders(exchange), call, exchange.reservation(), this::isDropped);
         var unused = writer.whenComplete().handle((done, failure) -> {
             streams.ended(stream, failure);
             count(exchange, stream.error());
@@ -284,7 +285,7 @@ final class KinesisService implements HttpService {
             ChunkedBody body = new ChunkedBody();
             OutputWriter.write(call.format(), output, model.output(), body);
             Answer answer = Answer.success(call.format(), body.finish());
-            return mayDrop(model, answer)
+            return model.name().equals("GetRecords") && isDropped(answer.body().length())
                     ? Answer.failure(
                             call.format(),
                             new AwsException(
@@ -298,10 +299,8 @@ final class KinesisService implements HttpService {
     }
 
     /** Reads can be repeated, and must leave half of the memory to other requests. Many may have begun while it was free. */
-    private boolean mayDrop(OperationModel model, Answer answer) {
-        int length = answer.body().length();
-        return model.name().equals("GetRecords")
-                && length > SMALL_RESPONSE_BYTES
+    private boolean isDropped(int readBytes) {
+        return readBytes > SMALL_RESPONSE_BYTES
                 && bytes.held() > settings.limits().maxBytesInFlight() / 2;
     }
 

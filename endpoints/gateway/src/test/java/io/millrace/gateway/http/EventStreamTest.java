@@ -9,8 +9,10 @@ import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
+import io.millrace.gateway.GatewaySettings.Limits;
 import io.millrace.gateway.RecordedStream;
 import io.millrace.gateway.TestGateway;
+import io.millrace.gateway.auth.Authenticator;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.EventSink;
 import io.millrace.testkit.Await;
@@ -18,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -131,6 +134,37 @@ class EventStreamTest {
                 .join();
 
         assertThat(decode(response.content().array())).hasSize(2);
+    }
+
+    @Test
+    void endsBeforeALargeEventWhileOthersHoldHalfOfTheMemoryAndSkipsNothing() throws Exception {
+        stream = new RecordedStream(sink -> {
+            sink.started();
+            sink.event("SubscribeToShardEvent", event("1", new byte[100]));
+            sink.event("SubscribeToShardEvent", event("2", new byte[100_000]));
+            sink.event("SubscribeToShardEvent", event("3", new byte[100]));
+            sink.complete();
+        });
+        Duration patient = Duration.ofMinutes(10);
+        Limits limits = new Limits(100_000, 100_000, 10, patient, patient, patient, Duration.ofSeconds(1));
+        gateway =
+                new TestGateway(TestGateway.settings(Authenticator.acceptingAny(), limits), List.of(), List.of(stream));
+
+        try (Socket holder = new Socket("127.0.0.1", gateway.port())) {
+            holder.getOutputStream()
+                    .write(("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 70000\r\n\r\n" + " ".repeat(60_000))
+                            .getBytes(StandardCharsets.ISO_8859_1));
+            Await.until("half of the memory is held", () -> held() >= 60_000);
+
+            List<Message> messages =
+                    decode(gateway.send(gateway.json("SubscribeToShard", BODY)).body());
+
+            assertThat(messages).hasSize(2);
+            assertThat(messages.get(1).getPayload()).asString().contains("\"ContinuationSequenceNumber\":\"1\"");
+        }
+        Await.until("the memory is free", () -> held() == 0);
+        assertThat(decode(gateway.send(gateway.json("SubscribeToShard", BODY)).body()))
+                .hasSize(4);
     }
 
     @Test
