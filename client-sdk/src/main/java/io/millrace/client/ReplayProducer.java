@@ -44,7 +44,8 @@ public interface ReplayProducer extends AutoCloseable {
      * @param batch the result of {@link PreparedBatch#bytes()}
      * @param replayed false only if this is certainly the first attempt to commit the batch
      * @return the records whose outcome cannot be determined, which is normally none: since the batch was prepared,
-     *     their shard has expired, or too many other producers have written to it
+     *     their shard has expired, or has forgotten the producer. It forgets one if very many others write to it, or after a day
+     *     if very many write to the cluster.
      * @throws InterruptedException if the thread is interrupted; the batch may then be replayed
      * @throws io.millrace.common.error.MillraceException if the servers reject the batch with a non-retriable error;
      *     some of its records may be stored even then, so replay it afterward

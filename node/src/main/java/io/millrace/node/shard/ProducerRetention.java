@@ -5,6 +5,7 @@ import io.millrace.common.id.ProducerId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.BiConsumer;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
  * numbers, so they cannot change within a feature level. Pure.
  *
  * <p>After their day, the latest producers stay while there is room, because a Flink job or an agent may repeat a stored batch after
- * weeks. From feature level 10, that room is {@link #ROOM_PER_GROUP}. Beyond it, each shard keeps an equal share, so that the
+ * weeks. From feature level 10, that room is {@link #ROOM_PER_GROUP}. Beyond it, each open shard keeps an equal share, so that the
  * short-lived producers of one topic do not displace the few of another. The heap therefore holds the producers of one day and a
  * fixed amount of history.
  *
@@ -35,7 +36,7 @@ public final class ProducerRetention {
     private static final int MAX_PER_SHARD = 100_000;
     private static final int MAX_SURPLUS_PER_GROUP = 250_000;
 
-    /** The number of producers up to which a replica group keeps the idle ones among the latest of each shard. */
+    /** The number of producers up to which the open shards of a replica group keep the idle ones among their latest. */
     public static final int ROOM_PER_GROUP = 100_000;
 
     /** A move carries its producers in one log entry, which may be limited to 1 MiB. */
@@ -71,7 +72,8 @@ public final class ProducerRetention {
         if (logIndex % SWEEP_INTERVAL != 0) {
             return;
         }
-        long excess = shards.stream().mapToLong(shard -> Math.max(0, surplus(shard))).sum() - MAX_SURPLUS_PER_GROUP;
+        long excess =
+                shards.stream().mapToLong(shard -> Math.max(0, surplus(shard))).sum() - MAX_SURPLUS_PER_GROUP;
         forEachOldest(
                 shards,
                 MIN_PER_SHARD,
@@ -79,13 +81,26 @@ public final class ProducerRetention {
                 MAX_EXPIRED_PER_SWEEP,
                 nowMillis,
                 shard -> forgotten.accept(shard, shard.producers().forgetOldest()));
-        long beyondRoom = shards.stream().mapToLong(Shard::producerCount).sum() - ROOM_PER_GROUP;
-        if (featureLevel >= FeatureLevels.IDLE_PRODUCERS && beyondRoom > 0) {
-            long share = ROOM_PER_GROUP / shards.stream().filter(shard -> shard.producerCount() > 0).count();
-            forEachOldest(shards, share, 0, Math.min(beyondRoom, MAX_EXPIRED_PER_SWEEP), nowMillis, shard -> {
+        if (featureLevel >= FeatureLevels.IDLE_PRODUCERS) {
+            expireBeyondRoom(shards, nowMillis, shard -> {
                 forgotten.accept(shard, shard.producers().expireOldest());
                 changed.accept(shard);
             });
+        }
+    }
+
+    /**
+     * Closed shards are left alone until they expire. A replayed batch must get the same answer from one as its first attempt, because
+     * the client derives from that answer the IDs under which the children recognize the records.
+     */
+    private static void expireBeyondRoom(Collection<Shard> shards, long nowMillis, Consumer<Shard> expire) {
+        List<Shard> open = shards.stream()
+                .filter(shard -> shard.producerCount() > 0 && !shard.progress().sealed())
+                .toList();
+        long beyondRoom = open.stream().mapToLong(Shard::producerCount).sum() - ROOM_PER_GROUP;
+        if (beyondRoom > 0) {
+            long share = ROOM_PER_GROUP / open.size();
+            forEachOldest(open, share, 0, Math.min(beyondRoom, MAX_EXPIRED_PER_SWEEP), nowMillis, expire);
         }
     }
 

@@ -12,7 +12,9 @@ import io.millrace.node.replica.state.GroupState;
 import io.millrace.node.replica.state.ReplicaHolds;
 import io.millrace.node.replica.state.RowCodec;
 import io.millrace.node.shard.AppendOutcome;
+import io.millrace.node.shard.KafkaSequences;
 import io.millrace.node.shard.MirrorState;
+import io.millrace.node.shard.ProducerMemory.ProducerBlock;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardOffsets;
 import io.millrace.proto.storage.v1.BackupHold;
@@ -20,7 +22,10 @@ import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.ShardFence;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Imports and fences, as the log applies them. */
 class ImportEntryTest {
@@ -113,6 +118,22 @@ class ImportEntryTest {
                 .isInstanceOfSatisfying(
                         AppendOutcome.Stored.class,
                         stored -> assertThat(stored.duplicate()).isTrue());
+    }
+
+    /** The replicas of an earlier version do not sweep here. A rejected import takes the sweep's turn like any other. */
+    @ParameterizedTest
+    @CsvSource({"9, 0, 1005", "10, 0, 1000", "10, 77, 1000"})
+    void importsSweepTheCopiedProducersFromLevelTen(int level, long from, int remaining) {
+        for (int producer = 0; producer < 1005; producer++) {
+            shard().remember(
+                            KafkaSequences.producer(producer), new ProducerBlock(0, 0, 1, 1), producer, 2000, id -> {});
+        }
+        GroupCommand.Builder command = imported(from, from, from, from + 1, 500).setFeatureLevel(level);
+        command.getAppendBuilder().setArrivalMillis(Duration.ofDays(2).toMillis());
+
+        var unused = state.apply(command.build(), 251, new Changes());
+
+        assertThat(shard().producerMemories()).hasSize(remaining).containsKey(KafkaSequences.producer(1004));
     }
 
     private AppendOutcome put() {

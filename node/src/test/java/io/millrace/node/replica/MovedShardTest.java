@@ -2,11 +2,14 @@ package io.millrace.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ProducerId;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.reader.ShardPositions;
 import io.millrace.node.replica.repair.ShardDigestResult;
 import io.millrace.node.replica.state.GroupResult;
+import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.MoveState;
 import io.millrace.node.tierstate.TierRows;
 import io.millrace.proto.internal.v1.ReadFrozenRequest;
@@ -17,8 +20,10 @@ import io.millrace.proto.storage.v1.MoveShards.Step;
 import io.millrace.proto.storage.v1.ShardBackfill;
 import io.millrace.testkit.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +77,39 @@ class MovedShardTest {
             target.append(2, firstBlock(1002));
 
             assertThat(target.append(3, firstBlock(1001))).isEqualTo(Commands.stored(UID, 1000, 2, true));
+        }
+    }
+
+    /** The shard has too few producers to show by their number that it has forgotten some. */
+    @Test
+    void aMovedShardKnowsThatItHasForgottenIdleProducers() {
+        long now = Duration.ofDays(3).toMillis();
+        long[] shards = LongStream.rangeClosed(1, 200).toArray();
+        try (ReplicaRig source = new ReplicaRig(directory.resolve("source"));
+                ReplicaRig target = new ReplicaRig(directory.resolve("target"))) {
+            source.apply(Commands.open(shards));
+            for (int producer = 1; producer <= 501; producer++) {
+                BlockAppend.Builder block = firstBlock(producer).toBuilder();
+                source.apply(Commands.append(
+                        1,
+                        LongStream.of(shards)
+                                .mapToObj(uid -> block.setShardUid(uid).build())
+                                .toArray(BlockAppend[]::new)));
+            }
+            source.applyAt(
+                    3 * 251,
+                    Commands.append(now).toBuilder()
+                            .setFeatureLevel(FeatureLevels.IDLE_PRODUCERS)
+                            .build());
+            handOver(source, target);
+
+            assertThat(target.append(
+                            now,
+                            firstBlock(1).toBuilder().setRetryAgeMillis(now).build()))
+                    .isInstanceOfSatisfying(
+                            AppendOutcome.Refused.class,
+                            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.UNKNOWN_PRODUCER));
+            assertThat(target.append(now, firstBlock(2))).isEqualTo(Commands.stored(UID, 1, 1, true));
         }
     }
 

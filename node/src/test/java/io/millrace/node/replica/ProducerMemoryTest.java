@@ -12,6 +12,7 @@ import io.millrace.node.shard.BlockOffer;
 import io.millrace.proto.storage.v1.BlockAppend;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,19 +91,24 @@ class ProducerMemoryTest {
                 rig.apply(Commands.append(1_000 + producer, blocks));
             }
             for (int i = 0; i < 251; i++) {
-                rig.apply(Commands.append(now).toBuilder().setFeatureLevel(FeatureLevels.IDLE_PRODUCERS).build());
+                rig.apply(Commands.append(now).toBuilder()
+                        .setFeatureLevel(FeatureLevels.IDLE_PRODUCERS)
+                        .build());
             }
         }
         try (ReplicaRig rig = new ReplicaRig(directory)) {
             assertThat(rig.replica.transactions().producers(1)).hasSize(500);
-            assertThat(code(rig.append(now, next(0, 0).toBuilder().setRetryAgeMillis(now).build())))
+            assertThat(code(rig.append(
+                            now, next(0, 0).toBuilder().setRetryAgeMillis(now).build())))
                     .as("a forgotten producer repeats its first block")
                     .isEqualTo(ErrorCode.UNKNOWN_PRODUCER);
-            assertThat(rig.append(now, next(9_000, 0).toBuilder().setRetryAgeMillis(60_000).build()))
+            assertThat(rig.append(
+                            now,
+                            next(9_000, 0).toBuilder().setRetryAgeMillis(60_000).build()))
                     .as("a new producer retries")
                     .isEqualTo(Commands.stored(1, 520, now, false));
 
-            rig.apply(Commands.reshard(java.util.List.of(1L), java.util.List.of(201L)));
+            rig.apply(Commands.reshard(List.of(1L), List.of(201L)));
             assertThat(code(rig.append(now, next(0, 1))))
                     .as("a closed shard cannot say that it lacks the block")
                     .isEqualTo(ErrorCode.UNKNOWN_PRODUCER);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.hash.HashKeyRange;
+import io.millrace.common.id.ProducerId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,10 +56,28 @@ class ProducerRetentionTest {
         shards.add(quiet);
 
         assertThat(sweepUpgraded(DAY + 1, shards)).as("within their day").isEqualTo(119_800);
-        assertThat(sweep(400 * DAY, shards.toArray(Shard[]::new))).as("before the upgrade").isEmpty();
+        assertThat(sweep(400 * DAY, shards.toArray(Shard[]::new)))
+                .as("before the upgrade")
+                .isEmpty();
         assertThat(sweepUpgraded(400 * DAY, shards)).isEqualTo(ProducerRetention.ROOM_PER_GROUP);
         assertThat(quiet.producerCount()).isEqualTo(400);
         assertThat(shards.get(0).kafkaProducer(KafkaSequences.producer(599))).isPresent();
+    }
+
+    /** A client that first heard "closed" and then "unknown producer" would store its replayed batch in the children again. */
+    @Test
+    void aClosedShardAnswersAReplayAsItAnsweredTheFirstAttempt() {
+        Shard closed = shard(1, 600, 1);
+        closed.seal();
+        List<Shard> shards = shards(199, 600, 2);
+        shards.add(closed);
+        BlockOffer second = new BlockOffer(new ProducerId(7, 7), 1, 1, 60_000);
+        AppendOutcome first = closed.answerSealed(second);
+
+        sweepUpgraded(400 * DAY, shards);
+
+        assertThat(shards.get(0).producerCount()).isLessThan(600);
+        assertThat(closed.answerSealed(second)).isEqualTo(first);
     }
 
     @Test
@@ -100,13 +119,16 @@ class ProducerRetentionTest {
 
     private static int sweepUpgraded(long nowMillis, List<Shard> shards) {
         for (int round = 0; round < 12; round++) {
-            ProducerRetention.sweep(shards, FeatureLevels.IDLE_PRODUCERS, 0, nowMillis, (shard, producer) -> {}, shard -> {});
+            ProducerRetention.sweep(
+                    shards, FeatureLevels.IDLE_PRODUCERS, 0, nowMillis, (shard, producer) -> {}, shard -> {});
         }
         return shards.stream().mapToInt(Shard::producerCount).sum();
     }
 
     private List<Shard> shards(int count, int producers, long nowMillis) {
-        return IntStream.range(100, 100 + count).mapToObj(uid -> shard(uid, producers, nowMillis)).collect(Collectors.toCollection(ArrayList::new));
+        return IntStream.range(100, 100 + count)
+                .mapToObj(uid -> shard(uid, producers, nowMillis))
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     private Shard shard(int uid, int producers, long nowMillis) {

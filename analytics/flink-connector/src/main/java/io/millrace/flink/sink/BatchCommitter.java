@@ -69,7 +69,7 @@ final class BatchCommitter implements Committer<PendingBatch> {
         if (!resendsUnknown) {
             throw new IllegalStateException(
                     problem
-                            + ": their shard has expired, or too many other producers have written to it. Set 'sink.resend-unknown' to 'true' to send them again, which may duplicate them.");
+                            + ": their shard has expired, or has forgotten the producer of this query. Set 'sink.resend-unknown' to 'true' to send them again, which may duplicate them.");
         }
         LOG.warn("Sending records again, because {}", problem);
         SinkPlacement placement = new SinkPlacement(client, options);

@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the shard has forgotten the agent's producer by the time that the agent restarts, the outcome is unknown. The
  * batch is then resent, and its records are counted in {@code millrace_agent_records_in_doubt_total}. This is rare,
- * because a shard always remembers its 1,000 latest producers, and normally keeps the others for a day.
+ * because a shard normally remembers each producer for a day, and its 1,000 latest ones for as long as there is room.
  */
 public final class Flow implements SteppedFlow {
 
