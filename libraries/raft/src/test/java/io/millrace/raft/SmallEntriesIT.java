@@ -37,6 +37,9 @@ class SmallEntriesIT {
 
             cluster.await("the log is cut", () -> cluster.log(node).status().firstLogIndex() > 0);
 
+            assertThat(cluster.log(node).status().firstLogIndex())
+                    .as("the group's share of entries stays for members that are a little behind")
+                    .isLessThan(52_000 - 25_000);
             assertThat(LogFiles.list(cluster.log(node, RaftCluster.GROUP, "")).segments())
                     .filteredOn(LogFiles.Segment::closed)
                     .isNotEmpty()

@@ -35,8 +35,8 @@ public record RaftConfig(
         DataSize maxEntry,
 
         @Setting(
-                doc = "The amount of log that each group retains even when no follower is behind. All groups of a"
-                        + " server together retain about 100,000 entries at most.",
+                doc = "The amount of log that each group retains even when no follower is behind. A log of small"
+                        + " entries is shorter, because the groups of a server share about 100,000 entries.",
                 fallback = "128MiB")
         DataSize keepLog,
 

@@ -156,15 +156,14 @@ public record LogFiles(List<Segment> segments) {
     /**
      * Index up to which the log may go: durable in the state machine, and beyond what is kept for members that were away.
      *
-     * @param keptEntries limits the entries in the closed files that are kept, because each takes heap
+     * @param oldEntry no file is kept for the entries up to this index, however few bytes they have, because each takes heap
      * @return -1 for nothing
      */
-    public long purgeUpTo(long durable, long keptEntries, RaftTuning.FlushPolicy policy, long nowMillis) {
+    public long purgeUpTo(long durable, long oldEntry, RaftTuning.FlushPolicy policy, long nowMillis) {
         long kept = bytes();
         long upTo = -1;
         for (Segment segment : segments) {
-            boolean tooMany =
-                    kept - segment.bytes() >= policy.keepLogBytes() || newestStart() - segment.first() > keptEntries;
+            boolean tooMany = kept - segment.bytes() >= policy.keepLogBytes() || segment.last() <= oldEntry;
             boolean tooOld =
                     nowMillis - segment.modifiedMillis() > policy.keepLogAge().toMillis();
             if (!segment.closed() || segment.last() > durable || !(tooMany || tooOld)) {

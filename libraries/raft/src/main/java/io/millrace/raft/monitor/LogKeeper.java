@@ -119,7 +119,7 @@ public final class LogKeeper {
         long upTo = Math.max(
                 files.purgeUpTo(
                         Math.min(safe, reachedByAll(group, division, files)),
-                        MAX_KEPT_ENTRIES / Math.max(1, groups.get().size()),
+                        applied - MAX_KEPT_ENTRIES / Math.max(1, groups.get().size()),
                         policy,
                         env.time().wallMillis()),
                 files.discardUpTo(unwanted, safe));

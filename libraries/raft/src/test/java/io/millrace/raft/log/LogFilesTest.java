@@ -27,13 +27,16 @@ class LogFilesTest {
 
     @Test
     void keepsTheWantedBytes() {
-        assertThat(files.purgeUpTo(29, 1000, KEEP_250, NOW)).isEqualTo(9);
+        assertThat(files.purgeUpTo(29, -1, KEEP_250, NOW)).isEqualTo(9);
     }
 
     @Test
     void keepsFewerBytesOfSmallEntries() {
-        assertThat(files.purgeUpTo(29, 10, KEEP_250, NOW)).isEqualTo(19);
-        assertThat(files.purgeUpTo(18, 0, KEEP_250, NOW))
+        assertThat(files.purgeUpTo(29, 28, KEEP_250, NOW))
+                .as("a member that lacks the end of the file that has just closed needs no checkpoint")
+                .isEqualTo(19);
+        assertThat(files.purgeUpTo(29, 29, KEEP_250, NOW)).isEqualTo(29);
+        assertThat(files.purgeUpTo(18, 29, KEEP_250, NOW))
                 .as("only what is durable goes")
                 .isEqualTo(9);
     }
@@ -42,22 +45,22 @@ class LogFilesTest {
     void neverCutsBeyondWhatIsDurable() {
         RaftTuning.FlushPolicy keepNothing =
                 new RaftTuning.FlushPolicy(1, Duration.ofSeconds(1), 0, Duration.ofHours(1));
-        assertThat(files.purgeUpTo(18, 1000, keepNothing, NOW)).isEqualTo(9);
-        assertThat(files.purgeUpTo(19, 1000, keepNothing, NOW)).isEqualTo(19);
-        assertThat(files.purgeUpTo(8, 1000, keepNothing, NOW)).isEqualTo(-1);
+        assertThat(files.purgeUpTo(18, -1, keepNothing, NOW)).isEqualTo(9);
+        assertThat(files.purgeUpTo(19, -1, keepNothing, NOW)).isEqualTo(19);
+        assertThat(files.purgeUpTo(8, -1, keepNothing, NOW)).isEqualTo(-1);
     }
 
     @Test
     void neverCutsTheOpenFile() {
         RaftTuning.FlushPolicy keepNothing =
                 new RaftTuning.FlushPolicy(1, Duration.ofSeconds(1), 0, Duration.ofHours(1));
-        assertThat(files.purgeUpTo(1000, 1000, keepNothing, NOW)).isEqualTo(29);
+        assertThat(files.purgeUpTo(1000, -1, keepNothing, NOW)).isEqualTo(29);
     }
 
     @Test
     void letsOldFilesGoEarlier() {
         long later = NOW + Duration.ofHours(2).toMillis();
-        assertThat(files.purgeUpTo(25, 1000, KEEP_250, later)).isEqualTo(19);
+        assertThat(files.purgeUpTo(25, -1, KEEP_250, later)).isEqualTo(19);
     }
 
     @Test
