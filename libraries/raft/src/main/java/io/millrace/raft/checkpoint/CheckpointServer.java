@@ -123,29 +123,35 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
     private CheckpointShelf.Holder openAndHold(OpenCheckpointRequest request, long minIndex) {
         GroupId group = new GroupId(request.getGroup());
         String node = request.getNodeId();
-        boolean needsLog = !request.getNeedsNoLog() && !node.equals(RemoteCheckpoint.BACKUP);
-        if (needsLog) {
-            neededLog().hold(group, node, replicas.describe(group).getAppliedIndex());
-        } else {
-            neededLog().release(group, node);
+        // A node may have the ID under which backups ask, but no backup replaces its earlier checkpoints.
+        if (node.equals(RemoteCheckpoint.BACKUP) && !request.getReplacesEarlier()) {
+            return openReaching(request, minIndex);
         }
+        if (request.getNeedsNoLog()) {
+            neededLog().release(group, node);
+            return openReaching(request, minIndex);
+        }
+        neededLog().hold(group, node, replicas.describe(group).getAppliedIndex());
         try {
-            // The log may no longer reach the checkpoint of a backup, so a member does not join one.
-            CheckpointShelf.Holder holder = shelf.open(group, minIndex, node, request.getReplacesEarlier());
-            long index = holder.checkpoint().position().index();
-            if (index < minIndex) {
-                shelf.close(holder.id());
-                throw new MillraceException(
-                        ErrorCode.UNAVAILABLE, "this replica is at log index " + index + ", not yet at " + minIndex);
-            }
-            if (needsLog) {
-                neededLog().hold(group, node, index);
-            }
+            CheckpointShelf.Holder holder = openReaching(request, minIndex);
+            neededLog().hold(group, node, holder.checkpoint().position().index());
             return holder;
         } catch (RuntimeException e) {
             neededLog().release(group, node);
             throw e;
         }
+    }
+
+    private CheckpointShelf.Holder openReaching(OpenCheckpointRequest request, long minIndex) {
+        CheckpointShelf.Holder holder = shelf.open(
+                new GroupId(request.getGroup()), minIndex, request.getNodeId(), request.getReplacesEarlier());
+        long index = holder.checkpoint().position().index();
+        if (index < minIndex) {
+            shelf.close(holder.id());
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE, "this replica is at log index " + index + ", not yet at " + minIndex);
+        }
+        return holder;
     }
 
     @Override

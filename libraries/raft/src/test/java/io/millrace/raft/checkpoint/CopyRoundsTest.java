@@ -1,6 +1,7 @@
 package io.millrace.raft.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.reflect.Reflection;
 import io.grpc.ManagedChannel;
@@ -167,6 +168,24 @@ class CopyRoundsTest {
                         .isGreaterThan(backup.position().index());
             }
         }
+    }
+
+    @Test
+    void aMemberNamedBackupHoldsTheLogWhateverBackupsDo() {
+        RemoteCheckpoint.forReplica(channel, GROUP, new NodeId("backup"), 0, true)
+                .close();
+        RemoteCheckpoint.reaching(channel, GROUP, 0).close();
+
+        assertThat(service.neededLog().isHeld(GROUP)).isTrue();
+    }
+
+    @Test
+    void aCheckpointThatIsRefusedLeavesNoHold() {
+        assertThatThrownBy(() -> RemoteCheckpoint.forReplica(channel, GROUP, new NodeId("me"), 1000, true))
+                .hasMessageContaining("not yet at 1000");
+
+        assertThat(service.neededLog().isHeld(GROUP)).isFalse();
+        assertThat(open).hasValue(0);
     }
 
     @Test
