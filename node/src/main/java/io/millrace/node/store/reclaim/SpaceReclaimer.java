@@ -283,17 +283,20 @@ public final class SpaceReclaimer implements AutoCloseable {
                 worker.runs().trimmed(shardUid, true);
                 index.dropped(shardUid);
             }
+            List<RuntimeException> unreadable = new ArrayList<>();
             for (List<Long> batch : Lists.partition(List.copyOf(trimmed), TRIM_BATCH)) {
-                trim(batch);
+                trim(batch, unreadable);
+            }
+            if (!unreadable.isEmpty()) {
+                throw unreadable.get(0);
             }
         }
 
         /** A shard whose rows cannot be read is left out until its next trim, so that it does not hold up the others. */
-        private void trim(List<Long> shardUids) throws RocksDBException {
+        private void trim(List<Long> shardUids, List<RuntimeException> unreadable) throws RocksDBException {
             shardUids.forEach(trimmed::remove);
             newFiles.set(true);
             List<IndexTrimmer.Trim> trims = new ArrayList<>();
-            List<RuntimeException> unreadable = new ArrayList<>();
             try {
                 for (long shardUid : shardUids) {
                     worker.deadFiles().trimmed(shardUid);
@@ -311,9 +314,6 @@ public final class SpaceReclaimer implements AutoCloseable {
             } catch (RocksDBException | RuntimeException e) {
                 trimmed.addAll(shardUids);
                 throw e;
-            }
-            if (!unreadable.isEmpty()) {
-                throw unreadable.get(0);
             }
         }
 
