@@ -2,14 +2,18 @@ package io.millrace.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.file.FileTree;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogPosition;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.raft.checkpoint.DirectoryCheckpoint;
+import io.millrace.raft.checkpoint.LocalCheckpoint;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,6 +56,28 @@ class CheckpointInstallTest {
         }
         try (ReplicaRig target = new ReplicaRig(directory.resolve("target"))) {
             assertThat(target.index()).isEqualTo(499);
+        }
+    }
+
+    @Test
+    void aDownloadOnAnotherFileSystemIsCopied() throws IOException {
+        Path memory = Path.of("/dev/shm");
+        assumeTrue(Files.isWritable(memory) && !Files.getFileStore(memory).equals(Files.getFileStore(directory)));
+        Path download = Files.createTempDirectory(memory, "download");
+        try (ReplicaRig source = new ReplicaRig(directory.resolve("source"));
+                ReplicaRig target = new ReplicaRig(directory.resolve("target"))) {
+            source.apply(Commands.open(1));
+            source.append(1, Commands.block(1, Commands.records("a", "b")));
+            try (Checkpoint checkpoint = source.replica.checkpoint()) {
+                for (Checkpoint.File file : checkpoint.files()) {
+                    var unused = new LocalCheckpoint(checkpoint).fetch(file, download, bytes -> {});
+                }
+                target.install(DirectoryCheckpoint.movable(download, checkpoint.position(), () -> {}));
+            }
+
+            assertThat(target.payloads(1, 0)).containsExactly("a", "b");
+        } finally {
+            FileTree.delete(download);
         }
     }
 

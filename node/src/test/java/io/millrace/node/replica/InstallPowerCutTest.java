@@ -135,6 +135,30 @@ class InstallPowerCutTest {
         }
     }
 
+    @Test
+    void roundsFetchNoPackTwice(@TempDir Path directory) {
+        packWhileAway(FIRST);
+        packWhileAway(SECOND);
+        Transfer interrupted = new Transfer(scenario.model, replica);
+        interrupted.maxPacks = 1;
+        assertThat(interrupted.run()).isFalse();
+        long one = replica.downloadedBytes;
+        Transfer bulk = new Transfer(scenario.model, replica);
+        bulk.isBulk = true;
+        assertThat(bulk.run()).isFalse();
+        long both = replica.downloadedBytes;
+        assertThat(both).isBetween(one * 3 / 2, one * 5 / 2);
+
+        try (PackingReplica other = new PackingReplica(directory, 3, 64 << 10, stream -> Duration.ofDays(1000))) {
+            new Transfer(scenario.model, other).run();
+            assertThat(new Transfer(other, replica).run()).isTrue();
+        }
+
+        assertThat(replica.downloadedBytes).isEqualTo(both);
+        assertThat(replica.rig.directory.resolve("db/downloaded")).doesNotExist();
+        scenario.verify();
+    }
+
     /** Gives the model a pack with new blocks. */
     private void packWhileAway(long uid) {
         PackingReplica sender = scenario.model;

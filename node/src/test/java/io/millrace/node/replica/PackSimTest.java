@@ -133,6 +133,12 @@ class PackSimTest {
                     away.crashDuring(() -> copy(present.get(0), away, maxCalls));
                 }
                 if (random.nextBoolean()) {
+                    Transfer bulk = new Transfer(present.get(random.nextInt(2)), away);
+                    bulk.isBulk = true;
+                    bulk.maxPacks = 1 + random.nextInt(4);
+                    bulk.run();
+                }
+                if (random.nextBoolean()) {
                     work(present);
                 }
                 PackingReplica sender = present.get(random.nextInt(2));

@@ -32,6 +32,12 @@ final class Transfer {
 
     int maxCalls = Integer.MAX_VALUE;
 
+    /** The attempt is a round of a long copy that ends after this many packs. */
+    int maxPacks = Integer.MAX_VALUE;
+
+    /** The attempt downloads everything, but installs nothing. */
+    boolean isBulk;
+
     /** Changes which files are downloaded, and how much of each. */
     UnaryOperator<List<Checkpoint.File>> downloads = UnaryOperator.identity();
 
@@ -82,6 +88,9 @@ final class Transfer {
             beforePacks.accept(staging);
             reuse.verify(staging);
             reuse.complete(offeredFiles, staging, new Link(offered));
+            if (isBulk) {
+                return false;
+            }
             receiver.rig.install(DirectoryCheckpoint.movable(staging, offered.position(), () -> {}));
             receiver.log.beginAfter(offered.position().index());
             receiver.events.add(StorageEvent.CHECKPOINT_INSTALLED);
@@ -97,6 +106,7 @@ final class Transfer {
     private final class Link implements FileReuse.Sender {
         private final Checkpoint offered;
         private int callsLeft;
+        private int packs;
 
         Link(Checkpoint offered) {
             this.offered = offered;
@@ -127,5 +137,17 @@ final class Transfer {
 
         @Override
         public void stored(long bytes) {}
+
+        @Override
+        public void fileCompleted() {
+            if (++packs == maxPacks) {
+                throw new CancellationException();
+            }
+        }
+
+        @Override
+        public boolean isLastAttempt() {
+            return !isBulk;
+        }
     }
 }

@@ -143,7 +143,9 @@ final class GroupCopy implements CheckpointCopy.Progress {
                 missing.add(file);
             }
         }
-        // The checkpoint keeps each file on the server's disk until it is released, and the oldest ones expire first.
+        // The checkpoint keeps each file on the server's disk until it is released. Nothing expires during a backup,
+        // but files are
+        // packed, and the oldest ones leave for the tier.
         checkpoint.release(present);
         missing.sort(Comparator.comparingLong(file -> records.oldestArrivalMillis(file.name())));
         List<Checkpoint.File> batch = new ArrayList<>();

@@ -20,6 +20,6 @@ public interface CheckpointSource {
     /** Returns the SHA-256 of a file in hex, without transferring the file. */
     String hash(Checkpoint.File file) throws IOException;
 
-    /** Says that files with records will not be read again, so that a server can free those that expire. */
+    /** Says that files with records will not be read again, so that a server can free those that it has packed or tiered since. */
     default void release(List<Checkpoint.File> files) {}
 }

@@ -1,7 +1,5 @@
 package io.millrace.node.store.log;
 
-import java.util.stream.Stream;
-import io.millrace.common.file.FileTree;
 import io.millrace.node.store.files.StoreDisk;
 import io.millrace.raft.log.EntryFile;
 import java.io.IOException;
@@ -12,6 +10,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,7 +105,8 @@ public final class PositionFiles {
         Set<Path> retained = files.stream().map(this::path).collect(Collectors.toSet());
         // A walk would also read the attributes of each file.
         try (Stream<Path> paths = Files.list(directory)) {
-            for (Path path : paths.filter(found -> !retained.contains(found)).sorted().toList()) {
+            for (Path path :
+                    paths.filter(found -> !retained.contains(found)).sorted().toList()) {
                 disk.discardTree(path);
             }
         }

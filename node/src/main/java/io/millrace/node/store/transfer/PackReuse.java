@@ -163,7 +163,6 @@ final class PackReuse {
     }
 
     private void substitute(long uid, List<Run> page, long floor, Source source) throws RocksDBException {
-
         List<Run> live =
                 new ArrayList<>(page.stream().filter(run -> run.to() > floor).toList());
         List<Run> own = live.isEmpty()
