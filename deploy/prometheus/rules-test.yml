@@ -22,7 +22,7 @@ tests:
       - series: 'millrace_transaction_oldest_age_seconds{instance="a"}'
         values: '600x240'
       - series: 'millrace_heap_retained_ratio{instance="a"}'
-        values: '0.7x240'
+        values: '0.81x240'
       - series: 'millrace_limit_used{limit="kafka-groups",instance="a"}'
         values: '15000x240'
       - series: 'millrace_limit_max{limit="kafka-groups",instance="a"}'

@@ -159,7 +159,7 @@ groups:
           summary: "{{ $labels.instance }} was started {{ $value }} times within half an hour"
           runbook: docs/operate/alerts.md#millraceserverrestarts
       - alert: MillraceHeapNearlyFull
-        expr: millrace_heap_retained_ratio >= 0.8
+        expr: millrace_heap_retained_ratio >= 0.82
         for: 5m
         labels: {severity: page}
         annotations:

@@ -30,8 +30,11 @@ public final class HeapWatch extends Collector {
 
     static final int SAMPLES = 90;
 
-    /** The alert MillraceHeapNearlyFull has the same threshold. */
-    private static final double NEARLY_FULL = 0.8;
+    /**
+     * G1 lets garbage grow to 85% of the heap less the young generation, which is at least 5% before it is rounded down to whole regions.
+     * The alert MillraceHeapNearlyFull has the same threshold.
+     */
+    private static final double NEARLY_FULL = 0.82;
 
     private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
     private static final long GIB = 1L << 30;

@@ -27,7 +27,8 @@ class HeapWatchTest {
         assertThat(watch.warning().orElseThrow()).contains("1024 MiB stays 85% full", "-Xmx2g", "4Gi");
         assertThat(watch.collect().get(0).samples.get(0).value).isEqualTo(0.85);
 
-        sample(70, 1);
+        // G1 may let garbage reach 80.3% of a heap of 1 GiB.
+        sample(81, 1);
         assertThat(watch.warning()).isEmpty();
     }
 
