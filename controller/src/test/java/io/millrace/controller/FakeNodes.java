@@ -27,6 +27,9 @@ final class FakeNodes extends NodeServiceGrpc.NodeServiceImplBase {
 
     long measuredShards;
 
+    /** Requests to measure shards are counted, but never answered. */
+    boolean withholdsMeasures;
+
     /** All later calls fail like this, until {@link #work}. */
     void fail(MillraceException with) {
         failure = Optional.of(with);
@@ -45,6 +48,9 @@ final class FakeNodes extends NodeServiceGrpc.NodeServiceImplBase {
     @Override
     public void measureShards(MeasureShardsRequest request, StreamObserver<MeasureShardsResponse> caller) {
         measuredShards += request.getPositionsCount();
+        if (withholdsMeasures) {
+            return;
+        }
         MeasureShardsResponse.Builder response = MeasureShardsResponse.newBuilder();
         request.getPositionsList()
                 .forEach(position -> response.addShards(ShardMeasure.newBuilder()

@@ -118,7 +118,6 @@ class IdleGroupsTest {
                         .hasError())
                 .isFalse();
         apps.startWorker("sdk", "s");
-        assertThat(idle(Duration.ofMillis(1))).doesNotContain("share", "sdk");
         letWorkersExpire();
         cluster.pass(DAY.multipliedBy(3));
         apps.commit("used", "s", 1, 6);
@@ -191,6 +190,10 @@ class IdleGroupsTest {
         assertThat(apps.state().group("old").orElseThrow().usedMillis()).isZero();
         assertThat(apps.state().kafkaGroups().byName()).hasSize(1);
         assertThatThrownBy(() -> idle(DAY)).hasMessageContaining("finalize-upgrade");
+        assertThat(CoordinationHandlers.featureLevel(CoordinationEntry.newBuilder()
+                        .setDeleteIdleGroups(DeleteIdleGroupsCommand.getDefaultInstance())
+                        .build()))
+                .isEqualTo(FeatureLevels.IDLE_GROUPS);
 
         var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
 
@@ -321,17 +324,21 @@ class IdleGroupsTest {
     }
 
     @Test
-    void aGroupWithAWaitingWorkerOrAnOpenTransactionIsInUse() {
+    void aGroupWithAMemberAWaitingWorkerOrAnOpenTransactionIsInUse() {
         start();
         apps.commit("kafka", "s", 1, 0);
         cluster.pass(DAY);
         assertThat(apps.commitInTransaction("kafka", "s").getResultsList()).containsExactly("NONE");
         apps.startWorker("waiting", "missing");
+        assertThat(apps.kafka()
+                        .consumerHeartbeat(Applications.joining("quiet", "m", "s"))
+                        .hasError())
+                .isFalse();
         cluster.pass(Duration.ZERO);
 
         assertThat(apps.state().group("waiting").orElseThrow().isHeld()).isFalse();
         assertThat(idle(Duration.ofMillis(1))).isEmpty();
-        assertThat(List.of("kafka", "waiting"))
+        assertThat(List.of("kafka", "quiet", "waiting"))
                 .allSatisfy(group -> assertThatThrownBy(() -> delete(group, Duration.ofMillis(1), false))
                         .hasMessageContaining("has not been idle"));
     }
@@ -394,6 +401,11 @@ class IdleGroupsTest {
                 .listGroups(ListGroupsRequest.newBuilder().setLimit(1000).build());
         assertThat(page.getGroupsCount()).isEqualTo(100);
         assertThat(page.getHasMoreGroups()).isTrue();
+
+        cluster.nodes.withholdsMeasures = true;
+        cluster.nodes.measuredShards = 0;
+        cluster.pass(Coordination.MEASURE);
+        assertThat(cluster.nodes.measuredShards).isEqualTo(GroupMeasurements.MAX_SHARDS_IN_PROGRESS);
     }
 
     @Test

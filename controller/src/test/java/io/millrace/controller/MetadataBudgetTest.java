@@ -159,6 +159,13 @@ class MetadataBudgetTest {
     }
 
     @Test
+    void aHeapThatIsLargeEnoughIsNotBlamed() {
+        cluster.memory = new MemoryLimit(1 << 30, Optional.of(1024L));
+
+        assertThatThrownBy(() -> apps.createStream("new", 1)).hasMessageEndingWith("or remove that setting.");
+    }
+
+    @Test
     void aDeletionMakesRoomAndANewLeaderKnowsTheLimit() {
         cluster.logs.lead(ControllerCluster.controller(2));
         assertThatThrownBy(() -> apps.createStream("new", 1)).hasMessageContaining(ADVICE);

@@ -69,7 +69,7 @@ class YearOfDeploymentsTest {
                 cluster.pass(Duration.ofMinutes(5));
             }
             cluster.pass(Duration.ofDays(days).minusMinutes(15));
-            if (day == 3 * MONTH_DAYS || day == 5 * MONTH_DAYS) {
+            if (day == MONTH_DAYS || day == 5 * MONTH_DAYS) {
                 changeLeaderAndRestart();
             }
             if (day == 2 * MONTH_DAYS) {
@@ -142,7 +142,10 @@ class YearOfDeploymentsTest {
         cluster.nodes.commands.clear();
     }
 
-    /** Leadership changes only in the first half of the year, because it would also clear a leak of the leader. */
+    /**
+     * Leadership changes only in the first half of the year, because it would also clear a leak of the leader. It changes before the first
+     * measurement too, because a former leader keeps the access rules that it saw last.
+     */
     private void changeLeaderAndRestart() {
         cluster.logs.lead(ControllerCluster.controller(2));
         cluster.env.runFor(Duration.ofSeconds(1));

@@ -117,7 +117,10 @@ public final class MetadataBudget {
         return "The metadata takes about " + used / MIB + " MiB, and limits.metadata-memory allows " + now.bytes() / MIB
                 + " MiB of this controller's heap of " + now.heapBytes() / MIB + " MiB. "
                 + (used < now.bytes() ? "At the limit, new" : "New")
-                + " streams, consumer groups and schemas are rejected. Delete unused ones, or give every controller a heap of at least "
-                + heapGib + " GiB" + (now.configuredBytes().isPresent() ? " and remove that setting." : ".");
+                + " streams, consumer groups and schemas are rejected. Delete unused ones, or "
+                + (wantedBytes * MemoryLimit.HEAP_DIVISOR <= now.heapBytes()
+                        ? "remove that setting."
+                        : "give every controller a heap of at least " + heapGib + " GiB"
+                                + (now.configuredBytes().isPresent() ? " and remove that setting." : "."));
     }
 }

@@ -56,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -288,22 +289,18 @@ class PermissionsIT {
                 ALLOW_ALL,
                 "{'Effect':'Deny','Action':'millrace:DeleteGroup','Resource':'arn:aws:*:*:*:*/old-kept'}");
         try (CommandLineHarness cli = CommandLineHarness.connected()) {
-            cli.variables.putAll(Map.of(
-                    "MILLRACE_ACCESS_KEY_ID",
-                    key.key().id(),
-                    "MILLRACE_SECRET_ACCESS_KEY",
-                    key.secret()));
-            assertThat(cli.run("group", "prune", "--endpoint", cluster.endpoint(), "--idle", "1h")).isZero();
+            String prune = "group prune --endpoint " + cluster.endpoint() + " --access-key "
+                    + key.key().id() + ":" + key.secret();
+            ToIntFunction<String> run = options -> cli.run((prune + " " + options).split(" ", -1));
+            assertThat(run.applyAsInt("--idle 1h")).isZero();
             assertThat(cli.err).contains("No consumer group");
-            assertThat(cli.run("group", "prune", "--endpoint", cluster.endpoint(), "--idle", "0s")).isEqualTo(2);
+            assertThat(run.applyAsInt("--idle 0s")).isEqualTo(2);
 
-            assertThat(cli.run("group", "prune", "--endpoint", cluster.endpoint(), "--idle", "1ms", "--prefix", "old-", "--dry-run"))
-                    .isOne();
+            assertThat(run.applyAsInt("--idle 1ms --prefix old- --dry-run")).isOne();
             assertThat(cli.out)
                     .containsPattern("old-kept .* access denied")
                     .containsPattern("old-test .* would be deleted");
-            assertThat(cli.run("group", "prune", "--endpoint", cluster.endpoint(), "--idle", "1ms", "--prefix", "old-"))
-                    .isOne();
+            assertThat(run.applyAsInt("--idle 1ms --prefix old-")).isOne();
             assertThat(cli.out).containsPattern("old-test .* 1 +deleted");
             assertThat(cli.err).contains("not allowed on 1 idle group");
         }
