@@ -90,7 +90,7 @@ public final class HeapWatch extends Collector {
     public List<MetricFamilySamples> collect() {
         return List.of(new GaugeMetricFamily(
                 "millrace_heap_retained_ratio",
-                "Lowest share of the heap that long-lived objects took in the last three minutes",
+                "The lowest share of the heap that long-lived objects took in the last three minutes. Below 0.82, it can include garbage.",
                 retained));
     }
 
