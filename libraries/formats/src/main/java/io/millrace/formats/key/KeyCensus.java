@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -42,7 +41,6 @@ public final class KeyCensus {
     private final TopicKeys keys;
     private final KeyMatcher matcher;
     private final boolean isGuess;
-    private final boolean needsSchema;
     private final SetMultimap<JsonNode, String> suspects = LinkedHashMultimap.create();
     private final Multiset<String> counts = HashMultiset.create();
     private final SetMultimap<String, ByteBuffer> found = LinkedHashMultimap.create();
@@ -62,10 +60,10 @@ public final class KeyCensus {
         this.keys = keys;
         matcher = keys.matcher(typed, notation);
         isGuess = notation.isEmpty();
-        needsSchema = notation.equals(Optional.of(KeyNotation.SCHEMA));
         Iterables.concat(typed, parts).forEach(text -> suspects.put(caseless(text), text));
-        if (needsSchema && !keys.subject().writers().isEmpty()) {
-            matcher.encodings().forEach(keys::require);
+        if (notation.equals(Optional.of(KeyNotation.SCHEMA))
+                && !keys.subject().writers().isEmpty()) {
+            typed.forEach(key -> keys.require(key, matcher.encodings().get(key)));
         }
     }
 
@@ -126,8 +124,8 @@ public final class KeyCensus {
         for (JsonNode part : KeySpelling.parts(essence)) {
             // What the subject accepts as a whole key is not meant as a field of another.
             suspects.get(part).stream()
-                    .filter(like -> essence.isValueNode()
-                            || encodings().getOrDefault(like, List.of()).isEmpty())
+                    .filter(like ->
+                            essence.isValueNode() || !matcher.knownEncodings().containsKey(like))
                     .forEach(like -> note(new Similar(key, like, false)));
         }
     }
@@ -181,14 +179,14 @@ public final class KeyCensus {
     /** Returns the bytes that follow from the typed keys alone. They also reach aborted records, which no reader sees. */
     public Set<ByteBuffer> derivedBytes() {
         Set<ByteBuffer> all = new LinkedHashSet<>(matcher.plainBytes());
-        encodings().values().forEach(some -> some.forEach(encoding -> all.add(ByteBuffer.wrap(encoding.bytes()))));
+        matcher.knownEncodings().values().forEach(encoding -> all.add(ByteBuffer.wrap(encoding.bytes())));
         return all;
     }
 
     /** Returns the bytes in the records that do not follow from the typed keys, as with spaces in JSON or a schema ID in a header. */
     public Set<ByteBuffer> otherBytes() {
         found.asMap().forEach((typed, bytes) -> {
-            if (!encodings().getOrDefault(typed, List.of()).isEmpty()) {
+            if (matcher.knownEncodings().containsKey(typed)) {
                 keys.requireOneMessage(
                         typed, bytes.stream().map(ByteBuffer::array).toList());
             }
@@ -198,29 +196,18 @@ public final class KeyCensus {
 
     /** Returns whether only reading can find all records, because the keys may have a schema. */
     public boolean needsReading() {
-        return needsSchema || !encodings().values().stream().allMatch(List::isEmpty);
+        return matcher.mayHaveSchema();
     }
 
     /** Returns the versions of the subject in which other records are written, and which cannot express a key that another one can. */
     public SortedSet<Integer> versionsWithout() {
         SortedSet<Integer> versions = new TreeSet<>();
-        for (List<Encoding> some : encodings().values()) {
-            if (!some.isEmpty()) {
-                keys.subject().writers().stream()
-                        .filter(writer -> schemaIds.contains(writer.schemaId())
-                                && some.stream().noneMatch(it -> it.writer().schemaId() == writer.schemaId()))
-                        .forEach(writer -> versions.add(writer.version()));
-            }
+        for (Collection<Encoding> some : matcher.knownEncodings().asMap().values()) {
+            keys.subject().writers().stream()
+                    .filter(writer -> schemaIds.contains(writer.schemaId())
+                            && some.stream().noneMatch(it -> it.writer().schemaId() == writer.schemaId()))
+                    .forEach(writer -> versions.add(writer.version()));
         }
         return versions;
-    }
-
-    private Map<String, List<Encoding>> encodings() {
-        try {
-            return matcher.encodings();
-        } catch (RegistryUnavailableException e) {
-            // Most streams have no use for the registry. A record that does need it is reported as unchecked.
-            return Map.of();
-        }
     }
 }

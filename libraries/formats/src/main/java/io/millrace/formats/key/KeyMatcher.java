@@ -1,8 +1,9 @@
 package io.millrace.formats.key;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.LinkedHashMultimap;
-import com.google.common.collect.Maps;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.millrace.client.KeyPlacement;
@@ -15,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +33,7 @@ public final class KeyMatcher {
     private final Map<String, JsonNode> values = new LinkedHashMap<>();
     private final SetMultimap<JsonNode, String> byValue = LinkedHashMultimap.create();
     /** Most searches meet no key with a schema, and never need these. */
-    private @Nullable Map<String, List<Encoding>> encodings;
+    private @Nullable ListMultimap<String, Encoding> encodings;
 
     private @Nullable RegistryUnavailableException failure;
 
@@ -87,35 +87,42 @@ public final class KeyMatcher {
     }
 
     /** Returns the keys in all versions of the subject, including soft-deleted ones. From then on, those values select records too. */
-    Map<String, List<Encoding>> encodings() {
+    ListMultimap<String, Encoding> encodings() {
         if (failure != null) {
             throw failure;
         }
         if (encodings == null) {
             try {
-                encodings = Map.copyOf(Maps.transformValues(values, subject::encodings));
+                encodings = values.entrySet().stream()
+                        .collect(ImmutableListMultimap.flatteningToImmutableListMultimap(
+                                Map.Entry::getKey, key -> subject.encodings(key.getValue()).stream()));
             } catch (RegistryUnavailableException e) {
                 failure = e;
                 throw e;
             }
-            encodings.forEach((key, all) -> all.forEach(encoding -> byValue.put(encoding.value(), key)));
+            encodings.forEach((key, encoding) -> byValue.put(encoding.value(), key));
         }
         return encodings;
     }
 
-    /** Returns whether a shard can have the keys if records are placed by MD5. Those with an explicit hash key may be elsewhere. */
-    public boolean mayBeIn(HashKeyRange shard) {
-        return mayHaveSchema() || plainBytes().stream().anyMatch(key -> shard.contains(KeyPlacement.md5(key.array())));
+    /** As {@link #encodings}, but returns none without the registry. Most streams have no use for it, and {@link #keysOf} fails for a record that does. */
+    ListMultimap<String, Encoding> knownEncodings() {
+        try {
+            return encodings();
+        } catch (RegistryUnavailableException e) {
+            return ImmutableListMultimap.of();
+        }
     }
 
-    private boolean mayHaveSchema() {
-        try {
-            return (!isGuess && !values.isEmpty())
-                    || values.values().stream().anyMatch(JsonNode::isContainerNode)
-                    || !encodings().values().stream().allMatch(List::isEmpty);
-        } catch (RegistryUnavailableException e) {
-            // Without the registry, no key can be decoded either.
-            return false;
-        }
+    /** Returns whether the keys may have a schema, so that their bytes do not follow from their text. */
+    boolean mayHaveSchema() {
+        return (!isGuess && !values.isEmpty()) || !knownEncodings().isEmpty();
+    }
+
+    /** Returns whether a shard can have the keys if records are placed by MD5. Those with an explicit hash key may be elsewhere. */
+    public boolean mayBeIn(HashKeyRange shard) {
+        return values.values().stream().anyMatch(JsonNode::isContainerNode)
+                || mayHaveSchema()
+                || plainBytes().stream().anyMatch(key -> shard.contains(KeyPlacement.md5(key.array())));
     }
 }

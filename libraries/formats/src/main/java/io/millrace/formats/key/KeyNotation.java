@@ -19,18 +19,25 @@ import java.util.stream.Stream;
 /** How a person writes the bytes of a key. */
 public enum KeyNotation {
     /** UTF-8. */
-    TEXT,
+    TEXT("valid Unicode"),
     /** A decimal number for four big-endian bytes, as Kafka's IntegerSerializer writes them. */
-    INT,
+    INT("a whole number of 32 bits; write it without separators, or use the key format long"),
     /** A decimal number for eight big-endian bytes, as Kafka's LongSerializer writes them. */
-    LONG,
+    LONG("a whole number of 64 bits; write it without separators"),
     /** Two hexadecimal digits for each byte, with or without {@code 0x}. */
-    HEX,
-    BASE64,
+    HEX("hexadecimal; write two digits for each byte"),
+    BASE64("Base64"),
     /** JSON for a key that names its schema in a registry. */
-    SCHEMA;
+    SCHEMA("JSON");
 
     private static final HexFormat DIGITS = HexFormat.of();
+
+    /** Completes the sentence "The key is not …". */
+    final String expectation;
+
+    KeyNotation(String expectation) {
+        this.expectation = expectation;
+    }
 
     /** Returns the notation with this label, in any letter case. */
     public static KeyNotation named(String label) {
@@ -124,17 +131,5 @@ public enum KeyNotation {
 
     static boolean hasHexPrefix(String text) {
         return text.regionMatches(true, 0, "0x", 0, 2);
-    }
-
-    /** Completes the sentence "The key is not …". */
-    String expectation() {
-        return switch (this) {
-            case TEXT -> "valid Unicode";
-            case INT -> "a whole number of 32 bits; write it without separators, or use the key format long";
-            case LONG -> "a whole number of 64 bits; write it without separators";
-            case HEX -> "hexadecimal; write two digits for each byte";
-            case BASE64 -> "Base64";
-            case SCHEMA -> "JSON";
-        };
     }
 }

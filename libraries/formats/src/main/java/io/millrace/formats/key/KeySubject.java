@@ -29,6 +29,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -178,12 +179,9 @@ final class KeySubject {
      * the registry. Once such a key has turned out to have none, others of its size are decoded only with this subject.
      */
     Optional<JsonNode> guess(byte[] key, List<Header> headers) {
-        boolean mayBePlain = PLAIN_SIZES.contains(key.length)
-                && key[0] == 0
-                && headers.stream().noneMatch(header -> header.name().equals(RecordDecoder.KEY_HEADER));
-        if (mayBePlain
-                && plainSizes.contains(key.length)
-                && !ids().contains(ByteBuffer.wrap(key).getInt(1))) {
+        OptionalInt id = leadingId(key, headers);
+        boolean mayBePlain = PLAIN_SIZES.contains(key.length) && id.isPresent();
+        if (mayBePlain && plainSizes.contains(key.length) && !ids().contains(id.getAsInt())) {
             return Optional.empty();
         }
         Optional<JsonNode> value = decoder.key(key, headers);
@@ -191,6 +189,13 @@ final class KeySubject {
             plainSizes.add(key.length);
         }
         return value;
+    }
+
+    /** Returns the schema ID with which a key seems to begin, unless a header names its schema. */
+    static OptionalInt leadingId(byte[] key, List<Header> headers) {
+        return key.length <= Integer.BYTES || key[0] != 0 || RecordDecoder.namesKeySchema(headers)
+                ? OptionalInt.empty()
+                : OptionalInt.of(ByteBuffer.wrap(key).getInt(1));
     }
 
     /** Returns the IDs of the versions, or none if they cannot be read. */

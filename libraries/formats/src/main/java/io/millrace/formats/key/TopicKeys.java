@@ -15,7 +15,6 @@ import io.millrace.formats.record.PlainJson;
 import io.millrace.formats.record.RecordDecoder;
 import io.millrace.formats.registry.Registry;
 import io.millrace.formats.registry.RegistryUnavailableException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
@@ -42,7 +41,6 @@ public final class TopicKeys {
 
     private static final int MAX_QUOTED_CHARACTERS = 100;
     private static final Set<KeyNotation> NUMBERS = Set.of(KeyNotation.INT, KeyNotation.LONG);
-    private static final int SCHEMA_ID_END = 1 + Integer.BYTES;
 
     /**
      * A key as text.
@@ -79,7 +77,7 @@ public final class TopicKeys {
                 return new Printed(
                         new String(PlainJson.bytes(value.get()), StandardCharsets.UTF_8),
                         wanted,
-                        schemaId(key, headers));
+                        KeySubject.leadingId(key, headers));
             }
         } catch (BadRecordException tooLarge) {
             return print(key, headers, KeyNotation.HEX);
@@ -89,13 +87,6 @@ public final class TopicKeys {
                         notation.print(key).map(text -> new Printed(text, notation, OptionalInt.empty())).stream())
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private static OptionalInt schemaId(byte[] key, List<Header> headers) {
-        boolean isInHeader = headers.stream().anyMatch(header -> header.name().equals(RecordDecoder.KEY_HEADER));
-        return isInHeader || key.length < SCHEMA_ID_END || key[0] != 0
-                ? OptionalInt.empty()
-                : OptionalInt.of(ByteBuffer.wrap(key).getInt(1));
     }
 
     /** As {@link #print}, but a key whose schema cannot be fetched is printed without it. Returns empty if there is no key. */
@@ -188,7 +179,7 @@ public final class TopicKeys {
 
     /** Returns the bytes of a key in a notation other than {@link KeyNotation#SCHEMA}. */
     public static byte[] bytes(String typed, KeyNotation notation) {
-        return notation.parse(typed).orElseThrow(() -> invalid(typed, "is not " + notation.expectation()));
+        return notation.parse(typed).orElseThrow(() -> invalid(typed, "is not " + notation.expectation));
     }
 
     /**

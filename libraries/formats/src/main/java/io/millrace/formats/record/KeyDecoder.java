@@ -61,7 +61,9 @@ public final class KeyDecoder {
             return Optional.empty();
         }
         Optional<JsonNode> value = decoder.key(key, headers);
-        if (value.isEmpty() && isTombstone && (settings.format() == KeyFormat.SCHEMA || namesSchema(headers))) {
+        if (value.isEmpty()
+                && isTombstone
+                && (settings.format() == KeyFormat.SCHEMA || RecordDecoder.namesKeySchema(headers))) {
             throw new BadRecordException(
                     "its key does not match a schema of the registry; import the schema, or correct the key format");
         }
@@ -70,7 +72,7 @@ public final class KeyDecoder {
         }
         Object schema = Objects.requireNonNull(Frame.of(key, headers, RecordDecoder.KEY_HEADER))
                 .schema();
-        if (key.length != Long.BYTES || namesSchema(headers)) {
+        if (key.length != Long.BYTES || RecordDecoder.namesKeySchema(headers)) {
             isKeySchema.put(schema, true);
         } else if (isTombstone
                 && !isKeySchema.computeIfAbsent(
@@ -85,9 +87,5 @@ public final class KeyDecoder {
         return isTombstone && settings.isInteger() && json.length <= Long.BYTES
                 ? Bytes.concat(json, " ".repeat(Long.BYTES).getBytes(StandardCharsets.UTF_8))
                 : json;
-    }
-
-    private static boolean namesSchema(List<Header> headers) {
-        return headers.stream().anyMatch(header -> header.name().equals(RecordDecoder.KEY_HEADER));
     }
 }

@@ -108,6 +108,11 @@ public final class RecordDecoder {
         }
     }
 
+    /** Returns whether a header, and not the key's first bytes, names the key's schema. */
+    public static boolean namesKeySchema(List<Header> headers) {
+        return headers.stream().anyMatch(header -> header.name().equals(KEY_HEADER));
+    }
+
     /** Returns a record's value as JSON text. A JSON object without a schema is returned as it is, so a stream can change its format. */
     public byte[] json(byte[] data, List<Header> headers) throws BadRecordException {
         Optional<JsonNode> value = value(data, headers);
