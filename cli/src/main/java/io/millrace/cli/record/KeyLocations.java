@@ -2,11 +2,12 @@ package io.millrace.cli.record;
 
 import com.google.common.hash.BloomFilter;
 import com.google.common.hash.Funnels;
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
@@ -56,10 +57,7 @@ final class KeyLocations {
     }
 
     private static byte[] place(byte[] key, int partition) {
-        return ByteBuffer.allocate(Integer.BYTES + key.length)
-                .putInt(partition)
-                .put(key)
-                .array();
+        return Bytes.concat(Ints.toByteArray(partition), key);
     }
 
     List<Integer> of(byte[] key) {

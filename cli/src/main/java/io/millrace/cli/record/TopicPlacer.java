@@ -12,7 +12,6 @@ import io.millrace.client.TopicDescription;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
-import io.millrace.common.id.ShardId;
 import io.millrace.formats.key.KeySample;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -109,11 +108,7 @@ final class TopicPlacer {
             try {
                 sample = KeySample.read(
                         OpenTransactions.calls(cluster, stream),
-                        topic.get().partitions().stream()
-                                .map(it -> it.shards().stream()
-                                        .map(TopicDescription.Shard::shardId)
-                                        .toList())
-                                .toList(),
+                        shardIds(),
                         cluster.admin().listShards(stream).stream()
                                 .collect(Collectors.toMap(ShardDescription::shardId, ShardDescription::range)));
             } catch (MillraceException e) {
@@ -180,8 +175,9 @@ final class TopicPlacer {
         Partitioner named = options.partitioner;
         KeySample.Choice choice =
                 named != null ? new KeySample.Choice(named, Optional.empty()) : sample().choose(current, key);
-        Optional<KeyLocations> known =
-                isTombstone && !isRandom && (named == null || hasGrown()) ? locations() : Optional.empty();
+        Optional<KeyLocations> known = isTombstone && !isRandom && (named == null || KeySample.hasGrown(shardIds()))
+                ? locations()
+                : Optional.empty();
         Set<Integer> withValues = new HashSet<>(known.map(it -> it.of(key)).orElse(List.of()));
         if (hasPlacedValues) {
             // The search may have come before this command's own values.
@@ -198,11 +194,12 @@ final class TopicPlacer {
         return partitions.stream().map(current::hashKey).toList();
     }
 
-    /** Adding partitions replaces shards, so that their numbers differ from those of their partitions. */
-    private boolean hasGrown() {
+    private List<List<String>> shardIds() {
         return topic.orElseThrow().partitions().stream()
-                .anyMatch(it -> it.shards().stream()
-                        .anyMatch(shard -> ShardId.parse(shard.shardId()).number() != it.number()));
+                .map(it -> it.shards().stream()
+                        .map(TopicDescription.Shard::shardId)
+                        .toList())
+                .toList();
     }
 
     /** A caller that may not read keeps the placement that it always had, and so does one that has named the partitioner. */

@@ -232,7 +232,9 @@ final class RecordPuts {
                         Shards.searched(shard(topic.newestShard(number))).range())
                 .toList());
         KeySample.Choice choice = choose(named, placement, key);
-        Set<Integer> withValues = isTombstone && placement.partitionCount() > 1 && (named.isEmpty() || topic.hasGrown())
+        Set<Integer> withValues = isTombstone
+                        && placement.partitionCount() > 1
+                        && (named.isEmpty() || KeySample.hasGrown(topic.shardIds()))
                 ? partitionsWithValues(key)
                 : Set.of();
         if (withValues.isEmpty() && choice.doubt().isPresent()) {

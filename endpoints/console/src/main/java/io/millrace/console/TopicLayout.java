@@ -89,12 +89,6 @@ final class TopicLayout {
                 .toList();
     }
 
-    /** Adding partitions replaces shards, so that their numbers differ from those of their partitions. */
-    boolean hasGrown() {
-        return shardStarts.entrySet().stream()
-                .anyMatch(shard -> shard.getKey() != shard.getValue().partition());
-    }
-
     /** Only Kafka clients have transactions, and their first write decides the partitioning. It is unknown without partitions. */
     boolean mayHaveTransactions() {
         return mayHaveKafkaRecords() || partitionCount() == 0;

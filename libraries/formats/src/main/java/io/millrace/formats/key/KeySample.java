@@ -6,6 +6,7 @@ import io.millrace.client.KeyPlacement;
 import io.millrace.client.Partitioner;
 import io.millrace.client.ReadRecord;
 import io.millrace.common.hash.HashKeyRange;
+import io.millrace.common.id.ShardId;
 import io.millrace.formats.search.ShardCalls;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +111,13 @@ public final class KeySample {
             sampled += entries.size() > before ? 1 : 0;
         }
         return new KeySample(entries);
+    }
+
+    /** Adding partitions replaces shards, so that their numbers differ from those of their partitions. The argument is as for {@link #read}. */
+    public static boolean hasGrown(List<List<String>> partitions) {
+        return IntStream.range(0, partitions.size())
+                .anyMatch(number -> partitions.get(number).stream()
+                        .anyMatch(id -> ShardId.parse(id).number() != number));
     }
 
     public static KeySample empty() {
