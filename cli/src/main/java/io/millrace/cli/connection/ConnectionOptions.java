@@ -4,6 +4,7 @@ import io.millrace.cli.input.Confirmation;
 import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.input.EndpointConverter;
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.cli.terminal.Terminal;
 import io.millrace.cli.terminal.Verbosity;
 import io.millrace.common.error.ErrorCode;
@@ -171,6 +172,12 @@ public final class ConnectionOptions implements Confirmation.Target {
 
     public Verbosity verbosity() {
         return quiet ? Verbosity.QUIET : verbose ? Verbosity.VERBOSE : Verbosity.NORMAL;
+    }
+
+    /** Returns a progress bar, which shows nothing with {@code --quiet} or without a terminal. */
+    public ProgressDisplay progress(String label, ProgressDisplay.Unit unit) {
+        return terminal()
+                .progress(label, unit, verbosity(), context.environment().time());
     }
 
     /** A remark for a person who looks on. */

@@ -450,13 +450,7 @@ public final class DeliveryCommand {
             long delivered = 0;
             long left = 0;
             String reason = "";
-            try (ProgressDisplay progress = connection
-                    .terminal()
-                    .progress(
-                            "delivering again",
-                            ProgressDisplay.Unit.ITEMS,
-                            connection.verbosity(),
-                            connection.context().environment().time())) {
+            try (ProgressDisplay progress = connection.progress("delivering again", ProgressDisplay.Unit.ITEMS)) {
                 Optional<RetriedErrors> next = cluster.deliveries().retryErrors(named.name, "");
                 while (next.isPresent()) {
                     RetriedErrors object = next.get();

@@ -45,8 +45,7 @@ public final class Waiting {
     public <T> T until(String label, Measured<T> question) {
         Environment environment = options.context().environment();
         long deadline = environment.time().monotonicNanos() + timeout.toNanos();
-        try (ProgressDisplay progress = options.terminal()
-                .progress(label, ProgressDisplay.Unit.ITEMS, options.verbosity(), environment.time())) {
+        try (ProgressDisplay progress = options.progress(label, ProgressDisplay.Unit.ITEMS)) {
             Optional<T> answer = question.get();
             while (answer.isEmpty()) {
                 if (environment.time().monotonicNanos() - deadline > 0) {
@@ -69,8 +68,7 @@ public final class Waiting {
     public void during(String label, Consumer<Duration> wait) {
         Environment environment = options.context().environment();
         long deadline = environment.time().monotonicNanos() + timeout.toNanos();
-        try (ProgressDisplay progress = options.terminal()
-                .progress(label, ProgressDisplay.Unit.ITEMS, options.verbosity(), environment.time())) {
+        try (ProgressDisplay progress = options.progress(label, ProgressDisplay.Unit.ITEMS)) {
             Timers.Timer redraw = environment.timers().every(PAUSE, () -> progress.update(0, 0, ""));
             try {
                 wait.accept(timeout);

@@ -184,13 +184,7 @@ public final class GetCommand implements Callable<Integer> {
         long printed = 0;
         long trimmed = 0;
         try (ProgressDisplay progress = view.search().isFiltered()
-                ? connection
-                        .terminal()
-                        .progress(
-                                "searching",
-                                ProgressDisplay.Unit.BYTES,
-                                connection.verbosity(),
-                                connection.context().environment().time())
+                ? connection.progress("searching", ProgressDisplay.Unit.BYTES)
                 : ProgressDisplay.NONE) {
             for (ReaderOptions options : readers) {
                 try (StreamReader reader = cluster.reader(stream, options.untilTip())) {

@@ -49,7 +49,7 @@ final class KeyOptions {
             if (number < 1) {
                 throw CommandFailure.usage("--key-field " + number + ": fields are numbered from 1");
             }
-            return delimiter == null ? PartitionKeys.field(number) : PartitionKeys.field(number, delimiter);
+            return PartitionKeys.field(number, delimiter);
         }
         Pattern pattern = options.regex;
         if (pattern != null) {

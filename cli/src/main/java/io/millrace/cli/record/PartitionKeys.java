@@ -55,9 +55,14 @@ public interface PartitionKeys {
      * part of it, for whoever types a table puts them there or not, and the same customer must have one key; spaces inside of quotes are.
      *
      * @param number from 1
+     * @param chosen the delimiter, or null for commas; since nobody has asked for those, a line that shows another separator is refused
      */
-    static PartitionKeys field(int number, String delimiter) {
+    static PartitionKeys field(int number, @Nullable String chosen) {
+        String delimiter = chosen == null ? COMMA : chosen;
         return line -> {
+            if (chosen == null) {
+                requireCommas(line);
+            }
             if (text(line).replace(delimiter, "").isBlank()) {
                 return null;
             }
@@ -67,15 +72,6 @@ public interface PartitionKeys {
                         + delimiter + "', so there is no field " + number);
             }
             return sound(fields.get(number - 1), fields.get(number - 1), line);
-        };
-    }
-
-    /** As {@link #field(int, String)} between commas, which nobody has asked for: a line that shows another separator is refused. */
-    static PartitionKeys field(int number) {
-        PartitionKeys between = field(number, COMMA);
-        return line -> {
-            requireCommas(line);
-            return between.keyOf(line);
         };
     }
 

@@ -321,13 +321,7 @@ public final class PutCommand implements Callable<Integer> {
     private int putLines(Upload upload, InputStream in, long size) throws IOException {
         LineReader lines = new LineReader(in, Optional.ofNullable(encoding));
         header = KeyOptions.areFields(key) ? new HeaderCheck(separator().orElse(PartitionKeys.COMMA)) : null;
-        try (ProgressDisplay progress = connection
-                .terminal()
-                .progress(
-                        "putting",
-                        ProgressDisplay.Unit.BYTES,
-                        connection.verbosity(),
-                        connection.context().environment().time())) {
+        try (ProgressDisplay progress = connection.progress("putting", ProgressDisplay.Unit.BYTES)) {
             long number = 1;
             try {
                 for (byte[] line = lines.next(); line != null; line = lines.next()) {

@@ -30,13 +30,7 @@ public final class StreamScan {
         ReadEnds ends = new ReadEnds(cluster, stream, positions, positions.partitions(id -> true), Long.MAX_VALUE);
         try (StreamReader reader =
                         cluster.reader(stream, ReaderOptions.subscribed().untilTip());
-                ProgressDisplay progress = connection
-                        .terminal()
-                        .progress(
-                                "searching",
-                                ProgressDisplay.Unit.ITEMS,
-                                connection.verbosity(),
-                                connection.context().environment().time())) {
+                ProgressDisplay progress = connection.progress("searching", ProgressDisplay.Unit.ITEMS)) {
             for (long searched = 0, emptyPolls = 0; !reader.isFinished(); ) {
                 List<ReadRecord> records = reader.poll(POLL);
                 emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;

@@ -79,13 +79,7 @@ final class Erasure {
         }
         long erased = 0;
         long kept = 0;
-        try (ProgressDisplay display = connection
-                .terminal()
-                .progress(
-                        "erasing",
-                        ProgressDisplay.Unit.BYTES,
-                        connection.verbosity(),
-                        connection.context().environment().time())) {
+        try (ProgressDisplay display = connection.progress("erasing", ProgressDisplay.Unit.BYTES)) {
             for (List<byte[]> some : calls) {
                 ErasureClient.Progress result = cluster.erasure()
                         .erase(

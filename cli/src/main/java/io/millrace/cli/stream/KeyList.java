@@ -167,8 +167,7 @@ final class KeyList {
 
     private static String cell(String line, int number, @Nullable String separator, String place) {
         try {
-            String key = (separator == null ? PartitionKeys.field(number) : PartitionKeys.field(number, separator))
-                    .keyOf(line.getBytes(StandardCharsets.UTF_8));
+            String key = PartitionKeys.field(number, separator).keyOf(line.getBytes(StandardCharsets.UTF_8));
             if (key == null || key.isEmpty()) {
                 throw new BadRecordException("has no key in field " + number, "fill it in, or remove the line");
             }
