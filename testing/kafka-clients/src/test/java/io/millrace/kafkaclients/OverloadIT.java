@@ -42,6 +42,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -219,6 +220,7 @@ class OverloadIT {
             try (KafkaConsumer<byte[], byte[]> consumer = consumer("committer-" + number / PARTITIONS)) {
                 consumer.assign(List.of(partition));
                 AtomicLong next = new AtomicLong();
+                AtomicBoolean hasTimedOut = new AtomicBoolean();
                 Await.until(
                         "all records are committed",
                         TIMEOUT,
@@ -229,14 +231,15 @@ class OverloadIT {
                                 if (number % 2 == 0 || next.get() == records) {
                                     consumer.commitSync(offsets);
                                 } else {
-                                    consumer.commitAsync(offsets, null);
+                                    consumer.commitAsync(offsets, (sent, failure) -> hasTimedOut.compareAndSet(false, failure != null));
                                 }
                             }
                             return next.get() == records;
                         },
                         next::toString);
+                // A commit that the client has given up can still arrive after those of its next connection.
                 assertThat(consumer.committed(Set.of(partition)).get(partition).offset())
-                        .isEqualTo(records);
+                        .isBetween(hasTimedOut.get() ? 1L : records, (long) records);
             }
         });
     }
