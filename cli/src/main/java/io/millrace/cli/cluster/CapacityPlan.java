@@ -55,9 +55,6 @@ record CapacityPlan(
     /** What a leader sends to other servers and to readers, on the slowest network that is usual: 1 Gbit/s. */
     static final double MB_SENT_BY_LEADER = 100;
 
-    /** A server copies two replica groups at a time, from one sender or from two. */
-    private static final double MEAN_SENDERS = 1.5;
-
     private static final int REPLICAS = 3;
     private static final double MB = 1e6;
     private static final double BASE_MEMORY = 1.5e9;
@@ -121,13 +118,15 @@ record CapacityPlan(
                 replacement(records, ofSet, groups, load.copyRate()));
     }
 
-    /** A copy fetches the newest records first, so old ones expire unfetched as fast as writers add new ones. */
+    /**
+     * A server copies two replica groups at a time, and they may have the same sender. It fetches the newest records first, so old
+     * ones expire unfetched as fast as writers add new ones.
+     */
     private static Optional<Duration> replacement(double records, double writeBytes, int groups, double copyRate) {
-        double rate = groups == 1 ? copyRate : copyRate * MEAN_SENDERS;
         double writtenDuringCopy = writeBytes / groups * Math.min(groups, 2);
         return writtenDuringCopy >= copyRate
                 ? Optional.empty()
-                : Optional.of(Duration.ofSeconds((long) Math.ceil(records / rate)));
+                : Optional.of(Duration.ofSeconds((long) Math.ceil(records / copyRate)));
     }
 
     private static int threes(int atLeast) {

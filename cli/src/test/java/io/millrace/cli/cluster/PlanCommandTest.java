@@ -70,8 +70,8 @@ class PlanCommandTest {
         assertThat(json("--write", "1kB/s", "--shards", "1000", "--consumer-groups", "1000")
                         .get("stateHeapBytesPerServer")
                         .asDouble())
-                .as("a million offsets, and the idle producers of one replica group")
-                .isBetween(185e6 / 1.5, 185e6 * 1.5);
+                .as("a million offsets")
+                .isBetween(171e6 / 1.5, 171e6 * 1.5);
     }
 
     @Test
