@@ -1,12 +1,21 @@
 package io.millrace.cli;
 
+import com.google.common.collect.Iterators;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.connection.SdkCluster;
 import io.millrace.cli.terminal.Terminal;
 import io.millrace.cli.terminal.TerminalTraits;
+import io.millrace.common.env.Environment;
+import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.SystemEnvironment;
+import io.millrace.common.env.TimeSource;
+import io.millrace.common.env.Timers;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.time.Duration;
+import java.util.Iterator;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -28,6 +37,13 @@ public final class CommandLineHarness implements AutoCloseable {
     public TerminalTraits traits = TerminalTraits.NONE;
     public final Map<String, String> variables = new HashMap<>();
     public String input = "";
+
+    /** Called when a command has read all of {@link #input}, and returns the rest. */
+    public Supplier<String> laterInput = () -> "";
+
+    /** How far the commands' clock is ahead. */
+    public volatile Duration skipped = Duration.ZERO;
+
     public String out = "";
     public String err = "";
     private final SystemEnvironment environment = new SystemEnvironment();
@@ -79,12 +95,15 @@ public final class CommandLineHarness implements AutoCloseable {
     private int execute(Function<CommandContext, CommandLine> commands, String... args) {
         ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
         ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
+        Iterator<InputStream> parts = Iterators.transform(
+                List.<Supplier<String>>of(() -> input, laterInput).iterator(),
+                part -> new ByteArrayInputStream(part.get().getBytes(StandardCharsets.UTF_8)));
         Terminal terminal = new Terminal(
-                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+                new SequenceInputStream(Iterators.asEnumeration(parts)),
                 new PrintStream(outBytes, true, StandardCharsets.UTF_8),
                 new PrintStream(errBytes, true, StandardCharsets.UTF_8),
                 traits);
-        int exit = commands.apply(new CommandContext(terminal, environment, connector, variables))
+        int exit = commands.apply(new CommandContext(terminal, new Skipping(), connector, variables))
                 .execute(args);
         out = outBytes.toString(StandardCharsets.UTF_8);
         err = errBytes.toString(StandardCharsets.UTF_8);
@@ -114,6 +133,33 @@ public final class CommandLineHarness implements AutoCloseable {
     @Override
     public void close() {
         environment.close();
+    }
+
+    private final class Skipping implements Environment, TimeSource {
+        @Override
+        public TimeSource time() {
+            return this;
+        }
+
+        @Override
+        public Timers timers() {
+            return environment.timers();
+        }
+
+        @Override
+        public RandomSource random(String component) {
+            return environment.random(component);
+        }
+
+        @Override
+        public long wallMillis() {
+            return environment.time().wallMillis() + skipped.toMillis();
+        }
+
+        @Override
+        public long monotonicNanos() {
+            return environment.time().monotonicNanos() + skipped.toNanos();
+        }
     }
 
     @Command(name = "millrace")

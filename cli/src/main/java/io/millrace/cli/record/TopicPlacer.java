@@ -14,9 +14,11 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
 import io.millrace.formats.key.KeySample;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -46,7 +48,11 @@ final class TopicPlacer {
     /** Why the topic could not be searched for the keys of tombstones. */
     private @Nullable RuntimeException searchFailure;
 
-    private boolean hasPlacedValues;
+    /** The number of partitions that the topic had at the last search. */
+    private int searchedCount;
+
+    /** The placements with which this command has written values, by their number of partitions. */
+    private final Map<Integer, KeyPlacement> used = new HashMap<>();
 
     TopicPlacer(Cluster cluster, String stream, PlacementOptions options, ConnectionOptions connection) {
         this.cluster = cluster;
@@ -169,21 +175,23 @@ final class TopicPlacer {
             return List.of();
         }
         KeyPlacement current = current();
+        if (!isTombstone) {
+            used.putIfAbsent(current.partitionCount(), current);
+        }
         if (current.partitionCount() == 1) {
             return List.of();
         }
         Partitioner named = options.partitioner;
         KeySample.Choice choice =
                 named != null ? new KeySample.Choice(named, Optional.empty()) : sample().choose(current, key);
-        Optional<KeyLocations> known = isTombstone && !isRandom && (named == null || KeySample.hasGrown(shardIds()))
-                ? locations()
+        Optional<KeyLocations> known = isTombstone && !isRandom && (named == null || hasGrown(current))
+                ? locations(current.partitionCount())
                 : Optional.empty();
         Set<Integer> withValues = new HashSet<>(known.map(it -> it.of(key)).orElse(List.of()));
-        if (hasPlacedValues) {
+        if (isTombstone) {
             // The search may have come before this command's own values.
-            withValues.add(current.partition(choice.partitioner(), key));
+            used.values().forEach(earlier -> withValues.add(earlier.partition(choice.partitioner(), key)));
         }
-        hasPlacedValues |= !isTombstone;
         List<Integer> partitions = choice.partitions(current, key, withValues);
         if (partitions.size() > 1) {
             remarkOnce("Some tombstones go to several partitions, so that they reach the older values of their keys.");
@@ -192,6 +200,10 @@ final class TopicPlacer {
             explain(choice);
         }
         return partitions.stream().map(current::hashKey).toList();
+    }
+
+    private boolean hasGrown(KeyPlacement current) {
+        return current.partitionCount() > topic.orElseThrow().partitions().size() || KeySample.hasGrown(shardIds());
     }
 
     private List<List<String>> shardIds() {
@@ -203,8 +215,11 @@ final class TopicPlacer {
     }
 
     /** A caller that may not read keeps the placement that it always had, and so does one that has named the partitioner. */
-    private Optional<KeyLocations> locations() {
-        if (locations == null && searchFailure == null) {
+    private Optional<KeyLocations> locations(int partitionCount) {
+        if (partitionCount != searchedCount) {
+            searchedCount = partitionCount;
+            locations = null;
+            searchFailure = null;
             try {
                 locations = new KeyLocations(connection, cluster, stream);
             } catch (MillraceException | CommandFailure e) {

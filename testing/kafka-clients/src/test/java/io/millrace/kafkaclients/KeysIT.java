@@ -2,6 +2,7 @@ package io.millrace.kafkaclients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,6 +14,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.record.UserRecord;
+import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.Tool;
@@ -390,9 +392,7 @@ class KeysIT {
 
         run("put", "mixed", "v", "--key", "k1", "--quiet");
         assertThat(command.err).contains("may be wrong");
-        command.input = keys.stream()
-                .map(key -> "{\"key\":\"" + key + "\",\"data\":null}\n")
-                .collect(Collectors.joining());
+        command.input = tombstones(keys);
         run("put", "mixed", "--input", "json");
         assertThat(surviving("mixed")).isEmpty();
         assertThat(console("put", Map.of("stream", "mixed", "key", "k1", "data", "v"))
@@ -417,9 +417,7 @@ class KeysIT {
         write("java", topic, bytes.subList(0, 12));
         write("java", topic, List.of("kept".getBytes(UTF_8)));
 
-        command.input = keys.stream()
-                .map(key -> "{\"key\":\"" + key + "\",\"data\":null}\n")
-                .collect(Collectors.joining());
+        command.input = tombstones(keys);
         switch (way) {
             case "detected" -> run("put", topic, "--input", "json");
             case "named" -> run("put", topic, "--input", "json", "--partitioner", "java");
@@ -434,6 +432,40 @@ class KeysIT {
         }
 
         assertThat(surviving(topic)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"detected", "named"})
+    void aTombstoneReachesOlderValuesIfPartitionsAreAddedWhilePutRuns(String way) throws Exception {
+        String topic = "growing-" + way;
+        List<String> keys = IntStream.range(0, 48).mapToObj(n -> "k" + n).toList();
+        List<byte[]> bytes = keys.stream().map(key -> key.getBytes(UTF_8)).toList();
+        create(topic, 3, Map.of());
+        write("java", topic, bytes.subList(0, 24));
+
+        command.input = tombstones(keys.subList(0, 1));
+        command.laterInput = () -> {
+            Await.until("the first tombstone is stored", () -> surviving(topic).size() == 23);
+            assertThatNoException().isThrownBy(() -> write("java", topic, bytes.subList(24, 48)));
+            cluster.client().topics().grow(topic, 6);
+            cluster.client().admin().awaitActive(topic, TIMEOUT);
+            command.skipped = Duration.ofMinutes(6);
+            return tombstones(keys);
+        };
+        if (way.equals("named")) {
+            run("put", topic, "--input", "json", "--partitioner", "java");
+        } else {
+            run("put", topic, "--input", "json");
+        }
+
+        assertThat(surviving(topic)).isEmpty();
+        assertThat(command.err).contains("Some tombstones go to several partitions");
+    }
+
+    private static String tombstones(List<String> keys) {
+        return keys.stream()
+                .map(key -> "{\"key\":\"" + key + "\",\"data\":null}\n")
+                .collect(Collectors.joining());
     }
 
     @Test
