@@ -22,7 +22,9 @@ public final class DiskMetrics extends Collector {
                 ? List.of()
                 : List.of(
                         new GaugeMetricFamily(
-                                "millrace_disk_used_bytes", "Bytes under the data directory, without the records of an unfinished copy.", now.usedBytes()),
+                                "millrace_disk_used_bytes",
+                                "Bytes under the data directory, without the records of an unfinished copy.",
+                                now.usedBytes()),
                         new GaugeMetricFamily(
                                 "millrace_disk_free_bytes",
                                 "Free bytes on the file system of the data directory.",

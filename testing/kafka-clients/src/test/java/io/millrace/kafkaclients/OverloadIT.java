@@ -231,7 +231,9 @@ class OverloadIT {
                                 if (number % 2 == 0 || next.get() == records) {
                                     consumer.commitSync(offsets);
                                 } else {
-                                    consumer.commitAsync(offsets, (sent, failure) -> hasTimedOut.compareAndSet(false, failure != null));
+                                    consumer.commitAsync(
+                                            offsets,
+                                            (sent, failure) -> hasTimedOut.compareAndSet(false, failure != null));
                                 }
                             }
                             return next.get() == records;
