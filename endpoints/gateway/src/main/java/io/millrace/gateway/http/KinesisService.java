@@ -39,7 +39,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -185,7 +187,7 @@ final class KinesisService implements HttpService {
 
     /** The query protocol names the operation in the body, so the headers cannot provide the label for metrics. */
     private HttpResponse respondSqs(Exchange exchange, String target, Answer answer, HttpHeaders more) {
-        exchange.reservation().add(answer.body().length());
+        exchange.hold(answer);
         String operation = operations.model(target).map(GatewayMetrics::label).orElse(GatewayMetrics.NO_OPERATION);
         metrics.answered(operation, answer.error(), time.monotonicNanos() - exchange.startNanos());
         return answer.toResponse(commonHeaders(exchange).toBuilder().add(more).build());
@@ -262,7 +264,7 @@ final class KinesisService implements HttpService {
                 .setRequestTimeout(TimeoutMode.SET_FROM_START, settings.limits().streamTimeout());
         HttpResponseWriter writer = HttpResponse.streaming();
         EventStream stream =
-                streams.open(writer, commonHeaders(exchange), call, exchange.reservation(), this::isDropped);
+                streams.open(writer, commonHeaders(exchange), call, exchange.reservation(), dropsEvents(call));
         var unused = writer.whenComplete().handle((done, failure) -> {
             streams.ended(stream, failure);
             count(exchange, stream.error());
@@ -304,6 +306,13 @@ final class KinesisService implements HttpService {
                 && bytes.held() > settings.limits().maxBytesInFlight() / 2;
     }
 
+    /** A subscriber at LATEST learns its position from the first event. Without it, subscribing again would skip records. */
+    private IntPredicate dropsEvents(Call call) {
+        AtomicBoolean lacksPosition = new AtomicBoolean(
+                call.input().path("StartingPosition").path("Type").asText().equals("LATEST"));
+        return eventBytes -> !lacksPosition.getAndSet(false) && isDropped(eventBytes);
+    }
+
     private static Answer failed(Exchange exchange, Call call, Throwable failure) {
         return Answer.failure(call.format(), kinesis(exchange, call, failure));
     }
@@ -336,7 +345,7 @@ final class KinesisService implements HttpService {
     }
 
     private HttpResponse respond(Exchange exchange, Answer answer) {
-        exchange.reservation().add(answer.body().length());
+        exchange.hold(answer);
         count(exchange, answer.error());
         return LambdaRoutes.adapt(exchange.headers(), answer).toResponse(commonHeaders(exchange));
     }
@@ -367,6 +376,12 @@ final class KinesisService implements HttpService {
             Reservation reservation,
             long startNanos,
             Optional<OperationModel> operation) {
+        /** Charges a response until the exchange ends. It has already ended if the client has left or timed out. */
+        void hold(Answer answer) {
+            reservation.add(answer.body().length());
+            var unused = context.log().whenComplete().thenRun(reservation::release);
+        }
+
         /** Returns the same exchange once its body has shown the operation. */
         Exchange of(Optional<OperationModel> named) {
             return new Exchange(context, headers, requestId, reservation, startNanos, named);

@@ -2,6 +2,8 @@ package io.millrace.gateway.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.millrace.gateway.GatewaySettings.Limits;
 import io.millrace.gateway.RecordedOperation;
@@ -19,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -110,6 +113,46 @@ class BoundsTest {
         assertThat(gateway.send(gateway.json("ListStreams", "{\"x\":\"" + "a".repeat(20 * KIB) + "\"}"))
                         .statusCode())
                 .isEqualTo(200);
+    }
+
+    @Test
+    void aResponseWhoseClientHasLeftHoldsNoMemory() throws Exception {
+        CompletableFuture<ObjectNode> late = new CompletableFuture<>();
+        RecordedOperation operation = new RecordedOperation("ListStreams").answeringBy(input -> late);
+        gateway = new TestGateway(operation);
+        try (Socket impatient = open()) {
+            impatient
+                    .getOutputStream()
+                    .write((HEAD + "Content-Length: 2\r\n\r\n{}").getBytes(StandardCharsets.ISO_8859_1));
+            Await.until("the gateway waits for the operation", () -> late.getNumberOfDependents() > 0);
+            assertThat(held()).isPositive();
+        }
+        Await.until("the gateway has seen the client leave", () -> held() == 0);
+
+        late.complete(JsonNodeFactory.instance.objectNode().put("NextToken", "x".repeat(KIB)));
+
+        Await.until("the response is released", () -> held() == 0);
+    }
+
+    @Test
+    void throttlesLargeReadsWhileOthersHoldHalfOfTheMemory() throws Exception {
+        RecordedOperation read = new RecordedOperation("GetRecords")
+                .answeringBy(input -> CompletableFuture.completedFuture(JsonNodeFactory.instance
+                        .objectNode()
+                        .put(
+                                "NextShardIterator",
+                                input.get("ShardIterator").asText().equals("large") ? "x".repeat(70 * KIB) : "x")));
+        Limits limits = new Limits(100 * KIB, 100 * KIB, 100, LONG, LONG, LONG, Duration.ofSeconds(1));
+        gateway = new TestGateway(TestGateway.settings(Authenticator.acceptingAny(), limits), List.of(read), List.of());
+
+        try (Socket unused = sendPart(60 * KIB, 63 * KIB)) {
+            Await.until("half of the memory is held", () -> held() >= 60 * KIB);
+
+            assertThat(TestGateway.text(getRecords("large"))).contains("ProvisionedThroughputExceededException");
+            assertThat(getRecords("small").statusCode()).isEqualTo(200);
+        }
+        Await.until("the memory is free", () -> held() == 0);
+        assertThat(getRecords("large").statusCode()).isEqualTo(200);
     }
 
     @Test
@@ -211,6 +254,10 @@ class BoundsTest {
                 TestGateway.settings(Authenticator.acceptingAny(), limits),
                 List.of(new RecordedOperation("ListStreams")),
                 List.of());
+    }
+
+    private HttpResponse<byte[]> getRecords(String iterator) throws Exception {
+        return gateway.send(gateway.json("GetRecords", "{\"ShardIterator\":\"" + iterator + "\"}"));
     }
 
     private double held() {
