@@ -1,5 +1,6 @@
 package io.millrace.controller.memory;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.codec.MetadataSnapshot;
@@ -51,7 +52,7 @@ public final class MetadataBudget {
         long percent = usage().percent();
         int level = percent >= 100 ? 100 : percent >= WARNING_PERCENT ? WARNING_PERCENT : 0;
         if (level > loggedPercent) {
-            LOG.warn("{}", describe());
+            LOG.warn("{}", SafeText.of(describe()));
         }
         // A size that wavers around a threshold is logged once.
         loggedPercent = percent < WARNING_PERCENT - 10 ? 0 : Math.max(loggedPercent, level);

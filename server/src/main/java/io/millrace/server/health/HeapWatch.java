@@ -1,5 +1,6 @@
 package io.millrace.server.health;
 
+import io.millrace.common.error.SafeText;
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import java.lang.management.ManagementFactory;
@@ -67,7 +68,7 @@ public final class HeapWatch extends Collector {
         retained = Arrays.stream(ratios).min().orElseThrow();
         Optional<String> warning = warning();
         if (warning.isPresent() && !warned) {
-            LOG.warn("{}", warning.get());
+            LOG.warn("{}", SafeText.of(warning.get()));
         } else if (warning.isEmpty() && warned) {
             LOG.info("The heap has enough room again.");
         }
