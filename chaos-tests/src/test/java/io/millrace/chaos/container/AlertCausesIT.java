@@ -122,6 +122,9 @@ class AlertCausesIT {
     /** The containers have no Kafka clients: {@code ShareGroupsIT} has the cause and reads the metric. */
     private static final String SHARE_GROUP_DISCARDS = "MillraceShareGroupDiscardsRecords";
 
+    /** It needs three real minutes of a full heap: {@code HeapWatchTest} has the cause and reads the metric. */
+    private static final String HEAP_NEARLY_FULL = "MillraceHeapNearlyFull";
+
     private final List<String> table = new ArrayList<>();
 
     /** Also without Docker: who adds an alert adds its cause, or says here why not. */
@@ -152,6 +155,7 @@ class AlertCausesIT {
         caused.add(STATUS);
         caused.addAll(LOST_COPIES);
         caused.add(SHARE_GROUP_DISCARDS);
+        caused.add(HEAP_NEARLY_FULL);
         EnumSet.allOf(AlertCause.class).forEach(cause -> caused.addAll(cause.alerts()));
         assertThat(caused).containsExactlyInAnyOrderElementsOf(ScaledRules.alerts(ScaledRules.original()));
     }
