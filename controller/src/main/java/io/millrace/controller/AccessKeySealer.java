@@ -5,10 +5,8 @@ import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.EndpointKeys;
-import io.millrace.common.delivery.SealedUrls;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.AccessKeyInfo;
 import io.millrace.common.metadata.AccessRules;
@@ -19,6 +17,7 @@ import io.millrace.controller.api.FunctionCommands;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.PasswordCommands;
 import io.millrace.proto.api.v1.DeliverySpec;
+import io.millrace.proto.api.v1.FunctionSpec;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.IdentityState;
@@ -48,8 +47,6 @@ final class AccessKeySealer {
     private final Supplier<SealingKeys> sealing;
     private final RandomSource random;
     private final EndpointKeys endpointKeys;
-    private final SealedUrls urls;
-    private final FunctionSecrets functionSecrets;
     private List<String> closed = List.of();
     private @Nullable Seen settled;
 
@@ -60,8 +57,6 @@ final class AccessKeySealer {
         this.sealing = sealing;
         this.random = random;
         endpointKeys = new EndpointKeys(sealing, random);
-        urls = new SealedUrls(sealing, random);
-        functionSecrets = new FunctionSecrets(sealing, random);
     }
 
     /** The command that seals them; empty when there are none, or the cluster has servers that could not open them. */
@@ -128,8 +123,7 @@ final class AccessKeySealer {
     private Optional<MetadataEntry> resealed(DefinitionState delivery, ClusterInfo cluster) {
         String id = delivery.getId();
         DeliverySpec stored = Deliveries.spec(delivery.getSpec());
-        DeliverySpec next =
-                urls.resealed(id, endpointKeys.sealedAnew(id, stored).orElse(stored), cluster);
+        DeliverySpec next = endpointKeys.resealed(id, stored, cluster);
         return next.equals(stored)
                 ? Optional.empty()
                 : Optional.of(MetadataCommands.putDefinition(PutDefinitionCommand.newBuilder()
@@ -145,23 +139,28 @@ final class AccessKeySealer {
 
     private Optional<MetadataEntry> functionSecret(MetadataImage image) {
         return defined(image, Functions.KIND)
-                .flatMap(function -> functionSecrets
-                        .resealed(function.getId(), Functions.spec(function), image.cluster())
-                        .map(spec -> FunctionCommands.put(
-                                spec,
-                                PutDefinitionCommand.newBuilder()
-                                        .setName(function.getName())
-                                        .setSeenVersion(function.getVersion())))
-                        .stream())
+                .flatMap(function -> resealedFunction(function, image.cluster()).stream())
                 .findFirst();
+    }
+
+    private Optional<MetadataEntry> resealedFunction(DefinitionState function, ClusterInfo cluster) {
+        FunctionSpec stored = Functions.spec(function);
+        FunctionSpec next = endpointKeys.resealed(function.getId(), stored, cluster);
+        return next.equals(stored)
+                ? Optional.empty()
+                : Optional.of(FunctionCommands.put(
+                        next,
+                        PutDefinitionCommand.newBuilder()
+                                .setName(function.getName())
+                                .setSeenVersion(function.getVersion())));
     }
 
     /** Returns whether the secret part of a URL is stored in clear, although it could be sealed. Thread-safe. */
     static boolean hasClearUrls(MetadataImage image) {
-        return defined(image, Functions.KIND).map(Functions::spec).anyMatch(FunctionSecrets::hasClearUrl)
+        return defined(image, Functions.KIND).map(Functions::spec).anyMatch(EndpointKeys::hasClearUrl)
                 || (image.cluster().allows(FeatureLevels.SEALED_DELIVERIES)
                         && defined(image, Deliveries.KIND)
-                                .anyMatch(delivery -> SealedUrls.isClear(Deliveries.spec(delivery.getSpec()))));
+                                .anyMatch(delivery -> EndpointKeys.hasClearUrl(Deliveries.spec(delivery.getSpec()))));
     }
 
     private static Stream<DefinitionState> defined(MetadataImage image, String kind) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.function.Functions;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
@@ -87,7 +87,7 @@ class FunctionApiTest {
     }
 
     @Test
-    void mappingsAreToldApartByTheirSealedUrls() {
+    void mappingsAreToldApartByTheirEndpointKeys() {
         ready();
         var unused = create("", SPEC);
         unused = create("", SPEC.toBuilder().setUrl(URL + "2").build());
@@ -212,7 +212,7 @@ class FunctionApiTest {
     }
 
     private String openedUrl() {
-        return new FunctionSecrets(() -> cluster.sealing, cluster.env.random("test"))
+        return new EndpointKeys(() -> cluster.sealing, cluster.env.random("test"))
                 .opened(stored())
                 .getUrl();
     }

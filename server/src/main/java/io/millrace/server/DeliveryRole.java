@@ -7,8 +7,6 @@ import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.DeliveryArns;
 import io.millrace.common.delivery.EndpointKeys;
-import io.millrace.common.delivery.SealedUrls;
-import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.metadata.MetadataImage;
@@ -68,7 +66,7 @@ final class DeliveryRole implements AutoCloseable {
         this.context = context;
         DeliveryArns names =
                 new DeliveryArns(config.gateway().region(), config.gateway().accountId());
-        SealedUrls urls = new SealedUrls(sealing, context.environment().random("delivery-urls"));
+        EndpointKeys secrets = new EndpointKeys(sealing, context.environment().random("function-progress"));
         Supplier<ReservedFolders> reserved = ReservedFolders.following(
                 config.tier().place(),
                 () -> image.get().cluster().backupHistory().last().map(SuccessfulBackup::getPlace));
@@ -81,11 +79,11 @@ final class DeliveryRole implements AutoCloseable {
                         config.delivery().maxFreshness(),
                         config.delivery().iceberg().settings(),
                         names::of,
-                        delivery -> EndpointKeys.open(delivery, sealing.get()),
-                        delivery -> EndpointKeys.openDecoding(delivery, sealing.get())),
+                        secrets::accessKey,
+                        secrets::decoding),
                 new DeliveryEngine.Cluster(
                         () -> Deliveries.in(image.get()).stream()
-                                .map(urls::opened)
+                                .map(secrets::withUrl)
                                 .toList(),
                         report -> report(channels, config.advertisedEndpoint(), signed(report)),
                         level -> image.get().cluster().allows(level),
@@ -106,7 +104,7 @@ final class DeliveryRole implements AutoCloseable {
                         config.delivery().allowedHosts(),
                         config.delivery().functions(),
                         places::sink,
-                        new FunctionSecrets(sealing, context.environment().random("function-progress"))),
+                        secrets),
                 new FunctionEngine.Cluster(
                         image,
                         report -> reportFunction(channels, report),

@@ -2,7 +2,7 @@ package io.millrace.delivery;
 
 import io.millrace.client.MillraceClient;
 import io.millrace.common.delivery.Deliveries;
-import io.millrace.common.delivery.SealedUrls;
+import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
@@ -292,8 +292,8 @@ public final class DeliveryEngine implements AutoCloseable {
     }
 
     private Target targetWithoutDecoding(Delivery delivery) {
-        if (SealedUrls.isSealed(delivery.getSpec())) {
-            throw new IllegalArgumentException(SealedUrls.UNKNOWN_KEY);
+        if (EndpointKeys.hasSealedUrl(delivery.getSpec())) {
+            throw new IllegalArgumentException(EndpointKeys.UNKNOWN_KEY);
         }
         return DeliveryTargets.of(delivery, settings.arn(), settings.accessKey())
                 .withFreshnessAtMost(settings.maxFreshness())

@@ -1,10 +1,10 @@
 package io.millrace.functions;
 
 import io.millrace.client.MillraceClient;
+import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
@@ -81,7 +81,7 @@ public final class FunctionEngine implements AutoCloseable {
             List<AllowedHost> hosts,
             List<NamedFunction> handlers,
             Function<String, ObjectStore> buckets,
-            FunctionSecrets secrets) {}
+            EndpointKeys secrets) {}
 
     /**
      * The engine's view of the cluster.
@@ -169,7 +169,7 @@ public final class FunctionEngine implements AutoCloseable {
 
     private Optional<WatchedRegistry> registry(FunctionInfo function) {
         return function.getSpec().hasDecoding()
-                ? Optional.of(registries.open(settings.secrets().openedDecoding(function)))
+                ? Optional.of(registries.open(settings.secrets().decoding(function)))
                 : Optional.empty();
     }
 

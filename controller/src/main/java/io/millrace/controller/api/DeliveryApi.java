@@ -7,7 +7,6 @@ import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.Schemas;
-import io.millrace.common.delivery.SealedUrls;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
@@ -72,7 +71,6 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
     private final AdminCalls calls;
     private final Supplier<CoordinationState> groups;
     private final EndpointKeys endpointKeys;
-    private final SealedUrls urls;
     private final Stalls stalls;
     private final TimeSource time;
     private final RandomSource random;
@@ -94,7 +92,6 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
         this.calls = new AdminCalls(backend, forwarding);
         this.groups = groups;
         this.endpointKeys = new EndpointKeys(sealing, env.random("endpoint-keys"));
-        this.urls = new SealedUrls(sealing, env.random("endpoint-urls"));
         this.stalls = stalls;
         this.time = env.time();
         this.random = env.random("delivery-ids");
@@ -108,7 +105,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
     /** A group of that name would tell the new delivery to go on where another one, or somebody's program, has stopped. */
     private MetadataEntry create(CreateDeliveryRequest request) {
         PutDefinitionCommand command = DeliveryRequests.create(
-                request, drawId(), endpointKeys, urls, backend.image().cluster());
+                request, drawId(), endpointKeys, backend.image().cluster());
         requireSchema(request.getSpec());
         String group = Deliveries.group(request.getName());
         boolean isNew = backend.image()
@@ -146,7 +143,6 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
                 request,
                 find(request.getName(), request.getId()),
                 endpointKeys,
-                urls,
                 backend.image().cluster());
         requireSchema(request.getSpec());
         return MetadataCommands.putDefinition(command);
@@ -306,7 +302,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
 
     /** Without secrets. One that waits for a worker which cannot come says so. */
     private Delivery shown(DefinitionState definition) {
-        Delivery stored = urls.opened(Deliveries.delivery(definition, backend.image()));
+        Delivery stored = endpointKeys.withUrl(Deliveries.delivery(definition, backend.image()));
         Delivery delivery = stored.toBuilder()
                 .setSpec(EndpointKeys.hidden(stored.getSpec()))
                 .build();

@@ -14,7 +14,6 @@ import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.EndpointUrls;
 import io.millrace.common.delivery.FirehosePrefix;
-import io.millrace.common.delivery.SealedUrls;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -44,7 +43,6 @@ import io.millrace.query.Query;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -72,7 +70,7 @@ final class DeliveryRequests {
      * @param cluster its feature level decides the layout, which the delivery then keeps
      */
     static PutDefinitionCommand create(
-            CreateDeliveryRequest request, String id, EndpointKeys keys, SealedUrls urls, ClusterInfo cluster) {
+            CreateDeliveryRequest request, String id, EndpointKeys keys, ClusterInfo cluster) {
         if (!NAME.matcher(request.getName()).matches()) {
             throw invalid("name", request.getName(), "satisfy regular expression pattern: " + NAME);
         }
@@ -85,10 +83,10 @@ final class DeliveryRequests {
                 .setExactColumns(cluster.allows(FeatureLevels.EXACT_COLUMNS)
                         && request.getSpec().hasDecoding())
                 .build();
-        DeliverySpec spec = keys.sealed(id, checked(request.getName(), given, cluster), Optional.empty());
+        DeliverySpec spec = checked(request.getName(), given, cluster);
         checkQueries(spec, DeliverySpec.getDefaultInstance());
         PutDefinitionCommand.Builder command = put(
-                        request.getName(), urls.sealed(id, spec, DeliverySpec.getDefaultInstance(), cluster))
+                        request.getName(), keys.sealed(id, spec, DeliverySpec.getDefaultInstance(), cluster))
                 .setId(id)
                 .putAllTags(AdminCommands.tags(request.getTagsMap()));
         if (spec.getDeliveryStream().getDirectPut()) {
@@ -100,7 +98,7 @@ final class DeliveryRequests {
     /** Without the members that servers of the version before do not know, as long as the cluster may go back to it. */
     private static DeliverySpec.Builder storable(DeliverySpec given, ClusterInfo cluster) {
         DeliverySpec.Builder spec = given.toBuilder();
-        if (SealedUrls.isSealed(given)) {
+        if (EndpointKeys.hasSealedUrl(given)) {
             spec.getHttpBuilder().clearSealedUrl();
         }
         if (!cluster.allows(FeatureLevels.FIREHOSE_LAYOUT)) {
@@ -135,20 +133,17 @@ final class DeliveryRequests {
 
     /** @param present the delivery as the leading controller knows it */
     static PutDefinitionCommand update(
-            UpdateDeliveryRequest request,
-            DefinitionState present,
-            EndpointKeys keys,
-            SealedUrls urls,
-            ClusterInfo cluster) {
+            UpdateDeliveryRequest request, DefinitionState present, EndpointKeys keys, ClusterInfo cluster) {
+
         if (request.getVersion() == 0) {
             throw invalid("version", 0, "be the version that was last read");
         }
         DeliverySpec stored = Deliveries.spec(present.getSpec());
-        DeliverySpec before = urls.opened(present.getId(), stored);
-        if (SealedUrls.isSealed(before) && EndpointUrls.hasHiddenParts(request.getSpec())) {
+        DeliverySpec before = keys.withUrl(present.getId(), stored);
+        if (EndpointKeys.hasSealedUrl(before) && EndpointUrls.hasHiddenParts(request.getSpec())) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "The update cannot keep what is hidden, because " + SealedUrls.UNKNOWN_KEY + ".");
+                    "The update cannot keep what is hidden, because " + EndpointKeys.UNKNOWN_KEY + ".");
         }
         DeliverySpec spec = checked(
                 request.getName(),
@@ -179,8 +174,7 @@ final class DeliveryRequests {
                             + destination(before).description()
                             + ", and that cannot be changed. Create another delivery.");
         }
-        DeliverySpec withKeys = keys.sealed(present.getId(), spec, Optional.of(before));
-        return put(request.getName(), urls.sealed(present.getId(), withKeys, stored, cluster))
+        return put(request.getName(), keys.sealed(present.getId(), spec, stored, cluster))
                 .setSeenVersion(request.getVersion())
                 .build();
     }

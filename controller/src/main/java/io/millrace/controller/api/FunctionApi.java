@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.FieldChecks;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
@@ -12,7 +13,6 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.function.Functions;
 import io.millrace.common.function.StoredCounts;
 import io.millrace.controller.calls.AdminBackend;
@@ -71,7 +71,7 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
     private final AdminCalls calls;
     private final Supplier<CoordinationState> groups;
     private final GroupBackend coordination;
-    private final FunctionSecrets secrets;
+    private final EndpointKeys secrets;
     private final Stalls stalls;
     private final ConcurrencyShares shares;
     private final TimeSource time;
@@ -95,7 +95,7 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
         this.calls = calls;
         this.groups = groups;
         this.coordination = coordination;
-        secrets = new FunctionSecrets(sealing, environment.random("function-secrets"));
+        secrets = new EndpointKeys(sealing, environment.random("function-secrets"));
         time = environment.time();
         this.stalls = stalls;
         shares = new ConcurrencyShares(time);
@@ -172,7 +172,7 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
         DefinitionState present = find(request.getName());
         FunctionSpec stored = Functions.spec(present);
         FunctionSpec.Builder given = request.getSpec().toBuilder();
-        if (given.getUrl().equals(FunctionSecrets.hidden(stored).getUrl())) {
+        if (given.getUrl().equals(EndpointKeys.hidden(stored).getUrl())) {
             given.setUrl(secrets.withUrl(present.getId(), stored)
                     .orElseThrow(() -> new MillraceException(
                             ErrorCode.INVALID_ARGUMENT,
@@ -358,7 +358,7 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
 
     private FunctionInfo shown(DefinitionState definition) {
         FunctionInfo.Builder function = Functions.info(definition).toBuilder();
-        function.setSpec(FunctionSecrets.hidden(function.getSpec()))
+        function.setSpec(EndpointKeys.hidden(function.getSpec()))
                 .setCounts(StoredCounts.shown(groups.get()
                         .group(Functions.group(definition.getName()))
                         .map(ConsumerGroup::totalCounts)

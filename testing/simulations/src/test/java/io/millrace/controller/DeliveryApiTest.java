@@ -554,7 +554,11 @@ class DeliveryApiTest {
     }
 
     private String openedKey() {
-        return EndpointKeys.open(Deliveries.in(image()).get(0), cluster.sealing);
+        return keys().accessKey(Deliveries.in(image()).get(0));
+    }
+
+    private EndpointKeys keys() {
+        return new EndpointKeys(() -> cluster.sealing, cluster.env.random("test"));
     }
 
     @Test
@@ -609,9 +613,7 @@ class DeliveryApiTest {
         cluster.env.runFor(Duration.ofSeconds(5));
         cluster.sealing = SealingKeys.of(List.of("new"));
 
-        assertThat(EndpointKeys.openDecoding(Deliveries.in(image()).get(0), cluster.sealing)
-                        .getPassword())
-                .isEqualTo("of the registry");
+        assertThat(keys().decoding(Deliveries.in(image()).get(0)).getPassword()).isEqualTo("of the registry");
         assertThat(openedKey()).isEqualTo("the secret");
         refused(
                 ErrorCode.VALIDATION,

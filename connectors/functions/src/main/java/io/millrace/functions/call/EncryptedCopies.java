@@ -1,8 +1,8 @@
 package io.millrace.functions.call;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.function.FunctionSecrets;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamOptions;
@@ -27,7 +27,7 @@ public final class EncryptedCopies {
 
     private final FunctionInfo function;
     private final Supplier<MetadataImage> image;
-    private final FunctionSecrets secrets;
+    private final EndpointKeys secrets;
     private final BiConsumer<FailureDestination, String> encrypter;
 
     /**
@@ -38,7 +38,7 @@ public final class EncryptedCopies {
     public EncryptedCopies(
             FunctionInfo function,
             Supplier<MetadataImage> image,
-            FunctionSecrets secrets,
+            EndpointKeys secrets,
             BiConsumer<FailureDestination, String> encrypter) {
         this.function = function;
         this.image = image;

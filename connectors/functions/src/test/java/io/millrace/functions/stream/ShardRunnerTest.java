@@ -6,7 +6,7 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.ShardProcessor;
 import io.millrace.common.auth.SealingKeys;
-import io.millrace.common.function.FunctionSecrets;
+import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.functions.call.EncryptedCopies;
@@ -108,8 +108,8 @@ class ShardRunnerTest implements ShardProcessor.Checkpointer {
                         .setMaxAgeSeconds(60)
                         .setOnFailure(destination))
                 .build();
-        FunctionSecrets secrets =
-                new FunctionSecrets(() -> SealingKeys.of(List.of("a key of this test")), environment.random("secrets"));
+        EndpointKeys secrets =
+                new EndpointKeys(() -> SealingKeys.of(List.of("a key of this test")), environment.random("secrets"));
         WorkerContext context = new WorkerContext(
                 function,
                 new EventSource("us-east-1", "000000000000", "stream-arn", "function-arn"),

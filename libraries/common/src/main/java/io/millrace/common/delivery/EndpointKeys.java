@@ -1,35 +1,58 @@
 package io.millrace.common.delivery;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.function.Functions;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.OptionCodec;
 import io.millrace.proto.api.v1.Decoding;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
+import io.millrace.proto.api.v1.FunctionInfo;
+import io.millrace.proto.api.v1.FunctionSpec;
 import io.millrace.proto.api.v1.HttpDestination;
 import io.millrace.proto.storage.v1.SealedSecret;
 import java.net.URI;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-/** Access keys of HTTP endpoints. They are stored sealed, like the secrets of the cluster's own access keys, and never shown. */
+/**
+ * Seals the secrets of deliveries and functions for storage, opens them, and hides them in responses. The secrets are the
+ * credentials of an endpoint or a schema registry, and what {@link EndpointUrls} hides of a URL. Each opens only under the name with
+ * which it was sealed, so the names must never change. Thread-safe.
+ */
 public final class EndpointKeys {
 
-    /** Stands in answers for a key that is there. */
+    /** Stands in responses for a secret that is there. In an update, it keeps the stored secret. */
     public static final String HIDDEN = "***";
+
+    /** Explains a delivery whose URL is {@linkplain #hasSealedUrl still sealed} after it was opened. */
+    public static final String UNKNOWN_KEY =
+            "the delivery's URL and attributes were sealed with a key that this server does"
+                    + " not have; add that key to security.sealing-keys, or specify them again";
+
+    private static final String DELIVERY = Deliveries.KIND + "/";
+    private static final String FUNCTION = Functions.KIND + "/";
+    private static final String URL = "/url";
+    private static final String REGISTRY = "/registry";
+    private static final String PROGRESS = "/progress";
 
     private final Supplier<SealingKeys> sealing;
     private final RandomSource random;
 
     /**
-     * Seals keys.
+     * Creates a sealer.
      *
-     * @param sealing as set now
-     * @param random fit for secrets
+     * @param sealing the keys that are currently configured
+     * @param random must be fit for secrets
      */
     public EndpointKeys(Supplier<SealingKeys> sealing, RandomSource random) {
         this.sealing = sealing;
@@ -37,127 +60,287 @@ public final class EndpointKeys {
     }
 
     /**
-     * A specification as it is stored.
+     * Returns the specification of a delivery as it is stored.
      *
-     * @param id of the delivery; the key opens with that alone
-     * @param given with a key to seal, or {@link #HIDDEN} to keep the present one
-     * @param present what is stored now
-     * @throws MillraceException when the present key would go to another host: who may change a delivery may not read its key
+     * @param stored the current one, or the default instance for a new delivery
+     * @throws MillraceException if a stored credential would be sent to another host
      */
-    public DeliverySpec sealed(String id, DeliverySpec given, Optional<DeliverySpec> present) {
-        DeliverySpec spec = withSealedAccessKey(id, given, present);
-        if (!spec.hasDecoding()) {
-            return spec;
+    public DeliverySpec sealed(String id, DeliverySpec given, DeliverySpec stored, ClusterInfo cluster) {
+        DeliverySpec.Builder spec = given.toBuilder();
+        if (given.hasHttp()) {
+            ByteString key = credential(
+                    DELIVERY + id,
+                    given.getHttp().getAccessKey(),
+                    stored.getHttp().getSealedAccessKey(),
+                    () -> recipient(withUrl(id, stored)).equals(recipient(given)),
+                    "The URL points to a different host than before; specify the access key again.");
+            spec.getHttpBuilder().clearAccessKey().setSealedAccessKey(key);
         }
-        Decoding before = present.orElseGet(DeliverySpec::getDefaultInstance).getDecoding();
-        return spec.toBuilder()
-                .setDecoding(Decodings.sealed(name(id), spec.getDecoding(), before, sealing.get(), random))
+        if (given.hasDecoding()) {
+            spec.setDecoding(sealedDecoding(DELIVERY + id, given.getDecoding(), stored.getDecoding()));
+        }
+        return withSealedUrl(id, spec.build(), stored, cluster);
+    }
+
+    /** Does the same for a function. */
+    public FunctionSpec sealed(String id, FunctionSpec given, FunctionSpec stored, ClusterInfo cluster) {
+        FunctionSpec.Builder spec = given.toBuilder().clearAuthorization().clearSealedUrl();
+        if (given.hasDecoding()) {
+            spec.setDecoding(sealedDecoding(FUNCTION + id, given.getDecoding(), stored.getDecoding()));
+        }
+        spec.setSealedAuthorization(credential(
+                FUNCTION + id,
+                given.getAuthorization(),
+                stored.getSealedAuthorization(),
+                () -> recipient(withUrl(id, stored).orElse(stored)).equals(recipient(given)),
+                "The handler is on a different host than before; specify the authorization again."));
+        return withSealedUrl(id, spec.build(), stored, cluster);
+    }
+
+    private Decoding sealedDecoding(String owner, Decoding given, Decoding stored) {
+        ByteString password = credential(
+                owner + REGISTRY,
+                given.getPassword(),
+                stored.getSealedPassword(),
+                () -> origin(stored.getRegistryUrl()).equals(origin(given.getRegistryUrl())),
+                "The registry is on a different host than before; specify its password again.");
+        return given.toBuilder().clearPassword().setSealedPassword(password).build();
+    }
+
+    /** A user who may change a delivery or function may not read its credentials, so a stored one never goes to another host. */
+    private ByteString credential(
+            String name, String given, ByteString stored, BooleanSupplier isSameHost, String otherHostMessage) {
+        if (!given.equals(HIDDEN)) {
+            return given.isEmpty() ? ByteString.EMPTY : seal(name, given, stored);
+        }
+        if (!stored.isEmpty() && !isSameHost.getAsBoolean()) {
+            throw new MillraceException(ErrorCode.INVALID_ARGUMENT, otherHostMessage);
+        }
+        return stored;
+    }
+
+    private static String recipient(DeliverySpec spec) {
+        // An OAuth client sends its secret to the token endpoint.
+        return origin(spec.getHttp().getUrl()) + " "
+                + spec.getHttp().getIceberg().getOauthUrl();
+    }
+
+    private static String recipient(FunctionSpec spec) {
+        return spec.getHandler() + " " + origin(spec.getUrl());
+    }
+
+    private static String origin(String text) {
+        URI url = URI.create(text);
+        return url.getScheme() + "://" + url.getAuthority();
+    }
+
+    private DeliverySpec withSealedUrl(String id, DeliverySpec given, DeliverySpec stored, ClusterInfo cluster) {
+        if (!hasClearUrl(given) || !cluster.allows(FeatureLevels.SEALED_DELIVERIES)) {
+            return given;
+        }
+        // The value of an attribute is one line.
+        String text = given.getHttp().getAttributesList().stream()
+                        .map(attribute -> attribute.getValue() + "\n")
+                        .collect(Collectors.joining())
+                + given.getHttp().getUrl();
+        DeliverySpec.Builder spec = EndpointUrls.hidden(given).toBuilder();
+        spec.getHttpBuilder()
+                .setSealedUrl(seal(DELIVERY + id + URL, text, stored.getHttp().getSealedUrl()));
+        return spec.build();
+    }
+
+    private FunctionSpec withSealedUrl(String id, FunctionSpec given, FunctionSpec stored, ClusterInfo cluster) {
+        if (!hasClearUrl(given) || !cluster.allows(FeatureLevels.SEALED_FUNCTIONS)) {
+            return given;
+        }
+        return given.toBuilder()
+                .setUrl(EndpointUrls.hidden(given.getUrl()))
+                .setSealedUrl(seal(FUNCTION + id + URL, given.getUrl(), stored.getSealedUrl()))
                 .build();
     }
 
-    private DeliverySpec withSealedAccessKey(String id, DeliverySpec given, Optional<DeliverySpec> present) {
-        if (!given.hasHttp()) {
-            return given;
+    /** Returns a stored delivery's specification sealed with the current key, as far as that is possible. */
+    public DeliverySpec resealed(String id, DeliverySpec stored, ClusterInfo cluster) {
+        DeliverySpec.Builder spec = withUrl(id, stored).toBuilder();
+        if (stored.hasHttp()) {
+            spec.getHttpBuilder()
+                    .setSealedAccessKey(reseal(DELIVERY + id, stored.getHttp().getSealedAccessKey()));
         }
-        HttpDestination.Builder http = given.getHttp().toBuilder().clearSealedAccessKey();
-        String key = http.getAccessKey();
-        if (key.equals(HIDDEN)) {
-            HttpDestination before = present.map(DeliverySpec::getHttp).orElseGet(HttpDestination::getDefaultInstance);
-            if (!before.getSealedAccessKey().isEmpty() && !place(before).equals(place(given.getHttp()))) {
-                throw new MillraceException(
-                        ErrorCode.INVALID_ARGUMENT,
-                        "The URL points to a different host than before; specify the access key again.");
-            }
-            http.setSealedAccessKey(before.getSealedAccessKey());
-        } else if (!key.isEmpty()) {
-            StoredSecret.Sealed secret =
-                    sealing.get().replace(name(id), present.flatMap(EndpointKeys::secret), key, random);
-            http.setSealedAccessKey(OptionCodec.state(secret).toByteString());
-        }
-        return given.toBuilder().setHttp(http.clearAccessKey()).build();
-    }
-
-    private static String place(HttpDestination http) {
-        URI url = URI.create(http.getUrl());
-        // An OAuth client sends its secret to the token endpoint.
-        return url.getScheme() + "://" + url.getAuthority() + " "
-                + http.getIceberg().getOauthUrl();
-    }
-
-    /** Returns the specification with its secrets sealed by the current key, or empty if nothing more can be sealed. */
-    public Optional<DeliverySpec> sealedAnew(String id, DeliverySpec stored) {
-        SealingKeys keys = sealing.get();
-        DeliverySpec.Builder next = secret(stored)
-                .filter(secret -> !keys.hasSealed(secret))
-                .flatMap(secret -> keys.open(name(id), secret))
-                .map(key -> withSealedAccessKey(
-                        id,
-                        stored.toBuilder()
-                                .setHttp(stored.getHttp().toBuilder().setAccessKey(key))
-                                .build(),
-                        Optional.empty()))
-                .orElse(stored)
-                .toBuilder();
         if (stored.hasDecoding()) {
-            next.setDecoding(Decodings.resealed(name(id), stored.getDecoding(), keys, random));
+            spec.getDecodingBuilder()
+                    .setSealedPassword(reseal(
+                            DELIVERY + id + REGISTRY, stored.getDecoding().getSealedPassword()));
         }
-        return Optional.of(next.build()).filter(spec -> !spec.equals(stored));
+        return withSealedUrl(id, spec.build(), stored, cluster);
     }
 
-    /** A specification as users see it. */
+    /** Does the same for a function. */
+    public FunctionSpec resealed(String id, FunctionSpec stored, ClusterInfo cluster) {
+        FunctionSpec.Builder spec = stored.toBuilder()
+                .setSealedAuthorization(reseal(FUNCTION + id, stored.getSealedAuthorization()))
+                .setSealedUrl(reseal(FUNCTION + id + URL, stored.getSealedUrl()));
+        if (stored.hasDecoding()) {
+            spec.getDecodingBuilder()
+                    .setSealedPassword(reseal(
+                            FUNCTION + id + REGISTRY, stored.getDecoding().getSealedPassword()));
+        }
+        return withSealedUrl(id, spec.build(), stored, cluster);
+    }
+
+    public static boolean hasSealedUrl(DeliverySpec spec) {
+        return !spec.getHttp().getSealedUrl().isEmpty();
+    }
+
+    /** Returns whether a specification contains the path or query of a URL, or an attribute, in clear. */
+    public static boolean hasClearUrl(DeliverySpec spec) {
+        return !hasSealedUrl(spec) && !EndpointUrls.hidden(spec).equals(spec);
+    }
+
+    public static boolean hasClearUrl(FunctionSpec spec) {
+        return !spec.getUrl().isEmpty() && !EndpointUrls.hidden(spec.getUrl()).equals(spec.getUrl());
+    }
+
+    /** Returns a delivery's specification without credentials. Some callers may see its URL, so that stays as it is. */
     public static DeliverySpec hidden(DeliverySpec stored) {
         DeliverySpec.Builder shown = stored.toBuilder();
-        if (SealedUrls.isSealed(stored)) {
+        if (hasSealedUrl(stored)) {
             shown.getHttpBuilder().clearSealedUrl();
         }
         if (!stored.getHttp().getSealedAccessKey().isEmpty()) {
             shown.getHttpBuilder().clearSealedAccessKey().setAccessKey(HIDDEN);
         }
         if (stored.hasDecoding()) {
-            shown.setDecoding(Decodings.hidden(stored.getDecoding()));
+            shown.setDecoding(hiddenDecoding(stored.getDecoding()));
         }
         return shown.build();
     }
 
-    /**
-     * Returns the decoding settings of a stored delivery, with their password.
-     *
-     * @throws IllegalArgumentException if none of the sealing keys opens it
-     */
-    public static Decoding openDecoding(Delivery delivery, SealingKeys keys) {
-        return Decodings.opened(name(delivery.getId()), delivery.getSpec().getDecoding(), keys);
-    }
-
-    /**
-     * The key of a delivery as it is stored; empty when it has none.
-     *
-     * @throws IllegalArgumentException when none of the sealing keys opens it
-     */
-    public static String open(Delivery delivery, SealingKeys keys) {
-        return secret(delivery.getSpec())
-                .map(
-                        secret -> keys.open(name(delivery.getId()), secret)
-                                .orElseThrow(
-                                        () -> new IllegalArgumentException(
-                                                "the endpoint's access key was sealed with a key that this server does not have; add"
-                                                        + " that key to security.sealing-keys, or set the delivery's access key again")))
-                .orElse("");
-    }
-
-    private static Optional<StoredSecret> secret(DeliverySpec stored) {
-        if (stored.getHttp().getSealedAccessKey().isEmpty()) {
-            return Optional.empty();
+    /** Returns a function's specification as users see it. */
+    public static FunctionSpec hidden(FunctionSpec stored) {
+        FunctionSpec.Builder shown = stored.toBuilder();
+        if (stored.hasDecoding()) {
+            shown.setDecoding(hiddenDecoding(stored.getDecoding()));
         }
+        return shown.setUrl(stored.getUrl().isEmpty() ? "" : EndpointUrls.hidden(stored.getUrl()))
+                .setAuthorization(stored.getSealedAuthorization().isEmpty() ? "" : HIDDEN)
+                .clearSealedAuthorization()
+                .clearSealedUrl()
+                .build();
+    }
+
+    private static Decoding hiddenDecoding(Decoding stored) {
+        return stored.toBuilder()
+                .setPassword(stored.getSealedPassword().isEmpty() ? "" : HIDDEN)
+                .clearSealedPassword()
+                .build();
+    }
+
+    /** Returns a stored delivery with its whole URL and attributes, or unchanged if none of the keys opens them. */
+    public Delivery withUrl(Delivery stored) {
+        return stored.toBuilder()
+                .setSpec(withUrl(stored.getId(), stored.getSpec()))
+                .build();
+    }
+
+    public DeliverySpec withUrl(String id, DeliverySpec stored) {
+        Optional<String> text = open(DELIVERY + id + URL, stored.getHttp().getSealedUrl());
+        if (text.isEmpty()) {
+            return stored;
+        }
+        HttpDestination.Builder http = stored.getHttp().toBuilder().clearSealedUrl();
+        int attributes = http.getAttributesCount();
+        String[] lines = text.get().split("\n", attributes + 1);
+        for (int i = 0; i < attributes; i++) {
+            http.getAttributesBuilder(i).setValue(lines[i]);
+        }
+        return stored.toBuilder().setHttp(http.setUrl(lines[attributes])).build();
+    }
+
+    /** Returns a stored function's specification with its whole URL, or empty if none of the keys opens it. */
+    public Optional<FunctionSpec> withUrl(String id, FunctionSpec stored) {
+        return stored.getSealedUrl().isEmpty()
+                ? Optional.of(stored)
+                : open(FUNCTION + id + URL, stored.getSealedUrl())
+                        .map(url ->
+                                stored.toBuilder().setUrl(url).clearSealedUrl().build());
+    }
+
+    /**
+     * Returns the access key of a stored delivery, or an empty string if it has none.
+     *
+     * @throws IllegalArgumentException if none of the keys opens it
+     */
+    public String accessKey(Delivery delivery) {
+        return openCredential(
+                        DELIVERY + delivery.getId(),
+                        delivery.getSpec().getHttp().getSealedAccessKey())
+                .orElseThrow(() -> unknownKey("endpoint's access key", "set the delivery's access key"));
+    }
+
+    /** Returns a stored function's specification with its whole URL and its authorization, or fails like {@link #accessKey}. */
+    public FunctionSpec opened(FunctionInfo function) {
+        FunctionSpec spec = withUrl(function.getId(), function.getSpec())
+                .orElseThrow(() -> unknownKey("URL", "give the function its URL"));
+        String authorization = openCredential(FUNCTION + function.getId(), spec.getSealedAuthorization())
+                .orElseThrow(() -> unknownKey("authorization", "give the function its authorization"));
+        return spec.toBuilder().setAuthorization(authorization).build();
+    }
+
+    /** Returns the decoding settings of a stored delivery with their password, or fails like {@link #accessKey}. */
+    public Decoding decoding(Delivery delivery) {
+        return openedDecoding(DELIVERY + delivery.getId(), delivery.getSpec().getDecoding());
+    }
+
+    public Decoding decoding(FunctionInfo function) {
+        return openedDecoding(FUNCTION + function.getId(), function.getSpec().getDecoding());
+    }
+
+    private Decoding openedDecoding(String owner, Decoding stored) {
+        String password = openCredential(owner + REGISTRY, stored.getSealedPassword())
+                .orElseThrow(() -> unknownKey("registry's password", "specify the password"));
+        return stored.toBuilder().setPassword(password).clearSealedPassword().build();
+    }
+
+    private Optional<String> openCredential(String name, ByteString sealed) {
+        return sealed.isEmpty() ? Optional.of("") : open(name, sealed);
+    }
+
+    private static IllegalArgumentException unknownKey(String secret, String fix) {
+        return new IllegalArgumentException("the " + secret + " was sealed with a key that this server does not have;"
+                + " add that key to security.sealing-keys, or " + fix + " again");
+    }
+
+    /** Seals a text that a function stores with its progress. */
+    public ByteString sealProgress(String id, String text) {
+        return seal(FUNCTION + id + PROGRESS, text, ByteString.EMPTY);
+    }
+
+    /** Opens what {@link #sealProgress} returned, or returns empty if none of the keys opens it. */
+    public Optional<String> openProgress(String id, ByteString sealed) {
+        return open(FUNCTION + id + PROGRESS, sealed);
+    }
+
+    /** An unchanged value keeps its stored form, so that an update without changes restarts nothing. */
+    private ByteString seal(String name, String value, ByteString stored) {
+        return OptionCodec.state(sealing.get().replace(name, parse(name, stored), value, random))
+                .toByteString();
+    }
+
+    private ByteString reseal(String name, ByteString stored) {
+        return open(name, stored).map(value -> seal(name, value, stored)).orElse(stored);
+    }
+
+    private Optional<String> open(String name, ByteString sealed) {
+        return parse(name, sealed).flatMap(secret -> sealing.get().open(name, secret));
+    }
+
+    private static Optional<StoredSecret> parse(String name, ByteString sealed) {
         try {
-            return Optional.of(OptionCodec.sealedSecret(
-                    SealedSecret.parseFrom(stored.getHttp().getSealedAccessKey())));
+            return sealed.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(OptionCodec.sealedSecret(SealedSecret.parseFrom(sealed)));
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("not the sealed access key of an endpoint", e);
+            throw new IllegalArgumentException("the sealed secret of " + name + " is unreadable", e);
         }
-    }
-
-    /** No access key of the cluster has such an id. */
-    private static String name(String id) {
-        return Deliveries.KIND + "/" + id;
     }
 }

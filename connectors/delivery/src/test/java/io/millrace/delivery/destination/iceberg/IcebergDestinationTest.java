@@ -12,7 +12,6 @@ import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,11 +58,16 @@ class IcebergDestinationTest {
         EndpointKeys keys =
                 new EndpointKeys(() -> SealingKeys.of(List.of("key")), new SimulatedEnvironment(1).random("keys"));
         String fields = "http { url: 'https://c' access_key: '%s' iceberg { user: 'u' oauth_url: '%s' } }";
-        Optional<DeliverySpec> stored = Optional.of(
-                keys.sealed("d", checked(FeatureLevels.ICEBERG, fields.formatted("secret", "")), Optional.empty()));
-        assertThat(keys.sealed("d", checked(FeatureLevels.ICEBERG, fields.formatted("***", "")), stored))
-                .isEqualTo(stored.get());
+        ClusterInfo cluster = new ClusterInfo("c", "", 1, FeatureLevels.ICEBERG);
+        DeliverySpec stored = keys.sealed(
+                "d",
+                checked(FeatureLevels.ICEBERG, fields.formatted("secret", "")),
+                DeliverySpec.getDefaultInstance(),
+                cluster);
+        assertThat(keys.sealed("d", checked(FeatureLevels.ICEBERG, fields.formatted("***", "")), stored, cluster))
+                .isEqualTo(stored);
         DeliverySpec moved = checked(FeatureLevels.ICEBERG, fields.formatted("***", "https://other.example/token"));
-        assertThatThrownBy(() -> keys.sealed("d", moved, stored)).hasMessageContaining("specify the access key again");
+        assertThatThrownBy(() -> keys.sealed("d", moved, stored, cluster))
+                .hasMessageContaining("specify the access key again");
     }
 }
