@@ -8,7 +8,6 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
-import io.millrace.common.error.SafeText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.destination.CatalogSettings;
@@ -55,9 +54,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -65,8 +62,6 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.apache.hc.client5.http.SystemDefaultDnsResolver;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the deliveries of one server. Once a second it reads the defined deliveries, checks the destinations of new and
@@ -79,7 +74,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DeliveryEngine implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DeliveryEngine.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final int WRITERS = 16;
     private static final int CALLERS = 64;
@@ -151,7 +145,6 @@ public final class DeliveryEngine implements AutoCloseable {
     private final WorkerRunner workers;
     private final PeriodicTask reconciler;
     private final PeriodicTask reporter;
-    private final Set<String> checking = ConcurrentHashMap.newKeySet();
     private final Semaphore listings = new Semaphore(MAX_LISTINGS);
     private volatile boolean closing;
 
@@ -244,33 +237,26 @@ public final class DeliveryEngine implements AutoCloseable {
         }
         workers.reconcile(active);
         decodings.retain(cluster.deliveries().get());
-        if (!closing) {
-            unchecked.forEach(delivery -> soon(delivery, () -> check(delivery)));
-            for (Delivery delivery : cluster.deliveries().get()) {
-                decodings.defaultMessage(delivery).ifPresent(message -> soon(delivery, () -> pin(delivery, message)));
-            }
+        unchecked.forEach(delivery -> workers.check(delivery.getName(), writers, () -> check(delivery)));
+        for (Delivery delivery : cluster.deliveries().get()) {
+            decodings
+                    .defaultMessage(delivery)
+                    .ifPresent(message -> workers.check(delivery.getName(), writers, () -> pin(delivery, message)));
         }
     }
 
     /** Stores a default message, because the version of the subject that has decided it can be deleted. */
     private void pin(Delivery delivery, String message) {
-        if (!cluster.allows().test(FeatureLevels.TYPED_TABLES)) {
-            return;
+        if (cluster.allows().test(FeatureLevels.TYPED_TABLES)) {
+            cluster.reports().accept(report(delivery).setMessage(message).build());
         }
-        try {
-            cluster.reports()
-                    .accept(ReportDeliveryRequest.newBuilder()
-                            .setName(delivery.getName())
-                            .setId(delivery.getId())
-                            .setVersion(delivery.getVersion())
-                            .setMessage(message)
-                            .build());
-        } catch (MillraceException e) {
-            LOG.warn(
-                    "The message of delivery {} could not be stored; retrying: {}",
-                    SafeText.of(delivery.getName()),
-                    e.getMessage());
-        }
+    }
+
+    private static ReportDeliveryRequest.Builder report(Delivery delivery) {
+        return ReportDeliveryRequest.newBuilder()
+                .setName(delivery.getName())
+                .setId(delivery.getId())
+                .setVersion(delivery.getVersion());
     }
 
     private Worker start(Delivery delivery) {
@@ -308,25 +294,9 @@ public final class DeliveryEngine implements AutoCloseable {
         return e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : Reasons.of(e);
     }
 
-    private void soon(Delivery delivery, Runnable task) {
-        if (checking.add(delivery.getName())) {
-            writers.execute(() -> {
-                try {
-                    task.run();
-                } finally {
-                    checking.remove(delivery.getName());
-                }
-            });
-        }
-    }
-
     /** Checks the destination, writes and deletes a test object in each bucket, and reports the result. No records are sent. */
     private void check(Delivery delivery) {
-        ReportDeliveryRequest.Builder report = ReportDeliveryRequest.newBuilder()
-                .setName(delivery.getName())
-                .setId(delivery.getId())
-                .setVersion(delivery.getVersion())
-                .setFromCheck(true);
+        ReportDeliveryRequest.Builder report = report(delivery).setFromCheck(true);
         Optional<String> defaultMessage = Optional.empty();
         try {
             DeliveryDecodings.Preparation prepared = decodings.prepare(delivery, this::targetWithoutDecoding);
@@ -357,16 +327,9 @@ public final class DeliveryEngine implements AutoCloseable {
             }
             report.setStatus(DeliveryStatus.DELIVERY_FAILED).setReason(QuotedText.shortened(reason(e), LONGEST_REASON));
         }
-        try {
-            cluster.reports().accept(report.build());
-            // Only now, because a server that found the message stored would report without the notice.
-            defaultMessage.ifPresent(message -> pin(delivery, message));
-        } catch (MillraceException e) {
-            LOG.warn(
-                    "The check of delivery {} could not be reported; retrying: {}",
-                    SafeText.of(delivery.getName()),
-                    e.getMessage());
-        }
+        cluster.reports().accept(report.build());
+        // Only now, because a server that found the message stored would report without the notice.
+        defaultMessage.ifPresent(message -> pin(delivery, message));
     }
 
     /** Checks what the controllers cannot: that this server has the function and can parse the query. */

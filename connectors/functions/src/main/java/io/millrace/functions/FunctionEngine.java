@@ -3,8 +3,6 @@ package io.millrace.functions;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.env.Environment;
-import io.millrace.common.error.MillraceException;
-import io.millrace.common.error.SafeText;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
@@ -45,15 +43,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.hc.client5.http.SystemDefaultDnsResolver;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the functions of one server. Twice a second it reads their definitions, checks new and updated ones, and has a
@@ -61,8 +56,6 @@ import org.slf4j.LoggerFactory;
  * memory, and stops in the background, so no handler can delay another function.
  */
 public final class FunctionEngine implements AutoCloseable {
-
-    private static final Logger LOG = LoggerFactory.getLogger(FunctionEngine.class);
 
     private static final Duration INTERVAL = Duration.ofMillis(500);
     private static final int CHECK_THREADS = 8;
@@ -104,10 +97,6 @@ public final class FunctionEngine implements AutoCloseable {
     private final Registries registries;
     private final WorkerRunner runner;
     private final Map<String, FunctionWorker> workers = new ConcurrentHashMap<>();
-    private final Set<String> checking = ConcurrentHashMap.newKeySet();
-    /** The functions for which a failure to report the check has been logged. */
-    private final Set<String> unreported = ConcurrentHashMap.newKeySet();
-
     private final ExecutorService checks = WorkerThreads.pool("millrace-function-check-", CHECK_THREADS);
     private final ExecutorService closers = WorkerThreads.pool("millrace-function-stop-", Definitions.MAX_OF_A_KIND);
     private final PeriodicTask reconciler;
@@ -153,7 +142,8 @@ public final class FunctionEngine implements AutoCloseable {
         Map<String, WorkerRunner.Definition> active = new HashMap<>();
         for (FunctionInfo function : Functions.in(cluster.image().get())) {
             switch (function.getStatus()) {
-                case FUNCTION_CREATING, FUNCTION_UPDATING -> checkSoon(function);
+                case FUNCTION_CREATING, FUNCTION_UPDATING ->
+                    runner.check(function.getName(), checks, () -> checkAndReport(function));
                 case FUNCTION_ACTIVE ->
                     active.put(
                             function.getName(),
@@ -241,32 +231,16 @@ public final class FunctionEngine implements AutoCloseable {
                         + "'; the operator can add " + name + "=https://... to delivery.functions of the servers"));
     }
 
-    private void checkSoon(FunctionInfo function) {
-        if (!closing && checking.add(function.getId())) {
-            checks.execute(() -> {
-                try {
-                    String failure = check(function);
-                    if (!closing) {
-                        var unused = cluster.reports()
-                                .apply(ReportFunctionRequest.newBuilder()
-                                        .setName(function.getName())
-                                        .setId(function.getId())
-                                        .setVersion(function.getVersion())
-                                        .setCheckFailure(failure)
-                                        .build());
-                        unreported.remove(function.getId());
-                    }
-                } catch (MillraceException e) {
-                    if (unreported.add(function.getId())) {
-                        LOG.warn(
-                                "The check of function {} could not be reported; retrying: {}",
-                                SafeText.of(function.getName()),
-                                e.getMessage());
-                    }
-                } finally {
-                    checking.remove(function.getId());
-                }
-            });
+    private void checkAndReport(FunctionInfo function) {
+        String failure = check(function);
+        if (!closing) {
+            var unused = cluster.reports()
+                    .apply(ReportFunctionRequest.newBuilder()
+                            .setName(function.getName())
+                            .setId(function.getId())
+                            .setVersion(function.getVersion())
+                            .setCheckFailure(failure)
+                            .build());
         }
     }
 

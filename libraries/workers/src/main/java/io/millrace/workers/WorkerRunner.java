@@ -1,6 +1,7 @@
 package io.millrace.workers;
 
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
 import java.time.Duration;
 import java.util.HashMap;
@@ -8,7 +9,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -21,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * definition has changed, stops those that are no longer wanted, and restarts failed ones after a pause.
  *
  * <p>One thread, usually that of a {@link PeriodicTask}, calls {@link #reconcile} and {@link #stopAll}; both may block.
- * Any thread may call {@link #stall} and {@link #stopStarting}.
+ * Any thread may call {@link #check}, {@link #stall} and {@link #stopStarting}.
  */
 public final class WorkerRunner {
 
@@ -49,6 +52,10 @@ public final class WorkerRunner {
     private final Map<String, Running> running = new ConcurrentHashMap<>();
     private final Map<String, Stall> failed = new ConcurrentHashMap<>();
     private final Map<String, Long> notBefore = new HashMap<>();
+    private final Set<String> checking = ConcurrentHashMap.newKeySet();
+    /** The definitions whose failure to reach the controllers has been logged. */
+    private final Set<String> unreported = ConcurrentHashMap.newKeySet();
+
     private volatile boolean stopping;
 
     /**
@@ -107,6 +114,33 @@ public final class WorkerRunner {
         notBefore.put(name, time.monotonicNanos() + RESTART_DELAY.toNanos());
     }
 
+    /**
+     * Starts a check of the named definition, unless one is under way. The caller repeats this until the definition shows the result.
+     *
+     * @param check reports its result to the controllers, or throws MillraceException
+     */
+    public void check(String name, Executor executor, Runnable check) {
+        if (stopping || !checking.add(name)) {
+            return;
+        }
+        executor.execute(() -> {
+            try {
+                check.run();
+                unreported.remove(name);
+            } catch (MillraceException e) {
+                if (unreported.add(name)) {
+                    LOG.warn(
+                            "{} {} cannot report to the controllers; retrying: {}",
+                            kind,
+                            SafeText.of(name),
+                            e.getMessage());
+                }
+            } finally {
+                checking.remove(name);
+            }
+        });
+    }
+
     /** Returns what keeps the named worker from making progress, or empty if nothing does. */
     public Optional<Stall> stall(String name) {
         return Optional.ofNullable(failed.get(name))
@@ -114,7 +148,7 @@ public final class WorkerRunner {
                         .flatMap(it -> it.worker().stall()));
     }
 
-    /** Prevents further starts, including those of a reconciliation that is in progress. */
+    /** Prevents further starts and checks, including those of a reconciliation that is in progress. */
     public void stopStarting() {
         stopping = true;
     }

@@ -2,8 +2,11 @@ package io.millrace.workers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +54,25 @@ class WorkerRunnerTest {
         runner.stopAll();
         runner.reconcile(job(4));
         assertThat(events).containsExactly("start 1", "stop 1", "start 2", "stop 2", "start 3", "stop 3");
+    }
+
+    @Test
+    void aDefinitionHasOneCheckAtATimeAndAnotherAfterAFailedReport() {
+        List<Runnable> started = new ArrayList<>();
+        Runnable check = () -> {
+            throw new MillraceException(ErrorCode.NO_LEADER, "the controllers have no leader");
+        };
+        runner.check("a", started::add, check);
+        runner.check("a", started::add, check);
+        assertThat(started).hasSize(1);
+
+        started.get(0).run();
+        runner.check("a", started::add, check);
+        assertThat(started).hasSize(2);
+
+        runner.stopStarting();
+        runner.check("b", started::add, check);
+        assertThat(started).hasSize(2);
     }
 
     @Test
