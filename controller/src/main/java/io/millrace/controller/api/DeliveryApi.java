@@ -9,7 +9,6 @@ import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.Schemas;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
-import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -20,7 +19,6 @@ import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.coordination.CoordinationState;
-import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.stall.StalledSource;
 import io.millrace.controller.stall.Stalls;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
@@ -54,9 +52,6 @@ import java.util.function.Supplier;
 /** DeliveryService on a controller. The leader answers; the others pass the call on to it. Handlers do not block. */
 public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBase {
 
-    /** As settings of servers name it. */
-    private static final String ROLE = "delivery";
-
     private static final String NOBODY =
             "No running server has the role delivery, so nothing is delivered yet; add it to the `roles` of one.";
 
@@ -69,10 +64,9 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
 
     private final AdminBackend backend;
     private final AdminCalls calls;
-    private final Supplier<CoordinationState> groups;
+    private final LifeCycle cycle;
     private final EndpointKeys endpointKeys;
     private final Stalls stalls;
-    private final TimeSource time;
     private final RandomSource random;
 
     /**
@@ -90,10 +84,9 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
             Supplier<SealingKeys> sealing) {
         this.backend = backend;
         this.calls = new AdminCalls(backend, forwarding);
-        this.groups = groups;
+        this.cycle = new LifeCycle(Deliveries.KIND, backend, groups, env.time());
         this.endpointKeys = new EndpointKeys(sealing, env.random("endpoint-keys"));
         this.stalls = stalls;
-        this.time = env.time();
         this.random = env.random("delivery-ids");
     }
 
@@ -102,22 +95,15 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
         change(DeliveryServiceGrpc.getCreateDeliveryMethod(), request, caller, this::create);
     }
 
-    /** A group of that name would tell the new delivery to go on where another one, or somebody's program, has stopped. */
     private MetadataEntry create(CreateDeliveryRequest request) {
         PutDefinitionCommand command = DeliveryRequests.create(
                 request, drawId(), endpointKeys, backend.image().cluster());
         requireSchema(request.getSpec());
-        String group = Deliveries.group(request.getName());
-        boolean isNew = backend.image()
+        if (backend.image()
                 .definitions()
                 .find(Deliveries.KIND, request.getName())
-                .isEmpty();
-        if (isNew && groups.get().group(group).isPresent()) {
-            throw new MillraceException(
-                    ErrorCode.RESOURCE_IN_USE,
-                    "Consumer group " + group
-                            + " already exists; give the delivery another name, or give up the group's checkpoints and delete it with `millrace group delete "
-                            + group + "`.");
+                .isEmpty()) {
+            cycle.requireNoGroup(request.getName());
         }
         if (!request.getEncryptionKeyId().isEmpty() && !command.hasOwnStream()) {
             throw EncryptionApi.storesNothing(request.getName(), command.getStreamName());
@@ -201,7 +187,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
                 DeliveryServiceGrpc.getPauseDeliveryMethod(),
                 request,
                 caller,
-                it -> move(it.getName(), DefinitionStage.DEFINITION_STAGE_PAUSED));
+                it -> cycle.move(it.getName(), DefinitionStage.DEFINITION_STAGE_PAUSED));
     }
 
     @Override
@@ -210,7 +196,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
                 DeliveryServiceGrpc.getResumeDeliveryMethod(),
                 request,
                 caller,
-                it -> move(it.getName(), DefinitionStage.DEFINITION_STAGE_UPDATING));
+                it -> cycle.move(it.getName(), DefinitionStage.DEFINITION_STAGE_UPDATING));
     }
 
     @Override
@@ -219,12 +205,8 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
             if (!it.getId().isEmpty()) {
                 var unused = find(it.getName(), it.getId());
             }
-            return move(it.getName(), DefinitionStage.DEFINITION_STAGE_DELETING);
+            return cycle.move(it.getName(), DefinitionStage.DEFINITION_STAGE_DELETING);
         });
-    }
-
-    private static MetadataEntry move(String name, DefinitionStage stage) {
-        return MetadataCommands.moveDefinition(DeliveryRequests.move(name, stage));
     }
 
     @Override
@@ -250,8 +232,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
                 DeliveryServiceGrpc.getReportDeliveryMethod(),
                 request,
                 caller,
-                it -> MetadataCommands.moveDefinition(
-                        DeliveryRequests.report(it, backend.image().cluster())));
+                it -> DeliveryRequests.report(it, cycle));
     }
 
     /** The server may not know yet that the delivery is gone. */
@@ -273,7 +254,7 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
                 DeliveryServiceGrpc.getTagDeliveryMethod(),
                 request,
                 caller,
-                it -> MetadataCommands.tagDefinition(DeliveryRequests.tag(it)));
+                it -> cycle.tag(it.getName(), AdminCommands.tags(it.getTagsMap()), it.getRemovedKeysList()));
     }
 
     private <Q extends Message> void change(
@@ -311,13 +292,13 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
                     .findFirst()
                     .map(stall -> stalled(delivery, stall))
                     .orElse(delivery);
-            return active.getStalledSinceMillis() == 0 && isKnownToLackDeliverers()
+            return active.getStalledSinceMillis() == 0 && cycle.isKnownToLackServers()
                     ? active.toBuilder().setStatusReason(STALLED_WITHOUT_SERVER).build()
                     : active;
         }
         boolean waits = delivery.getStatus() == DeliveryStatus.DELIVERY_CREATING
                 || delivery.getStatus() == DeliveryStatus.DELIVERY_UPDATING;
-        return waits && delivery.getStatusReason().isEmpty() && !hasDeliverers()
+        return waits && delivery.getStatusReason().isEmpty() && !cycle.hasServers()
                 ? delivery.toBuilder().setStatusReason(NOBODY).build()
                 : delivery;
     }
@@ -330,21 +311,6 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
                         + (stall.shardId().isEmpty() ? "server " + stall.server() : stall.shardId()) + ": "
                         + stall.reason())
                 .build();
-    }
-
-    /** A new leader has not heard of any server yet. */
-    private boolean isKnownToLackDeliverers() {
-        Liveness heard = backend.liveness();
-        long nowNanos = time.monotonicNanos();
-        return nowNanos - heard.sinceNanos() > heard.timeoutNanos() && !hasDeliverers();
-    }
-
-    private boolean hasDeliverers() {
-        Liveness heard = backend.liveness();
-        long nowNanos = time.monotonicNanos();
-        return heard.nodes().values().stream()
-                .map(Liveness.Heard::report)
-                .anyMatch(report -> report.roles().contains(ROLE) && heard.isHeard(report.node(), nowNanos));
     }
 
     private DefinitionState find(String name) {

@@ -31,14 +31,11 @@ import io.millrace.proto.api.v1.RecordStep;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StreamMode;
-import io.millrace.proto.api.v1.TagDeliveryRequest;
 import io.millrace.proto.api.v1.UpdateDeliveryRequest;
 import io.millrace.proto.storage.v1.CreateStreamCommand;
-import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
-import io.millrace.proto.storage.v1.MoveDefinitionCommand;
+import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.PutDefinitionCommand;
-import io.millrace.proto.storage.v1.TagDefinitionCommand;
 import io.millrace.query.Query;
 import java.util.Collections;
 import java.util.List;
@@ -49,7 +46,6 @@ import java.util.stream.Stream;
 /** Requests about deliveries, checked and as commands. What a request leaves out gets its usual value here, so that answers show it. */
 final class DeliveryRequests {
 
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]{1,64}");
     private static final int MAX_THROUGHPUT = 100;
     private static final int MAX_PROCESSORS = 10;
     private static final int MAX_DELIMITER = 128;
@@ -71,9 +67,7 @@ final class DeliveryRequests {
      */
     static PutDefinitionCommand create(
             CreateDeliveryRequest request, String id, EndpointKeys keys, ClusterInfo cluster) {
-        if (!NAME.matcher(request.getName()).matches()) {
-            throw invalid("name", request.getName(), "satisfy regular expression pattern: " + NAME);
-        }
+        matching(LifeCycle.NAME, "name", request.getName());
         DeliverySpec given = storable(request.getSpec(), cluster)
                 .setFirehoseLayout(cluster.allows(FeatureLevels.FIREHOSE_LAYOUT))
                 .setTypedTables(cluster.allows(FeatureLevels.TYPED_TABLES)
@@ -120,15 +114,6 @@ final class DeliveryRequests {
                         .setShardCount(expected)
                         .build())
                 .getCreateStream();
-    }
-
-    static TagDefinitionCommand tag(TagDeliveryRequest request) {
-        return TagDefinitionCommand.newBuilder()
-                .setKind(Deliveries.KIND)
-                .setName(request.getName())
-                .putAllTags(AdminCommands.tags(request.getTagsMap()))
-                .addAllRemovedKeys(request.getRemovedKeysList())
-                .build();
     }
 
     /** @param present the delivery as the leading controller knows it */
@@ -199,14 +184,6 @@ final class DeliveryRequests {
                 .setStreamName(spec.getStreamName());
     }
 
-    static MoveDefinitionCommand move(String name, DefinitionStage stage) {
-        return MoveDefinitionCommand.newBuilder()
-                .setKind(Deliveries.KIND)
-                .setName(name)
-                .setStage(stage)
-                .build();
-    }
-
     /** Writes out the default message of a delivery, so that nothing that later happens to its subject can change it. */
     static PutDefinitionCommand pinMessage(
             ReportDeliveryRequest request, DefinitionState present, ClusterInfo cluster) {
@@ -225,7 +202,7 @@ final class DeliveryRequests {
                 .build();
     }
 
-    static MoveDefinitionCommand report(ReportDeliveryRequest request, ClusterInfo cluster) {
+    static MetadataEntry report(ReportDeliveryRequest request, LifeCycle cycle) {
         if (request.getStatus() != DeliveryStatus.DELIVERY_ACTIVE
                 && request.getStatus() != DeliveryStatus.DELIVERY_FAILED) {
             throw invalid("status", request.getStatus(), "be DELIVERY_ACTIVE or DELIVERY_FAILED");
@@ -236,16 +213,14 @@ final class DeliveryRequests {
         if (request.getId().isEmpty() || request.getVersion() == 0) {
             throw invalid("id", request.getId(), "be the ID of the reported delivery, together with its version");
         }
-        boolean active = request.getStatus() == DeliveryStatus.DELIVERY_ACTIVE;
-        return move(
-                        request.getName(),
-                        active ? DefinitionStage.DEFINITION_STAGE_ACTIVE : DefinitionStage.DEFINITION_STAGE_FAILED)
-                .toBuilder()
-                .setId(request.getId())
-                .setVersion(request.getVersion())
-                .setReason(request.getReason())
-                .setUnlessActive(!active && request.getFromCheck() && cluster.allows(FeatureLevels.LATE_CHECKS))
-                .build();
+        boolean failed = request.getStatus() == DeliveryStatus.DELIVERY_FAILED;
+        return cycle.report(
+                request.getName(),
+                request.getId(),
+                request.getVersion(),
+                failed,
+                request.getReason(),
+                request.getFromCheck());
     }
 
     private static DeliverySpec checked(String name, DeliverySpec given, ClusterInfo cluster) {

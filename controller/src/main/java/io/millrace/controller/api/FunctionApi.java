@@ -17,14 +17,12 @@ import io.millrace.common.function.Functions;
 import io.millrace.common.function.StoredCounts;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
-import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.coordination.ConsumerGroup;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.api.GroupBackend;
 import io.millrace.controller.coordination.command.CoordinationOutcome;
 import io.millrace.controller.coordination.session.CoordinationLog;
-import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.stall.StalledSource;
 import io.millrace.controller.stall.Stalls;
 import io.millrace.proto.api.v1.BlockedSource;
@@ -46,22 +44,18 @@ import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.MetadataEntry;
-import io.millrace.proto.storage.v1.MoveDefinitionCommand;
 import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import io.millrace.proto.storage.v1.RecordCounts;
-import io.millrace.proto.storage.v1.TagDefinitionCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** FunctionService on a controller. The leader answers, and the others forward calls to it. Handlers do not block. */
 public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBase {
 
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]{1,64}");
     private static final String NO_SERVER =
             "No running server has the role delivery, which calls functions; add it to the `roles` of one.";
     private static final int PAGE_SIZE = 50;
@@ -72,6 +66,7 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
     private final Supplier<CoordinationState> groups;
     private final GroupBackend coordination;
     private final EndpointKeys secrets;
+    private final LifeCycle cycle;
     private final Stalls stalls;
     private final ConcurrencyShares shares;
     private final TimeSource time;
@@ -97,6 +92,7 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
         this.coordination = coordination;
         secrets = new EndpointKeys(sealing, environment.random("function-secrets"));
         time = environment.time();
+        cycle = new LifeCycle(Functions.KIND, backend, groups, time);
         this.stalls = stalls;
         shares = new ConcurrencyShares(time);
         random = environment.random("function-ids");
@@ -112,19 +108,12 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
         String id = new UUID((random.nextLong() & ~0xf000L) | 0x4000L, (random.nextLong() >>> 2) | Long.MIN_VALUE)
                 .toString();
         String name = request.getName().isEmpty() ? id : request.getName();
-        FieldChecks.matching(NAME, "name", name);
+        FieldChecks.matching(LifeCycle.NAME, "name", name);
         Optional<DefinitionState> existing = Functions.find(backend.image().definitions(), name);
         if (existing.isPresent()) {
             throw new MillraceException(ErrorCode.RESOURCE_IN_USE, "Function " + name + " already exists.");
         }
-        String group = Functions.group(name);
-        if (groups.get().group(group).isPresent()) {
-            throw new MillraceException(
-                    ErrorCode.RESOURCE_IN_USE,
-                    "Consumer group " + group
-                            + " already exists; give the function another name, or give up the group's checkpoints and delete it with `millrace group delete "
-                            + group + "`.");
-        }
+        cycle.requireNoGroup(name);
         FunctionSpec spec = FunctionSpecs.checked(request.getSpec(), backend.image(), time.wallMillis());
         if (request.getName().isEmpty()) {
             requireNoTwin(spec);
@@ -236,11 +225,7 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
     }
 
     private MetadataEntry move(FunctionRequest request, DefinitionStage stage) {
-        return MetadataCommands.moveDefinition(MoveDefinitionCommand.newBuilder()
-                .setKind(Functions.KIND)
-                .setName(find(request.getName()).getName())
-                .setStage(stage)
-                .build());
+        return cycle.move(find(request.getName()).getName(), stage);
     }
 
     @Override
@@ -249,12 +234,7 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
                 FunctionServiceGrpc.getTagFunctionMethod(),
                 request,
                 caller,
-                it -> MetadataCommands.tagDefinition(TagDefinitionCommand.newBuilder()
-                        .setKind(Functions.KIND)
-                        .setName(find(it.getName()).getName())
-                        .putAllTags(it.getTagsMap())
-                        .addAllRemovedKeys(it.getRemovedKeysList())
-                        .build()));
+                it -> cycle.tag(find(it.getName()).getName(), it.getTagsMap(), it.getRemovedKeysList()));
     }
 
     @Override
@@ -286,19 +266,9 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
                 .filter(definition -> definition.getId().equals(report.getId()))
                 .isPresent();
         if (exists && report.hasCheckFailure()) {
-            return backend.propose(MetadataCommands.moveDefinition(MoveDefinitionCommand.newBuilder()
-                    .setKind(Functions.KIND)
-                    .setName(report.getName())
-                    .setId(report.getId())
-                    .setVersion(report.getVersion())
-                    .setStage(
-                            report.getCheckFailure().isEmpty()
-                                    ? DefinitionStage.DEFINITION_STAGE_ACTIVE
-                                    : DefinitionStage.DEFINITION_STAGE_FAILED)
-                    .setReason(QuotedText.shortened(report.getCheckFailure(), Functions.MAX_REASON))
-                    .setUnlessActive(!report.getCheckFailure().isEmpty()
-                            && backend.image().cluster().allows(FeatureLevels.LATE_CHECKS))
-                    .build()));
+            String failure = QuotedText.shortened(report.getCheckFailure(), Functions.MAX_REASON);
+            return backend.propose(cycle.report(
+                    report.getName(), report.getId(), report.getVersion(), !failure.isEmpty(), failure, true));
         }
         if (exists && report.hasCounts()) {
             return report.getCounts().equals(FunctionCounts.getDefaultInstance())
@@ -378,18 +348,7 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
             case FUNCTION_ACTIVE, FUNCTION_CREATING, FUNCTION_UPDATING -> true;
             default -> false;
         };
-        return (needsServer && lacksServers() ? function.setStatusReason(NO_SERVER) : function).build();
-    }
-
-    /** A new leader has not heard of any server yet. */
-    private boolean lacksServers() {
-        Liveness heard = backend.liveness();
-        long nowNanos = time.monotonicNanos();
-        return nowNanos - heard.sinceNanos() > heard.timeoutNanos()
-                && heard.nodes().values().stream()
-                        .map(Liveness.Heard::report)
-                        .noneMatch(report ->
-                                report.roles().contains("delivery") && heard.isHeard(report.node(), nowNanos));
+        return (needsServer && cycle.isKnownToLackServers() ? function.setStatusReason(NO_SERVER) : function).build();
     }
 
     private DefinitionState find(String name) {
