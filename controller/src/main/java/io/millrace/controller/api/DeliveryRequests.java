@@ -72,8 +72,9 @@ final class DeliveryRequests {
                 .setFirehoseLayout(cluster.allows(FeatureLevels.FIREHOSE_LAYOUT))
                 .setTypedTables(cluster.allows(FeatureLevels.TYPED_TABLES)
                         && (request.getSpec().hasDecoding()
-                                || request.getSpec().getHttp().hasIceberg()
-                                || request.getSpec().getHttp().hasPostgres()))
+                                || Destinations.find(request.getSpec())
+                                        .filter(DestinationRules::isTable)
+                                        .isPresent()))
                 .setExactColumns(cluster.allows(FeatureLevels.EXACT_COLUMNS)
                         && request.getSpec().hasDecoding())
                 .build();
@@ -248,16 +249,18 @@ final class DeliveryRequests {
         }
         DestinationRules destination = destination(spec);
         if (spec.hasBackup()
-                && ((spec.hasHttp() && !spec.getHttp().hasRedshift())
-                        || !spec.getBackup().hasNames())) {
-            throw invalid("backup", "", "have names, and belong to a delivery to a bucket or to Redshift");
+                && !(destination.allowsBackup(spec) && spec.getBackup().hasNames())) {
+            throw invalid(
+                    "backup",
+                    "",
+                    destination.allowsBackup(spec) ? "have names" : "not be set for " + destination.description());
         }
         if (spec.hasOrc() && spec.getFormat() != RecordFormat.FORMAT_ORC) {
             throw invalid("orc", spec.getFormat(), "be set only for FORMAT_ORC");
         }
         checkSchema(spec, destination);
         checkDecoding(spec, cluster);
-        checkEnvelope(spec, cluster);
+        checkEnvelope(spec, destination, cluster);
         if (Stream.of(spec.getObject(), spec.getBackup(), spec.getHttp().getFailed())
                 .anyMatch(object -> object.getNames().getAmazonCompression())) {
             cluster.require(
@@ -300,7 +303,7 @@ final class DeliveryRequests {
         }
     }
 
-    private static void checkEnvelope(DeliverySpec spec, ClusterInfo cluster) {
+    private static void checkEnvelope(DeliverySpec spec, DestinationRules destination, ClusterInfo cluster) {
         if (spec.getEnvelope() == EnvelopeKind.ENVELOPE_AUTO) {
             return;
         }
@@ -308,11 +311,11 @@ final class DeliveryRequests {
         if (spec.getEnvelope() == EnvelopeKind.UNRECOGNIZED) {
             throw invalid("envelope", spec.getEnvelopeValue(), "be a value that this version supports");
         }
-        if (spec.getSchemaName().isEmpty() && !spec.getHttp().hasIceberg()) {
+        if (spec.getSchemaName().isEmpty() && !destination.isTable()) {
             throw invalid(
                     "envelope",
                     spec.getEnvelope(),
-                    "be set only for FORMAT_PARQUET, FORMAT_ORC, PostgreSQL and Iceberg");
+                    "not be set for " + spec.getFormat() + " to " + destination.description());
         }
     }
 
@@ -326,7 +329,7 @@ final class DeliveryRequests {
                     needsSchema
                             ? "be the name of a schema for "
                                     + (isColumnar ? spec.getFormat().name() : destination.description())
-                            : "be empty except for FORMAT_PARQUET, FORMAT_ORC, PostgreSQL and Iceberg");
+                            : "be empty for " + spec.getFormat() + " to " + destination.description());
         }
         ObjectCompression compression = spec.getObject().getCompression();
         if (isColumnar

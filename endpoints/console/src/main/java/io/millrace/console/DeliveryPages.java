@@ -2,13 +2,15 @@ package io.millrace.console;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.delivery.Deliveries;
-import io.millrace.common.delivery.EndpointUrls;
+import io.millrace.common.delivery.DestinationRules;
+import io.millrace.common.delivery.Destinations;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DescribeDeliveryRequest;
 import io.millrace.proto.api.v1.ListDeliveriesRequest;
 import io.millrace.proto.api.v1.ObjectDestination;
+import java.util.Optional;
 
 /** The data of the pages about deliveries. URLs never have their paths or queries, which may contain tokens. */
 final class DeliveryPages {
@@ -47,6 +49,7 @@ final class DeliveryPages {
         int freshness = spec.hasHttp()
                 ? spec.getHttp().getFreshnessSeconds()
                 : spec.getObject().getFreshnessSeconds();
+        Optional<DestinationRules> destination = Destinations.find(spec);
         String group = Deliveries.group(delivery.getName());
         ObjectNode json = Json.object()
                 .put("name", delivery.getName())
@@ -54,41 +57,12 @@ final class DeliveryPages {
                 .put("reason", delivery.getStatusReason())
                 .put("stalledSinceMillis", delivery.getStalledSinceMillis())
                 .put("stream", spec.getStreamName())
-                .put("kind", kind(spec))
-                .put("to", destination(spec))
+                .put("kind", destination.map(it -> it.label(spec)).orElse("Unknown"))
+                .put("to", destination.map(it -> it.address(spec)).orElse(""))
                 .put("freshnessSeconds", Math.max(1, freshness))
                 .put("group", group);
         json.set("may", visible.rights().onDelivery(delivery.getName()));
         visible.lag(group).ifPresent(lag -> json.set("lag", GroupPages.lag(lag)));
         return json;
-    }
-
-    private static String destination(DeliverySpec spec) {
-        if (!spec.hasHttp()) {
-            return spec.getObject().getBucket();
-        }
-        String url = spec.getHttp().getUrl();
-        return spec.getHttp().hasIceberg()
-                ? spec.getHttp().getIceberg().getName() + (url.isEmpty() ? "" : " in " + EndpointUrls.hidden(url))
-                : EndpointUrls.hidden(url);
-    }
-
-    private static String kind(DeliverySpec spec) {
-        if (!spec.hasHttp()) {
-            return "Bucket";
-        }
-        if (spec.getHttp().hasIceberg()) {
-            return "Iceberg table";
-        }
-        if (spec.getHttp().hasRedshift()) {
-            return "Redshift";
-        }
-        if (spec.getHttp().hasPostgres()) {
-            return "PostgreSQL";
-        }
-        if (spec.getHttp().hasSplunk()) {
-            return spec.getHttp().getSplunk().getAcksOptional() ? "Splunk, acknowledgments optional" : "Splunk";
-        }
-        return spec.getHttp().hasIndex() ? "Search index" : "HTTP endpoint";
     }
 }

@@ -56,6 +56,17 @@ public final class IcebergDestination implements Destination {
         return spec.getHttp().hasIceberg();
     }
 
+    @Override
+    public String address(DeliverySpec spec) {
+        String url = spec.getHttp().getUrl();
+        return spec.getHttp().getIceberg().getName() + (url.isEmpty() ? "" : " in " + EndpointUrls.hidden(url));
+    }
+
+    @Override
+    public boolean isTable() {
+        return true;
+    }
+
     /** The schema is optional, because an existing table has its own columns. */
     @Override
     public boolean needsSchema(DeliverySpec spec) {

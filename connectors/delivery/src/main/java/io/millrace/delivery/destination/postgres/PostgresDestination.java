@@ -48,7 +48,7 @@ public final class PostgresDestination implements Destination {
     }
 
     @Override
-    public boolean needsSchema(DeliverySpec spec) {
+    public boolean isTable() {
         return true;
     }
 

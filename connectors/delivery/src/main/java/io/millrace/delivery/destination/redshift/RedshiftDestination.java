@@ -38,6 +38,11 @@ public final class RedshiftDestination implements Destination {
     }
 
     @Override
+    public boolean allowsBackup(DeliverySpec spec) {
+        return true;
+    }
+
+    @Override
     public boolean needsSchema(DeliverySpec spec) {
         return false;
     }

@@ -29,6 +29,11 @@ public final class SplunkDestination implements Destination {
     }
 
     @Override
+    public String label(DeliverySpec spec) {
+        return spec.getHttp().getSplunk().getAcksOptional() ? "Splunk, acknowledgments optional" : "Splunk";
+    }
+
+    @Override
     public boolean handles(DeliverySpec spec) {
         return spec.getHttp().hasSplunk();
     }
