@@ -51,7 +51,7 @@ public final class AccessKeyCommand {
             NewAccessKey made = user.isEmpty()
                     ? cluster.admin().createAccessKey(description)
                     : cluster.access().createAccessKey(user, description);
-            Map<String, Object> json = json(made.key());
+            Map<String, Object> json = Json.of(made.key());
             json.put("secret", made.secret());
             int code = output.print(
                     json,
@@ -71,8 +71,7 @@ public final class AccessKeyCommand {
             if (keys.isEmpty()) {
                 connection.remark("There are no access keys; `millrace access-key create` creates one.");
             }
-            return output.print(
-                    keys.stream().map(AccessKeyCommand::json).toList(), () -> keys.isEmpty() ? List.of() : table(keys));
+            return output.print(keys.stream().map(Json::of).toList(), () -> keys.isEmpty() ? List.of() : table(keys));
         });
     }
 
@@ -96,13 +95,5 @@ public final class AccessKeyCommand {
         Table table = Table.of("ID", "CREATED", "DESCRIPTION");
         keys.forEach(key -> table.row(key.id(), Times.of(key.created()), key.description()));
         return table.lines();
-    }
-
-    private static Map<String, Object> json(AccessKeyDescription key) {
-        Map<String, Object> json = Json.object();
-        json.put("id", key.id());
-        json.put("description", key.description());
-        json.put("created", key.created().toString());
-        return json;
     }
 }

@@ -57,7 +57,7 @@ public final class PasswordCommand {
             List<PasswordDescription> all = cluster.access().passwords();
             Table table = Table.of("USER", "MECHANISM", "ITERATIONS");
             all.forEach(it -> table.row(it.user(), it.mechanism(), String.valueOf(it.iterations())));
-            return output.print(all.stream().map(PasswordCommand::json).toList(), table::lines);
+            return output.print(all.stream().map(Json::of).toList(), table::lines);
         });
     }
 
@@ -84,13 +84,5 @@ public final class PasswordCommand {
         return output.print(
                 Map.of("user", user(name), "status", status.toUpperCase(Locale.ROOT)),
                 () -> List.of("The password of " + user(name) + " is " + status + "."));
-    }
-
-    private static Map<String, Object> json(PasswordDescription password) {
-        Map<String, Object> json = Json.object();
-        json.put("user", password.user());
-        json.put("mechanism", password.mechanism());
-        json.put("iterations", password.iterations());
-        return json;
     }
 }

@@ -275,12 +275,7 @@ public final class QuotaCommand {
     private static Map<String, Object> json(UserQuota quota) {
         Map<String, Object> json = Json.object();
         json.put("default", quota.user().isEmpty());
-        quota.user().ifPresent(user -> json.put("user", user));
-        quota.writeBytesPerSecond().ifPresent(rate -> json.put("writeBytesPerSecond", rate));
-        quota.readBytesPerSecond().ifPresent(rate -> json.put("readBytesPerSecond", rate));
-        quota.maxConnections().ifPresent(max -> json.put("maxConnections", max));
-        quota.maxStreams().ifPresent(max -> json.put("maxStreams", max));
-        quota.maxGroups().ifPresent(max -> json.put("maxGroups", max));
+        json.putAll(Json.of(quota));
         return json;
     }
 

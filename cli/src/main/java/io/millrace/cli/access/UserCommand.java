@@ -132,7 +132,7 @@ public final class UserCommand {
                         String.join(", ", identity.policies()),
                         String.join(", ", identity.groups()),
                         count.map(String::valueOf).orElse("?"));
-                Map<String, Object> json = json(identity);
+                Map<String, Object> json = Json.of(identity);
                 count.ifPresent(known -> json.put("acls", known));
                 entries.add(json);
             }
@@ -344,7 +344,7 @@ public final class UserCommand {
     }
 
     private static int show(OutputOption output, IdentityDescription identity) {
-        return output.print(json(identity), () -> table(List.of(identity)));
+        return output.print(Json.of(identity), () -> table(List.of(identity)));
     }
 
     private static List<String> table(List<IdentityDescription> identities) {
@@ -352,13 +352,5 @@ public final class UserCommand {
         identities.forEach(
                 it -> table.row(it.name(), String.join(", ", it.policies()), String.join(", ", it.groups())));
         return table.lines();
-    }
-
-    private static Map<String, Object> json(IdentityDescription identity) {
-        Map<String, Object> json = Json.object();
-        json.put("name", identity.name());
-        json.put("policies", identity.policies());
-        json.put("groups", identity.groups());
-        return json;
     }
 }

@@ -45,11 +45,8 @@ final class BalanceViews {
     }
 
     static Map<String, Object> json(BalanceDescription balance) {
-        Map<String, Object> json = Json.object();
-        json.put("paused", balance.paused());
+        Map<String, Object> json = Json.of(balance);
         json.put("groups", balance.groups().stream().map(BalanceViews::json).toList());
-        json.put("moves", balance.moves().stream().map(BalanceViews::json).toList());
-        json.put("obstacles", balance.obstacles());
         return json;
     }
 
@@ -61,18 +58,6 @@ final class BalanceViews {
         json.put("bytesPerSecond", Math.round(group.bytesPerSecond()));
         json.put("storedBytes", group.storedBytes());
         json.put("retiring", group.retiring());
-        return json;
-    }
-
-    private static Map<String, Object> json(BalanceDescription.Move move) {
-        Map<String, Object> json = Json.object();
-        json.put("stream", move.stream());
-        json.put("partition", move.partition());
-        json.put("fromGroup", move.fromGroup());
-        json.put("toGroup", move.toGroup());
-        json.put("phase", move.phase());
-        json.put("remainingOffsets", move.remainingOffsets());
-        move.problem().ifPresent(problem -> json.put("problem", problem));
         return json;
     }
 }

@@ -123,35 +123,11 @@ final class ClusterViews {
         json.put("featureLevel", status.featureLevel());
         json.put("knownFeatureLevel", status.knownFeatureLevel());
         json.put("recordsBackups", recordsBackups(status));
-        status.lastBackup().ifPresent(last -> json.put("lastBackup", json(last)));
-        json.put("nodes", status.nodes().stream().map(ClusterViews::json).toList());
+        status.lastBackup().ifPresent(last -> json.put("lastBackup", Json.of(last)));
+        json.put("nodes", status.nodes().stream().map(Json::of).toList());
         json.put("groups", status.groups().stream().map(ClusterViews::json).toList());
         json.put("problems", status.problems());
         json.put("imbalances", status.imbalances());
-        return json;
-    }
-
-    private static Map<String, Object> json(ClusterDescription.Backup backup) {
-        Map<String, Object> json = Json.object();
-        json.put("started", backup.started().toString());
-        json.put("sizeBytes", backup.sizeBytes());
-        json.put("place", backup.place());
-        return json;
-    }
-
-    static Map<String, Object> json(ClusterDescription.Node node) {
-        Map<String, Object> json = Json.object();
-        json.put("id", node.id());
-        json.put("zone", node.zone());
-        json.put("endpoint", node.endpoint());
-        json.put("alive", node.alive());
-        json.put("stopped", node.stopped());
-        json.put("millisSinceHeartbeat", node.sinceHeartbeat().toMillis());
-        json.put("leaders", node.leaders());
-        json.put("replicas", node.replicas());
-        json.put("diskUsedBytes", node.diskUsedBytes());
-        json.put("diskFreeBytes", node.diskFreeBytes());
-        json.put("version", node.version());
         return json;
     }
 

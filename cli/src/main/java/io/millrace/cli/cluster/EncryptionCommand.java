@@ -172,17 +172,7 @@ public final class EncryptionCommand {
         json.put("keyId", stream.keyId());
         json.put("dataKeys", stream.dataKeys());
         stream.newestKey().ifPresent(created -> json.put("newestKey", created.toString()));
-        json.put(
-                "masterKeys",
-                stream.masterKeys().stream().map(EncryptionCommand::json).toList());
-        return json;
-    }
-
-    private static Map<String, Object> json(EncryptionStatus.MasterKey key) {
-        Map<String, Object> json = Json.object();
-        json.put("keyService", key.keyService());
-        json.put("name", key.name());
-        json.put("version", key.version());
+        json.put("masterKeys", stream.masterKeys().stream().map(Json::of).toList());
         return json;
     }
 }

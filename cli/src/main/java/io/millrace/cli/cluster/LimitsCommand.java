@@ -10,7 +10,6 @@ import io.millrace.client.LimitsDescription;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -38,7 +37,7 @@ public final class LimitsCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         return connection.run(cluster -> {
             LimitsDescription limits = cluster.admin().describeLimits();
-            return output.print(json(limits), () -> page(limits));
+            return output.print(Json.of(limits), () -> page(limits));
         });
     }
 
@@ -57,16 +56,5 @@ public final class LimitsCommand implements Callable<Integer> {
     /** Limits that are lifted are stored as the largest number there is. */
     private static String number(long limit) {
         return limit >= Integer.MAX_VALUE ? "unlimited" : Human.count(limit);
-    }
-
-    private static Map<String, Object> json(LimitsDescription limits) {
-        Map<String, Object> json = Json.object();
-        json.put("profile", limits.profile());
-        json.put("openShards", limits.openShards());
-        json.put("shardLimit", limits.shardLimit());
-        json.put("onDemandStreams", limits.onDemandStreams());
-        json.put("onDemandStreamLimit", limits.onDemandStreamLimit());
-        json.put("limits", new TreeMap<>(limits.limits()));
-        return json;
     }
 }

@@ -65,7 +65,7 @@ final class NodeViews {
     }
 
     private static Map<String, Object> json(NodesDescription.Node node) {
-        Map<String, Object> json = ClusterViews.json(node.status());
+        Map<String, Object> json = Json.of(node.status());
         json.put("draining", node.draining());
         return json;
     }

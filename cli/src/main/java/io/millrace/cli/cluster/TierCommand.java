@@ -28,7 +28,7 @@ public final class TierCommand {
     int status(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
         return connection.run(cluster -> {
             TierDescription tier = cluster.operations().tier();
-            return output.print(json(tier), () -> page(tier));
+            return output.print(Json.of(tier), () -> page(tier));
         });
     }
 
@@ -90,26 +90,5 @@ public final class TierCommand {
         }
         page.addAll(tier.problems());
         return page;
-    }
-
-    private static Map<String, Object> json(TierDescription tier) {
-        Map<String, Object> json = Json.object();
-        json.put("enabled", tier.enabled());
-        json.put("place", tier.place());
-        json.put("localRetentionMillis", tier.localRetention().toMillis());
-        json.put("deleteAfterMillis", tier.deleteAfter().toMillis());
-        json.put("awaitsAdoption", tier.awaitsAdoption());
-        json.put("problems", tier.problems());
-        json.put("streams", tier.streams().stream().map(TierCommand::json).toList());
-        return json;
-    }
-
-    private static Map<String, Object> json(TierDescription.TieredStream stream) {
-        Map<String, Object> json = Json.object();
-        json.put("name", stream.name());
-        stream.localRetention().ifPresent(retention -> json.put("localRetentionMillis", retention.toMillis()));
-        json.put("localBytes", stream.localBytes());
-        json.put("tieredBytes", stream.tieredBytes());
-        return json;
     }
 }

@@ -133,13 +133,7 @@ final class FunctionOutput {
         json.put("tumblingWindowSeconds", settings.tumblingWindow().toSeconds());
         json.put("timeoutSeconds", settings.timeout().toSeconds());
         json.put("onFailure", onFailure(settings).orElse(""));
-        Map<String, Object> counts = Json.object();
-        counts.put("read", function.counts().read());
-        counts.put("filtered", function.counts().filtered());
-        counts.put("delivered", function.counts().delivered());
-        counts.put("givenUp", function.counts().givenUp());
-        counts.put("expired", function.counts().expired());
-        counts.put("returned", function.counts().returned());
+        Map<String, Object> counts = Json.of(function.counts());
         counts.put("inProgress", function.counts().inProgress());
         json.put("counts", counts);
         List<Map<String, Object>> stalls =

@@ -54,7 +54,7 @@ public final class ConsumerCommand {
                 connection.remark("Stream '" + stream.name() + "' has no registered consumers.");
             }
             return output.print(
-                    consumers.stream().map(ConsumerCommand::json).toList(),
+                    consumers.stream().map(Json::of).toList(),
                     () -> consumers.isEmpty() ? List.of() : table(consumers));
         });
     }
@@ -86,7 +86,7 @@ public final class ConsumerCommand {
     }
 
     private static int show(OutputOption output, ConsumerDescription consumer) {
-        return output.print(json(consumer), () -> table(List.of(consumer)));
+        return output.print(Json.of(consumer), () -> table(List.of(consumer)));
     }
 
     private static List<String> table(List<ConsumerDescription> consumers) {
@@ -95,14 +95,5 @@ public final class ConsumerCommand {
             table.row(consumer.stream(), consumer.name(), consumer.status(), Times.of(consumer.created()));
         }
         return table.lines();
-    }
-
-    private static Map<String, Object> json(ConsumerDescription consumer) {
-        Map<String, Object> json = Json.object();
-        json.put("stream", consumer.stream());
-        json.put("name", consumer.name());
-        json.put("status", consumer.status());
-        json.put("created", consumer.created().toString());
-        return json;
     }
 }

@@ -185,7 +185,7 @@ final class GroupViews {
         json.put("streams", streams);
         json.put("failoverMillis", group.failover().toMillis());
         json.put("drainMillis", group.drain().toMillis());
-        json.put("workers", group.workers().stream().map(GroupViews::json).toList());
+        json.put("workers", group.workers().stream().map(Json::of).toList());
         json.put("leases", group.leases().stream().map(GroupViews::json).toList());
         return json;
     }
@@ -196,26 +196,8 @@ final class GroupViews {
                 : start.kind().name();
     }
 
-    private static Map<String, Object> json(GroupDescription.Worker worker) {
-        Map<String, Object> json = Json.object();
-        json.put("id", worker.id());
-        json.put("host", worker.host());
-        json.put("leases", worker.leases());
-        json.put("millisSinceHeartbeat", worker.sinceHeartbeat().toMillis());
-        json.put("connected", worker.connected());
-        return json;
-    }
-
     private static Map<String, Object> json(GroupDescription.Lease lease) {
-        Map<String, Object> json = Json.object();
-        json.put("stream", lease.stream());
-        json.put("shardId", lease.shardId());
-        json.put("worker", lease.worker().orElse(""));
-        json.put("epoch", lease.epoch());
-        json.put("position", lease.position().name());
-        json.put("sequenceNumber", lease.sequenceNumber().orElse(""));
-        json.put("checkpointed", lease.checkpointed().map(Instant::toString).orElse(""));
-        return json;
+        return Json.of(lease, Map.of("worker", "", "sequenceNumber", "", "checkpointed", ""));
     }
 
     static Map<String, Object> json(GroupLag lag) {
@@ -232,28 +214,11 @@ final class GroupViews {
     }
 
     private static Map<String, Object> json(GroupLag.Shard shard) {
-        Map<String, Object> json = Json.object();
-        json.put("stream", shard.stream());
-        json.put("shardId", shard.shardId());
-        json.put("worker", shard.worker().orElse(""));
-        json.put("records", shard.records());
-        json.put("bytes", shard.bytes());
-        json.put("behindMillis", shard.behind().toMillis());
-        json.put(
-                "checkpointAgeMillis",
-                shard.checkpointAge().map(Duration::toMillis).orElse(-1L));
-        json.put("known", shard.known());
-        shard.blockingTransaction().ifPresent(id -> json.put("blockingTransaction", id));
-        return json;
+        return Json.of(shard, Map.of("worker", "", "checkpointAge", Duration.ofMillis(-1)));
     }
 
     static Map<String, Object> json(ShardExplanation shard) {
-        Map<String, Object> json = Json.object();
-        json.put("stream", shard.stream());
-        json.put("shardId", shard.shardId().orElse(""));
-        json.put("state", shard.state());
-        json.put("worker", shard.worker().orElse(""));
-        json.put("reason", shard.reason());
+        Map<String, Object> json = Json.of(shard, Map.of("shardId", "", "worker", ""));
         shard.failure().ifPresent(failure -> json.put("failure", json(failure)));
         return json;
     }

@@ -102,18 +102,8 @@ final class PartitionViews {
         json.put("worker", partition.worker().orElse(""));
         partition.committedOffset().ifPresent(offset -> json.put("offset", offset));
         partition.committed().ifPresent(time -> json.put("committed", time.toString()));
-        partition.lag().ifPresent(lag -> {
-            json.put("endOffset", lag.endOffset());
-            json.put("records", lag.records());
-            json.put("behindMillis", lag.behind().toMillis());
-        });
-        partition.share().ifPresent(share -> {
-            json.put("locked", share.locked());
-            json.put("rejected", share.rejected());
-            json.put("exhausted", share.exhausted());
-            json.put("expired", share.expired());
-            json.put("pendingDeadLetters", share.pendingDeadLetters());
-        });
+        partition.lag().map(Json::of).ifPresent(json::putAll);
+        partition.share().map(Json::of).ifPresent(json::putAll);
         return json;
     }
 }

@@ -130,10 +130,7 @@ final class SchemaViews {
         json.put("guid", schema.guid().toString());
         json.put(
                 "references",
-                schema.source().references().stream()
-                        .map(it -> new TreeMap<>(
-                                Map.of("name", it.name(), "subject", it.subject(), "version", it.version())))
-                        .toList());
+                schema.source().references().stream().map(Json::of).toList());
         json.put("schema", schema.source().text());
         return json;
     }

@@ -6,6 +6,7 @@ import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.StreamArgument;
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.terminal.Json;
 import io.millrace.cli.topic.TopicSettings;
 import io.millrace.client.DeletedStream;
 import io.millrace.client.ShardDescription;
@@ -65,7 +66,7 @@ public final class StreamCommand {
             if (deleted) {
                 List<DeletedStream> kept = cluster.operations().deletedStreams();
                 return output.print(
-                        kept.stream().map(StreamViews::deletedJson).toList(),
+                        kept.stream().map(Json::of).toList(),
                         () -> kept.isEmpty() ? List.of("no deleted stream is kept") : StreamViews.deletedTable(kept));
             }
             List<StreamDescription> streams = cluster.admin().listStreams();

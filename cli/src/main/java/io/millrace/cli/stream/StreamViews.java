@@ -181,14 +181,4 @@ final class StreamViews {
                 Times.of(stream.keptUntil())));
         return table.lines();
     }
-
-    static Map<String, Object> deletedJson(DeletedStream stream) {
-        Map<String, Object> json = Json.object();
-        json.put("name", stream.name());
-        json.put("uid", stream.uid());
-        json.put("openShards", stream.openShards());
-        json.put("deleted", stream.deleted().toString());
-        json.put("keptUntil", stream.keptUntil().toString());
-        return json;
-    }
 }

@@ -67,14 +67,7 @@ public final class TopicViews {
             json.put("firstOffset", range.first());
             json.put("endOffset", range.end());
         });
-        json.put("shards", partition.shards().stream().map(TopicViews::json).toList());
-        return json;
-    }
-
-    private static Map<String, Object> json(TopicDescription.Shard shard) {
-        Map<String, Object> json = Json.object();
-        json.put("shardId", shard.shardId());
-        json.put("baseOffset", shard.baseOffset());
+        json.put("shards", partition.shards().stream().map(Json::of).toList());
         return json;
     }
 
