@@ -6,16 +6,22 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
+import io.millrace.access.service.PublicServices;
 import io.millrace.common.delivery.EndpointUrls;
 import java.util.List;
+import java.util.Set;
 
-/** A request as JSON, shortened where it is long. Only {@link SafeFields} have their values in it. */
+/** A request as JSON, shortened where it is long. Only the fields that their calls declare loggable have their values in it. */
 final class RequestJson {
 
     private static final int LONGEST_TEXT = 512;
     private static final int MAX_ELEMENTS = 20;
 
     private static final String PRIVATE = "***";
+
+    /** An audit needs to know their hosts. */
+    private static final Set<String> DESTINATION_URLS =
+            Set.of("millrace.api.v1.HttpDestination.url", "millrace.api.v1.FunctionSpec.url");
 
     private RequestJson() {}
 
@@ -29,7 +35,9 @@ final class RequestJson {
             if (isLeaf && !isShown(field)) {
                 json.put(
                         field.getJsonName(),
-                        SafeFields.isDestinationUrl(field) ? cut(EndpointUrls.hidden((String) value)) : PRIVATE);
+                        DESTINATION_URLS.contains(field.getFullName())
+                                ? cut(EndpointUrls.hidden((String) value))
+                                : PRIVATE);
             } else if (field.isRepeated()) {
                 ArrayNode array = json.putArray(field.getJsonName());
                 ((List<?>) value).stream().limit(MAX_ELEMENTS).forEach(element -> array.add(value(field, element)));
@@ -42,7 +50,7 @@ final class RequestJson {
 
     /** The entries of a map are reached only if the map is safe. */
     private static boolean isShown(FieldDescriptor field) {
-        return SafeFields.contains(field)
+        return PublicServices.isLoggable(field)
                 || field.getContainingType().getOptions().getMapEntry();
     }
 

@@ -1,16 +1,14 @@
 package io.millrace.access.service;
 
-import static io.millrace.access.service.ActionRules.rule;
-import static io.millrace.access.service.ActionRules.user;
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.Call.harmless;
 
 import io.millrace.access.acl.KafkaUsers;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AlterPasswordsRequest;
-import io.millrace.proto.api.v1.DeleteIdentityRequest;
-import io.millrace.proto.api.v1.PutIdentityRequest;
-import io.millrace.proto.api.v1.PutRoleRequest;
 import java.util.List;
 
 /** Declares AccessService: identities, policies, ACLs, quotas and sessions. */
@@ -20,45 +18,77 @@ final class AccessActions {
     private static final String SET_PASSWORD = "millrace:CreateAccessKey";
     private static final String REMOVE_PASSWORD = "millrace:DeleteAccessKey";
 
-    private static final List<ActionRule<?>> RULES = List.of(
+    static final PublicService SERVICE = new PublicService(
+            AccessServiceGrpc.getServiceDescriptor(),
+            Handler.CONTROLLER,
             // Any caller may ask for its own identity.
-            new ActionRule<>("GetCaller", List.of(), (request, names) -> List.of(), (request, names) -> "*"),
-            user("PutIdentity", "millrace:PutIdentity", AccessActions::putIdentity),
-            user(
-                    "PutRole",
-                    "millrace:PutIdentity",
-                    (PutRoleRequest request) -> request.getRole().getName()),
-            user("DeleteIdentity", "millrace:DeleteIdentity", DeleteIdentityRequest::getName),
-            rule("ListIdentities", "millrace:ListIdentities", (request, names) -> names.user("*")),
-            rule("PutPolicy", "millrace:PutPolicy", (request, names) -> names.cluster()),
-            rule("DeletePolicy", "millrace:DeletePolicy", (request, names) -> names.cluster()),
-            rule("ListPolicies", "millrace:ListPolicies", (request, names) -> names.cluster()),
-            rule("SimulatePolicy", "millrace:SimulatePolicy", (request, names) -> names.cluster()),
-            rule("CreateAcls", "millrace:CreateAcls", (request, names) -> names.cluster()),
-            rule("DescribeAcls", "millrace:DescribeAcls", (request, names) -> names.cluster()),
-            rule("DeleteAcls", "millrace:DeleteAcls", (request, names) -> names.cluster()),
-            rule("AlterQuota", "millrace:AlterQuota", (request, names) -> names.cluster()),
-            rule("AlterClientQuota", "millrace:AlterQuota", (request, names) -> names.cluster()),
-            rule("DescribeQuotas", "millrace:DescribeQuotas", (request, names) -> names.cluster()),
-            user("AlterPasswords", SET_PASSWORD, AccessActions::passwordOwner)
-                    .choosing(List.of(SET_PASSWORD, REMOVE_PASSWORD), AccessActions::passwordActions)
-                    .and(
+            harmless(AccessServiceGrpc.getGetCallerMethod()).forAnyCaller(),
+            call(AccessServiceGrpc.getPutIdentityMethod(), Effect.GRANTS_ACCESS)
+                    .needsOnUser("millrace:PutIdentity", it -> it.getIdentity().getName())
+                    .logsIn("Identity", "name policies groups trust_policy"),
+            call(AccessServiceGrpc.getPutRoleMethod(), Effect.GRANTS_ACCESS)
+                    .needsOnUser("millrace:PutIdentity", it -> it.getRole().getName())
+                    .since(FeatureLevels.TRUST_POLICIES, "trust policies"),
+            call(AccessServiceGrpc.getDeleteIdentityMethod(), Effect.GRANTS_ACCESS)
+                    .needsOnUser("millrace:DeleteIdentity", it -> it.getName())
+                    .logs("name"),
+            harmless(AccessServiceGrpc.getListIdentitiesMethod()).needsOnUser("millrace:ListIdentities", it -> "*"),
+            call(AccessServiceGrpc.getPutPolicyMethod(), Effect.GRANTS_ACCESS)
+                    .needsOnCluster("millrace:PutPolicy")
+                    .logs("name document"),
+            call(AccessServiceGrpc.getDeletePolicyMethod(), Effect.GRANTS_ACCESS)
+                    .needsOnCluster("millrace:DeletePolicy")
+                    .logs("name"),
+            harmless(AccessServiceGrpc.getListPoliciesMethod()).needsOnCluster("millrace:ListPolicies"),
+            harmless(AccessServiceGrpc.getSimulatePolicyMethod())
+                    .needsOnCluster("millrace:SimulatePolicy")
+                    .logs("principal action resource !context"),
+            call(AccessServiceGrpc.getCreateAclsMethod(), Effect.GRANTS_ACCESS)
+                    .needsOnCluster("millrace:CreateAcls")
+                    .since(FeatureLevels.ACLS, "ACLs")
+                    .logs("skip_invalid")
+                    .logsIn("Acl", "resource_type resource_name pattern_type principal host operation effect"),
+            harmless(AccessServiceGrpc.getDescribeAclsMethod())
+                    .needsOnCluster("millrace:DescribeAcls")
+                    .logsIn("AclFilter", "resource_type resource_name pattern_type principal host operation effect"),
+            call(AccessServiceGrpc.getDeleteAclsMethod(), Effect.GRANTS_ACCESS)
+                    .needsOnCluster("millrace:DeleteAcls")
+                    .since(FeatureLevels.ACLS, "ACLs"),
+            harmless(AccessServiceGrpc.getAlterQuotaMethod())
+                    .needsOnCluster("millrace:AlterQuota")
+                    .since(FeatureLevels.USER_QUOTAS, "quotas")
+                    .logs("validate_only")
+                    .logsIn("Quota", "user write_bytes_per_second read_bytes_per_second max_connections max_streams")
+                    .logsIn("Quota", "max_groups"),
+            harmless(AccessServiceGrpc.getAlterClientQuotaMethod())
+                    .needsOnCluster("millrace:AlterQuota")
+                    .since(FeatureLevels.CLIENT_QUOTAS, "quotas of client IDs")
+                    .logs("validate_only")
+                    .logsIn("ClientQuota", "user default_user client_id write_bytes_per_second read_bytes_per_second"),
+            harmless(AccessServiceGrpc.getDescribeQuotasMethod())
+                    .needsOnCluster("millrace:DescribeQuotas")
+                    .logs("user"),
+            call(AccessServiceGrpc.getAlterPasswordsMethod(), Effect.GRANTS_ACCESS)
+                    .needsSome(
+                            List.of(SET_PASSWORD, REMOVE_PASSWORD),
+                            AccessActions::passwordActions,
+                            (it, names) -> Call.userArn(passwordOwner(it), names))
+                    .needsComputed(
                             List.of(IndirectPermissions.CREATE_ADMINISTRATOR_KEY),
-                            (request, names) -> request.getSetCount() == 0
+                            (it, names) -> it.getSetCount() == 0
                                     ? List.of()
-                                    : IndirectPermissions.credentialsOf(passwordOwner(request), names)),
+                                    : IndirectPermissions.credentialsOf(passwordOwner(it), names))
+                    .since(FeatureLevels.PASSWORDS, "passwords")
+                    .logs("user remove remove_all")
+                    .logsIn("ScramCredential", "mechanism iterations"),
             // Kafka requires Describe on the cluster for both.
-            rule("ListPasswords", "millrace:DescribeAcls", (request, names) -> names.cluster()),
-            rule("EndSession", "millrace:EndSession", (request, names) -> names.cluster()));
-
-    static final PublicService SERVICE =
-            new PublicService(AccessServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, RULES);
+            harmless(AccessServiceGrpc.getListPasswordsMethod()).needsOnCluster("millrace:DescribeAcls"),
+            harmless(AccessServiceGrpc.getEndSessionMethod())
+                    .needsOnCluster("millrace:EndSession")
+                    .since(FeatureLevels.ENDED_SESSIONS, "sign-outs that apply to all servers")
+                    .logs("owner !id !expires_millis"));
 
     private AccessActions() {}
-
-    private static String putIdentity(PutIdentityRequest request) {
-        return request.getIdentity().getName();
-    }
 
     private static String passwordOwner(AlterPasswordsRequest request) {
         return KafkaUsers.user(request.getUser()).orElse(Callers.USER + request.getUser());

@@ -1,38 +1,39 @@
 package io.millrace.access.service;
 
-import static io.millrace.access.service.ActionRules.rule;
-import static io.millrace.access.service.ActionRules.user;
-import static io.millrace.access.service.ActionRules.userArn;
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.Call.harmless;
 
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.common.auth.Callers;
 import io.millrace.proto.api.v1.AccountServiceGrpc;
-import io.millrace.proto.api.v1.CreateAccessKeyRequest;
 import io.millrace.proto.api.v1.DeleteAccessKeyRequest;
 import java.util.List;
 
 /** Declares AccountService: access keys and account settings. */
 final class AccountActions {
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            user("CreateAccessKey", "millrace:CreateAccessKey", AccountActions::newKeyOwner)
-                    .and(List.of(IndirectPermissions.CREATE_ADMINISTRATOR_KEY), IndirectPermissions::createKey),
-            rule("ListAccessKeys", "millrace:ListAccessKeys", (request, names) -> names.user("*")),
-            rule("DeleteAccessKey", "millrace:DeleteAccessKey", AccountActions::keyOwner),
-            rule("DescribeAccount", "kinesis:DescribeAccountSettings", (request, names) -> "*"),
-            rule("UpdateAccount", "kinesis:UpdateAccountSettings", (request, names) -> "*"));
-
-    static final PublicService SERVICE =
-            new PublicService(AccountServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, RULES);
+    static final PublicService SERVICE = new PublicService(
+            AccountServiceGrpc.getServiceDescriptor(),
+            Handler.CONTROLLER,
+            call(AccountServiceGrpc.getCreateAccessKeyMethod(), Effect.GRANTS_ACCESS)
+                    .needsOnUser("millrace:CreateAccessKey", it -> Callers.ofUser(it.getUser()))
+                    .needsComputed(
+                            List.of(IndirectPermissions.CREATE_ADMINISTRATOR_KEY), IndirectPermissions::createKey)
+                    .logs("description user"),
+            harmless(AccountServiceGrpc.getListAccessKeysMethod()).needsOnUser("millrace:ListAccessKeys", it -> "*"),
+            harmless(AccountServiceGrpc.getDeleteAccessKeyMethod())
+                    .needs("millrace:DeleteAccessKey", AccountActions::keyOwner)
+                    .logs("id"),
+            harmless(AccountServiceGrpc.getDescribeAccountMethod())
+                    .needs("kinesis:DescribeAccountSettings", (it, names) -> "*"),
+            harmless(AccountServiceGrpc.getUpdateAccountMethod())
+                    .needs("kinesis:UpdateAccountSettings", (it, names) -> "*")
+                    .logs("committed"));
 
     private AccountActions() {}
 
-    private static String newKeyOwner(CreateAccessKeyRequest request) {
-        return Callers.ofUser(request.getUser());
-    }
-
     private static String keyOwner(DeleteAccessKeyRequest request, ResourceNames names) {
-        return userArn(names.lookup().ownerOfKey(request.getId()), names);
+        return Call.userArn(names.lookup().ownerOfKey(request.getId()), names);
     }
 }

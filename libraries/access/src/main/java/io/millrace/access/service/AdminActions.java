@@ -1,43 +1,18 @@
 package io.millrace.access.service;
 
-import static io.millrace.access.service.ActionRules.CREATE_DELIVERY_STREAM;
-import static io.millrace.access.service.ActionRules.UPDATE_DESTINATION;
-import static io.millrace.access.service.ActionRules.consumer;
-import static io.millrace.access.service.ActionRules.ownable;
-import static io.millrace.access.service.ActionRules.rule;
-import static io.millrace.access.service.ActionRules.stream;
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.Call.harmless;
+import static io.millrace.access.service.IndirectPermissions.UPDATE_DESTINATION;
 
-import com.google.protobuf.Message;
-import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
-import io.millrace.proto.api.v1.CreateStreamRequest;
-import io.millrace.proto.api.v1.DeleteResourcePolicyRequest;
-import io.millrace.proto.api.v1.DeleteStreamRequest;
-import io.millrace.proto.api.v1.DeregisterConsumerRequest;
-import io.millrace.proto.api.v1.DescribeConsumerRequest;
-import io.millrace.proto.api.v1.DescribeStreamLoadRequest;
-import io.millrace.proto.api.v1.DescribeStreamRequest;
-import io.millrace.proto.api.v1.DescribeStreamSummaryRequest;
-import io.millrace.proto.api.v1.GetResourcePolicyRequest;
-import io.millrace.proto.api.v1.ListConsumersRequest;
-import io.millrace.proto.api.v1.ListShardsRequest;
-import io.millrace.proto.api.v1.ListTagsRequest;
-import io.millrace.proto.api.v1.MergeShardsRequest;
-import io.millrace.proto.api.v1.PutResourcePolicyRequest;
-import io.millrace.proto.api.v1.RegisterConsumerRequest;
 import io.millrace.proto.api.v1.Resource;
-import io.millrace.proto.api.v1.SplitShardRequest;
-import io.millrace.proto.api.v1.TagStreamRequest;
-import io.millrace.proto.api.v1.UntagStreamRequest;
+import io.millrace.proto.api.v1.RetentionDirection;
 import io.millrace.proto.api.v1.UpdateRetentionRequest;
-import io.millrace.proto.api.v1.UpdateShardCountRequest;
-import io.millrace.proto.api.v1.UpdateStreamModeRequest;
 import io.millrace.proto.api.v1.UpdateStreamSettingsRequest;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /** Declares AdminService: streams, their consumers, tags and resource policies. */
 final class AdminActions {
@@ -48,6 +23,10 @@ final class AdminActions {
 
     private static final List<String> RETENTION = List.of(INCREASE, DECREASE);
 
+    private static final List<String> TAG = List.of("kinesis:AddTagsToStream", "kinesis:TagResource");
+    private static final List<String> UNTAG = List.of("kinesis:RemoveTagsFromStream", "kinesis:UntagResource");
+    private static final List<String> LIST_TAGS = List.of("kinesis:ListTagsForStream", "kinesis:ListTagsForResource");
+
     private static final List<String> SETTINGS = List.of(
             "kinesis:UpdateMaxRecordSize",
             "kinesis:EnableEnhancedMonitoring",
@@ -57,116 +36,116 @@ final class AdminActions {
             "kinesis:UpdateStreamWarmThroughput",
             "kinesis:UpdateStreamRecordDistributionStrategy");
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            stream("CreateStream", "kinesis:CreateStream", CreateStreamRequest::getStreamName)
-                    .settingTags(CreateStreamRequest::getTagsMap)
-                    .and(
-                            CREATE_DELIVERY_STREAM,
-                            (request, names) -> IndirectPermissions.takeStreamName(request.getStreamName(), names)),
-            ownable("DeleteStream", "kinesis:DeleteStream", UPDATE_DESTINATION, DeleteStreamRequest::getStreamName),
-            stream("DescribeStream", "kinesis:DescribeStream", DescribeStreamRequest::getStreamName),
-            stream(
-                    "DescribeStreamSummary",
-                    "kinesis:DescribeStreamSummary",
-                    DescribeStreamSummaryRequest::getStreamName),
-            rule("ListStreams", "kinesis:ListStreams", (request, names) -> "*"),
-            stream("ListShards", "kinesis:ListShards", ListShardsRequest::getStreamName),
-            ownable("SplitShard", "kinesis:SplitShard", UPDATE_DESTINATION, SplitShardRequest::getStreamName),
-            ownable("MergeShards", "kinesis:MergeShards", UPDATE_DESTINATION, MergeShardsRequest::getStreamName),
-            ownable(
-                    "UpdateShardCount",
-                    "kinesis:UpdateShardCount",
-                    UPDATE_DESTINATION,
-                    UpdateShardCountRequest::getStreamName),
-            ownable(
-                    "UpdateStreamMode",
-                    "kinesis:UpdateStreamMode",
-                    UPDATE_DESTINATION,
-                    UpdateStreamModeRequest::getStreamName),
-            stream("DescribeStreamLoad", "millrace:DescribeStreamLoad", DescribeStreamLoadRequest::getStreamName),
-            stream("UpdateRetention", INCREASE, UpdateRetentionRequest::getStreamName)
-                    .choosing(RETENTION, AdminActions::retention)
-                    .and(List.of(UPDATE_DESTINATION), (request, names) -> updateOwner(request.getStreamName(), names)),
-            stream("UpdateStreamSettings", SETTINGS.get(0), UpdateStreamSettingsRequest::getStreamName)
-                    .choosing(SETTINGS, AdminActions::setting)
-                    .and(List.of(UPDATE_DESTINATION), (request, names) -> updateOwner(request.getStreamName(), names)),
-            tags(
-                            "TagStream",
-                            "kinesis:AddTagsToStream",
-                            "kinesis:TagResource",
-                            TagStreamRequest::getStreamName,
-                            TagStreamRequest::getConsumerName)
-                    .settingTags(TagStreamRequest::getTagsMap),
-            tags(
-                            "UntagStream",
-                            "kinesis:RemoveTagsFromStream",
-                            "kinesis:UntagResource",
-                            UntagStreamRequest::getStreamName,
-                            UntagStreamRequest::getConsumerName)
-                    .changingTags(request -> Map.of(), UntagStreamRequest::getKeysList),
-            tags(
-                    "ListTags",
-                    "kinesis:ListTagsForStream",
-                    "kinesis:ListTagsForResource",
-                    ListTagsRequest::getStreamName,
-                    ListTagsRequest::getConsumerName),
-            stream("RegisterConsumer", "kinesis:RegisterStreamConsumer", RegisterConsumerRequest::getStreamName)
-                    .settingTags(RegisterConsumerRequest::getTagsMap),
-            consumer(
-                    "DeregisterConsumer",
-                    "kinesis:DeregisterStreamConsumer",
-                    DeregisterConsumerRequest::getStreamName,
-                    DeregisterConsumerRequest::getConsumerName),
-            stream("ListConsumers", "kinesis:ListStreamConsumers", ListConsumersRequest::getStreamName),
-            consumer(
-                    "DescribeConsumer",
-                    "kinesis:DescribeStreamConsumer",
-                    DescribeConsumerRequest::getStreamName,
-                    DescribeConsumerRequest::getConsumerName),
-            policy("PutResourcePolicy", "kinesis:PutResourcePolicy", PutResourcePolicyRequest::getResource)
-                    .and(
-                            List.of(UPDATE_DESTINATION),
-                            (request, names) ->
-                                    updateOwner(request.getResource().getStreamName(), names)),
-            policy("GetResourcePolicy", "kinesis:GetResourcePolicy", GetResourcePolicyRequest::getResource),
-            policy("DeleteResourcePolicy", "kinesis:DeleteResourcePolicy", DeleteResourcePolicyRequest::getResource)
-                    .and(
-                            List.of(UPDATE_DESTINATION),
-                            (request, names) ->
-                                    updateOwner(request.getResource().getStreamName(), names)),
-            rule("DescribeLimits", "kinesis:DescribeLimits", (request, names) -> "*"),
-            rule("ClusterStatus", "millrace:ClusterStatus", (request, names) -> names.cluster()));
-
-    static final PublicService SERVICE =
-            new PublicService(AdminServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, RULES);
+    static final PublicService SERVICE = new PublicService(
+            AdminServiceGrpc.getServiceDescriptor(),
+            Handler.CONTROLLER,
+            harmless(AdminServiceGrpc.getCreateStreamMethod())
+                    .needsOnStream("kinesis:CreateStream", it -> it.getStreamName())
+                    .needsToTakeName(it -> it.getStreamName())
+                    .settingTags(it -> it.getTagsMap())
+                    .logs("stream_name shard_count retention_seconds tags max_record_size_kib mode")
+                    .logs("warm_throughput_mibps record_distribution"),
+            call(AdminServiceGrpc.getDeleteStreamMethod(), Effect.DESTROYS)
+                    .needsOnStream("kinesis:DeleteStream", it -> it.getStreamName())
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
+                    .logs("stream_name enforce_consumer_deletion stream_uid"),
+            harmless(AdminServiceGrpc.getDescribeStreamMethod())
+                    .needsOnStream("kinesis:DescribeStream", it -> it.getStreamName())
+                    .logs("stream_name limit exclusive_start_shard_id"),
+            harmless(AdminServiceGrpc.getDescribeStreamSummaryMethod())
+                    .needsOnStream("kinesis:DescribeStreamSummary", it -> it.getStreamName())
+                    .logs("stream_name"),
+            harmless(AdminServiceGrpc.getListStreamsMethod())
+                    .needs("kinesis:ListStreams", (it, names) -> "*")
+                    .logs("limit exclusive_start_stream_name !omit_delivery_streams"),
+            harmless(AdminServiceGrpc.getListShardsMethod())
+                    .needsOnStream("kinesis:ListShards", it -> it.getStreamName())
+                    .logs("stream_name exclusive_start_shard_id max_results filter filter_shard_id !next_token")
+                    .logs("!filter_timestamp_millis"),
+            harmless(AdminServiceGrpc.getSplitShardMethod())
+                    .needsOnStream("kinesis:SplitShard", it -> it.getStreamName())
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
+                    .logs("stream_name shard_id new_starting_hash_key"),
+            harmless(AdminServiceGrpc.getMergeShardsMethod())
+                    .needsOnStream("kinesis:MergeShards", it -> it.getStreamName())
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
+                    .logs("stream_name shard_id adjacent_shard_id"),
+            harmless(AdminServiceGrpc.getUpdateShardCountMethod())
+                    .needsOnStream("kinesis:UpdateShardCount", it -> it.getStreamName())
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
+                    .logs("stream_name target_shard_count"),
+            harmless(AdminServiceGrpc.getUpdateStreamModeMethod())
+                    .needsOnStream("kinesis:UpdateStreamMode", it -> it.getStreamName())
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
+                    .logs("stream_name mode"),
+            call(AdminServiceGrpc.getDescribeStreamLoadMethod(), Effect.QUOTES)
+                    .needsOnStream("millrace:DescribeStreamLoad", it -> it.getStreamName())
+                    .logs("stream_name limit"),
+            call(AdminServiceGrpc.getUpdateRetentionMethod(), Effect.DESTROYS)
+                    .affectingOnlyIf(it -> it.getDirection() != RetentionDirection.INCREASE)
+                    .needsSome(RETENTION, AdminActions::retention, (it, names) -> names.stream(it.getStreamName()))
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
+                    .logs("stream_name retention_seconds direction"),
+            harmless(AdminServiceGrpc.getUpdateStreamSettingsMethod())
+                    .needsSome(SETTINGS, AdminActions::setting, (it, names) -> names.stream(it.getStreamName()))
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
+                    .logs("stream_name max_record_size_kib encryption_key_id warm_throughput_mibps")
+                    .logs("record_distribution")
+                    .logsIn("ShardMetrics", "metrics"),
+            // The tags of a consumer cannot lift a Deny on its stream.
+            call(AdminServiceGrpc.getTagStreamMethod(), Effect.RETAGS)
+                    .affectingOnlyIf(it -> it.getConsumerName().isEmpty())
+                    .needsSome(
+                            TAG,
+                            it -> ofTags(TAG, it.getConsumerName()),
+                            (it, names) -> names.consumer(it.getStreamName(), it.getConsumerName()))
+                    .settingTags(it -> it.getTagsMap())
+                    .logs("stream_name tags consumer_name"),
+            call(AdminServiceGrpc.getUntagStreamMethod(), Effect.RETAGS)
+                    .affectingOnlyIf(it -> it.getConsumerName().isEmpty())
+                    .needsSome(
+                            UNTAG,
+                            it -> ofTags(UNTAG, it.getConsumerName()),
+                            (it, names) -> names.consumer(it.getStreamName(), it.getConsumerName()))
+                    .changingTags(it -> Map.of(), it -> it.getKeysList())
+                    .logs("stream_name keys consumer_name"),
+            harmless(AdminServiceGrpc.getListTagsMethod())
+                    .needsSome(
+                            LIST_TAGS,
+                            it -> ofTags(LIST_TAGS, it.getConsumerName()),
+                            (it, names) -> names.consumer(it.getStreamName(), it.getConsumerName()))
+                    .logs("stream_name consumer_name"),
+            harmless(AdminServiceGrpc.getRegisterConsumerMethod())
+                    .needsOnStream("kinesis:RegisterStreamConsumer", it -> it.getStreamName())
+                    .settingTags(it -> it.getTagsMap())
+                    .logs("stream_name consumer_name tags"),
+            harmless(AdminServiceGrpc.getDeregisterConsumerMethod())
+                    .needs(
+                            "kinesis:DeregisterStreamConsumer",
+                            (it, names) -> names.consumer(it.getStreamName(), it.getConsumerName()))
+                    .logs("stream_name consumer_name"),
+            harmless(AdminServiceGrpc.getListConsumersMethod())
+                    .needsOnStream("kinesis:ListStreamConsumers", it -> it.getStreamName())
+                    .logs("stream_name max_results exclusive_start_consumer_name"),
+            harmless(AdminServiceGrpc.getDescribeConsumerMethod())
+                    .needs(
+                            "kinesis:DescribeStreamConsumer",
+                            (it, names) -> names.consumer(it.getStreamName(), it.getConsumerName()))
+                    .logs("stream_name consumer_name"),
+            call(AdminServiceGrpc.getPutResourcePolicyMethod(), Effect.GRANTS_ACCESS)
+                    .needs("kinesis:PutResourcePolicy", (it, names) -> arn(it.getResource(), names))
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getResource().getStreamName())
+                    .logs("policy")
+                    .logsIn("Resource", "stream_name consumer_name"),
+            harmless(AdminServiceGrpc.getGetResourcePolicyMethod())
+                    .needs("kinesis:GetResourcePolicy", (it, names) -> arn(it.getResource(), names)),
+            call(AdminServiceGrpc.getDeleteResourcePolicyMethod(), Effect.GRANTS_ACCESS)
+                    .needs("kinesis:DeleteResourcePolicy", (it, names) -> arn(it.getResource(), names))
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getResource().getStreamName()),
+            harmless(AdminServiceGrpc.getDescribeLimitsMethod()).needs("kinesis:DescribeLimits", (it, names) -> "*"),
+            harmless(AdminServiceGrpc.getClusterStatusMethod()).needsOnCluster("millrace:ClusterStatus"));
 
     private AdminActions() {}
-
-    private static List<Permission> updateOwner(String stream, ResourceNames names) {
-        return IndirectPermissions.onOwner(UPDATE_DESTINATION, stream, names);
-    }
-
-    private static <M extends Message> ActionRule<M> policy(
-            String method, String action, Function<M, Resource> resource) {
-        return consumer(
-                method,
-                action,
-                request -> resource.apply(request).getStreamName(),
-                request -> resource.apply(request).getConsumerName());
-    }
-
-    /** Kinesis has one operation for tags of streams, and one for those of any resource. */
-    private static <M extends Message> ActionRule<M> tags(
-            String method,
-            String ofStream,
-            String ofResource,
-            Function<M, String> stream,
-            Function<M, String> consumer) {
-        return consumer(method, ofStream, stream, consumer)
-                .choosing(
-                        List.of(ofStream, ofResource),
-                        request -> List.of(consumer.apply(request).isEmpty() ? ofStream : ofResource));
-    }
 
     /** A request without a direction requires both actions, because a shorter retention deletes records. */
     private static List<String> retention(UpdateRetentionRequest request) {
@@ -192,5 +171,14 @@ final class AdminActions {
             // A change that this version does not know is rejected later; until then it requires all actions.
             case CHANGE_NOT_SET -> SETTINGS;
         };
+    }
+
+    private static String arn(Resource resource, ResourceNames names) {
+        return names.consumer(resource.getStreamName(), resource.getConsumerName());
+    }
+
+    /** Kinesis has one operation for tags of streams, and one for those of any resource. */
+    private static List<String> ofTags(List<String> both, String consumer) {
+        return List.of(both.get(consumer.isEmpty() ? 0 : 1));
     }
 }

@@ -1,24 +1,17 @@
 package io.millrace.access.service;
 
-import static io.millrace.access.service.ActionRules.CREATE_DELIVERY_STREAM;
-import static io.millrace.access.service.ActionRules.READ_SOURCE;
-import static io.millrace.access.service.ActionRules.UPDATE_DESTINATION;
-import static io.millrace.access.service.ActionRules.delivery;
-import static io.millrace.access.service.ActionRules.rule;
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.IndirectPermissions.UPDATE_DESTINATION;
 
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
-import io.millrace.proto.api.v1.DeleteDeliveryRequest;
 import io.millrace.proto.api.v1.DeliveryKind;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DescribeDeliveryRequest;
 import io.millrace.proto.api.v1.ListDeliveriesRequest;
-import io.millrace.proto.api.v1.PauseDeliveryRequest;
-import io.millrace.proto.api.v1.ReportDeliveryRequest;
-import io.millrace.proto.api.v1.ResumeDeliveryRequest;
 import io.millrace.proto.api.v1.TagDeliveryRequest;
 import io.millrace.proto.api.v1.UpdateDeliveryRequest;
 import java.util.List;
@@ -31,59 +24,92 @@ final class DeliveryActions {
     private static final List<String> CREATE_CHANNEL =
             List.of("kinesis:CreateChannel", "kinesis:AssociateStreamsWithChannel");
 
+    private static final List<String> CREATE = List.of("firehose:CreateDeliveryStream");
+    private static final List<String> UPDATE = List.of("kinesis:UpdateChannel", UPDATE_DESTINATION);
+    private static final List<String> DELETE = List.of("kinesis:DeleteChannel", "firehose:DeleteDeliveryStream");
+    private static final List<String> LIST = List.of("kinesis:ListChannels", "firehose:ListDeliveryStreams");
     private static final List<String> TAGS = List.of("firehose:TagDeliveryStream", "firehose:UntagDeliveryStream");
 
     private static final List<String> DESCRIPTIONS =
             List.of("kinesis:DescribeChannel", "firehose:DescribeDeliveryStream", "firehose:ListTagsForDeliveryStream");
 
-    private static final List<String> ON_BEHALF = both(READ_SOURCE, List.of(IndirectPermissions.READ_SCHEMA));
+    private static final List<String> ON_BEHALF =
+            List.of(IndirectPermissions.READ_SOURCE, IndirectPermissions.READ_SCHEMA);
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            rule("CreateDelivery", CREATE_CHANNEL.get(0), DeliveryActions::newDelivery)
-                    .settingTags(CreateDeliveryRequest::getTagsMap)
-                    .choosing(
-                            both(CREATE_CHANNEL, CREATE_DELIVERY_STREAM),
-                            request -> request.getSpec().hasDeliveryStream() ? CREATE_DELIVERY_STREAM : CREATE_CHANNEL)
-                    .and(
+    static final PublicService SERVICE = new PublicService(
+            DeliveryServiceGrpc.getServiceDescriptor(),
+            Handler.CONTROLLER,
+            call(DeliveryServiceGrpc.getCreateDeliveryMethod(), Effect.READS, Effect.QUOTES)
+                    .needsSome(
+                            QueueRules.concat(CREATE_CHANNEL, CREATE),
+                            it -> it.getSpec().hasDeliveryStream() ? CREATE : CREATE_CHANNEL,
+                            DeliveryActions::newDelivery)
+                    .needsComputed(
                             ON_BEHALF,
-                            (request, names) -> withSchemas(
-                                    IndirectPermissions.readSource(request.getSpec(), names),
-                                    request.getSpec(),
-                                    names)),
-            delivery("UpdateDelivery", "kinesis:UpdateChannel", UPDATE_DESTINATION, UpdateDeliveryRequest::getName)
-                    .and(
-                            ON_BEHALF,
-                            (request, names) -> withSchemas(updatedSource(request, names), request.getSpec(), names)),
-            delivery("DescribeDelivery", DESCRIPTIONS.get(0), DescribeDeliveryRequest::getName)
-                    .choosing(DESCRIPTIONS, DeliveryActions::describing),
-            rule("ListDeliveries", "kinesis:ListChannels", DeliveryActions::listedDeliveries)
-                    .choosing(
-                            List.of("kinesis:ListChannels", "firehose:ListDeliveryStreams"),
-                            request -> List.of(
-                                    isOfDeliveryStreams(request)
-                                            ? "firehose:ListDeliveryStreams"
-                                            : "kinesis:ListChannels")),
-            delivery("PauseDelivery", "millrace:PauseDelivery", PauseDeliveryRequest::getName),
-            delivery("ResumeDelivery", "millrace:ResumeDelivery", ResumeDeliveryRequest::getName)
-                    .and(READ_SOURCE, (request, names) -> IndirectPermissions.readSourceOf(request.getName(), names)),
-            delivery(
-                    "DeleteDelivery",
-                    "kinesis:DeleteChannel",
-                    "firehose:DeleteDeliveryStream",
-                    DeleteDeliveryRequest::getName),
-            delivery("ReportDelivery", "millrace:ReportDelivery", ReportDeliveryRequest::getName),
-            delivery("TagDelivery", TAGS.get(0), TagDeliveryRequest::getName)
-                    .choosing(TAGS, DeliveryActions::tagging)
-                    .changingTags(TagDeliveryRequest::getTagsMap, TagDeliveryRequest::getRemovedKeysList));
-
-    static final PublicService SERVICE =
-            new PublicService(DeliveryServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, RULES);
+                            (it, names) -> withSchemas(
+                                    IndirectPermissions.readSource(it.getSpec(), names), it.getSpec(), names))
+                    .settingTags(it -> it.getTagsMap())
+                    .logs("name tags encryption_key_id")
+                    .logsIn("DeliverySpec", "stream_name format role_arn schema_name !logging_configuration")
+                    .logsIn("DeliverySpec", "!firehose_layout !typed_tables !exact_columns !envelope")
+                    .logsIn("StartingPosition", "type sequence_number timestamp_millis")
+                    .logsIn("RecordProcessor", "step function retries batch_bytes role_arn interval_seconds disabled")
+                    .logsIn("RecordProcessor", "!query")
+                    .logsIn("DeliveryStreamOptions", "direct_put throughput_mibps source_role_arn partitions")
+                    .logsIn("DeliveryStreamOptions", "!partition_retry_seconds !format_conversion")
+                    .logsIn("ObjectDestination", "bucket key_template error_prefix compression freshness_seconds")
+                    .logsIn("ObjectDestination", "expected_bucket_owner storage_class size_mib !role_arn")
+                    .logsIn("ObjectDestination", "!logging_configuration")
+                    .logsIn("FirehoseNames", "prefix error_output_prefix file_extension time_zone")
+                    .logsIn("FirehoseNames", "!amazon_compression")
+                    .logsIn("HttpDestination", "name gzip size_mib freshness_seconds retry_seconds role_arn")
+                    .logsIn("HttpDestination", "all_records !url !access_key !logging_configuration")
+                    .logsIn("HttpAttribute", "name !value")
+                    .logsIn("SearchIndex", "name rotation type without_ids user elasticsearch !id_options_named")
+                    .logsIn("SplunkCollector", "events ack_timeout_seconds acks_optional")
+                    .logsIn("PostgresTable", "name user key_columns !key_format")
+                    .logsIn("IcebergTable", "name user warehouse partition_by compression catalog_arn append_only")
+                    .logsIn("IcebergTable", "schema_arn !location !oauth_url !oauth_scope")
+                    .logsIn("RedshiftTable", "name user !columns !copy_options")
+                    .logsIn("Decoding", "!registry_url !user !password !message")
+                    .logsIn("OrcOptions", "!stripe_size_bytes !row_index_stride !bloom_filter_columns")
+                    .logsIn("OrcOptions", "!bloom_filter_false_positive_probability !dictionary_key_threshold")
+                    .logsIn("OrcOptions", "!hive11"),
+            call(DeliveryServiceGrpc.getUpdateDeliveryMethod(), Effect.READS, Effect.QUOTES, Effect.OWNED_RECORDS)
+                    .needsComputed(UPDATE, (it, names) -> byApi(UPDATE, it.getName(), names))
+                    .needsComputed(ON_BEHALF, (it, names) -> withSchemas(updatedSource(it, names), it.getSpec(), names))
+                    .logs("name version id"),
+            call(DeliveryServiceGrpc.getDescribeDeliveryMethod(), Effect.QUOTES)
+                    .needsComputed(DESCRIPTIONS, DeliveryActions::describing)
+                    .logs("name only_tags"),
+            call(DeliveryServiceGrpc.getListDeliveriesMethod(), Effect.QUOTES)
+                    .needsSome(
+                            LIST,
+                            it -> List.of(LIST.get(isOfDeliveryStreams(it) ? 1 : 0)),
+                            DeliveryActions::listedDeliveries)
+                    .logs("limit exclusive_start_name stream_names id kind"),
+            call(DeliveryServiceGrpc.getPauseDeliveryMethod(), Effect.QUOTES)
+                    .needs("millrace:PauseDelivery", (it, names) -> names.delivery(it.getName()))
+                    .logs("name"),
+            call(DeliveryServiceGrpc.getResumeDeliveryMethod(), Effect.READS, Effect.QUOTES)
+                    .needs("millrace:ResumeDelivery", (it, names) -> names.delivery(it.getName()))
+                    .needsComputed(
+                            List.of(IndirectPermissions.READ_SOURCE),
+                            (it, names) -> IndirectPermissions.readSourceOf(it.getName(), names))
+                    .logs("name"),
+            call(DeliveryServiceGrpc.getDeleteDeliveryMethod(), Effect.QUOTES, Effect.OWNED_RECORDS)
+                    .needsComputed(DELETE, (it, names) -> byApi(DELETE, it.getName(), names))
+                    .logs("name id"),
+            call(DeliveryServiceGrpc.getReportDeliveryMethod(), Effect.QUOTES)
+                    .needs("millrace:ReportDelivery", (it, names) -> names.delivery(it.getName()))
+                    .logs("name id version status !reason !message !from_check")
+                    .logsIn("DeliveryProgress", "!server !stalled_since_millis !reason"),
+            call(DeliveryServiceGrpc.getTagDeliveryMethod(), Effect.QUOTES)
+                    .needsSome(TAGS, DeliveryActions::tagging, (it, names) -> names.delivery(it.getName()))
+                    .changingTags(it -> it.getTagsMap(), it -> it.getRemovedKeysList())
+                    .logs("name tags removed_keys"));
 
     private DeliveryActions() {}
-
-    private static List<String> both(List<String> some, List<String> others) {
-        return Stream.concat(some.stream(), others.stream()).toList();
-    }
 
     private static List<Permission> withSchemas(List<Permission> source, DeliverySpec spec, ResourceNames names) {
         List<Permission> schemas =
@@ -113,15 +139,20 @@ final class DeliveryActions {
         return isOfDeliveryStreams(request) ? "*" : names.stream("*");
     }
 
-    private static List<String> describing(DescribeDeliveryRequest request, ResourceNames names) {
-        int ofDeliveryStream = request.getOnlyTags() ? 2 : 1;
-        return List.of(DESCRIPTIONS.get(names.isDeliveryStream(request.getName()) ? ofDeliveryStream : 0));
-    }
-
     private static List<String> tagging(TagDeliveryRequest request) {
         if (request.getTagsCount() == 0) {
             return request.getRemovedKeysCount() == 0 ? TAGS : TAGS.subList(1, 2);
         }
         return request.getRemovedKeysCount() == 0 ? TAGS.subList(0, 1) : TAGS;
+    }
+
+    /** A delivery is protected by the actions of the API through which it was created: Kinesis first, then Firehose. */
+    private static List<Permission> byApi(List<String> both, String name, ResourceNames names) {
+        return List.of(new Permission(both.get(names.isDeliveryStream(name) ? 1 : 0), names.delivery(name)));
+    }
+
+    private static List<Permission> describing(DescribeDeliveryRequest request, ResourceNames names) {
+        String ofDeliveryStream = DESCRIPTIONS.get(request.getOnlyTags() ? 2 : 1);
+        return byApi(List.of(DESCRIPTIONS.get(0), ofDeliveryStream), request.getName(), names);
     }
 }

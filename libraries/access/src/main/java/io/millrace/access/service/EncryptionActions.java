@@ -1,10 +1,10 @@
 package io.millrace.access.service;
 
-import static io.millrace.access.service.ActionRules.rule;
+import static io.millrace.access.service.Call.harmless;
 
 import io.millrace.access.service.PublicService.Handler;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.EncryptionServiceGrpc;
-import io.millrace.proto.api.v1.SetDeliveryEncryptionRequest;
 import java.util.List;
 
 /** Declares EncryptionService: master keys, and the encryption of deliveries. */
@@ -13,18 +13,25 @@ final class EncryptionActions {
     private static final String START = "firehose:StartDeliveryStreamEncryption";
     private static final String STOP = "firehose:StopDeliveryStreamEncryption";
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            rule("DescribeEncryption", "millrace:DescribeEncryption", (request, names) -> names.cluster()),
-            rule("RotateMasterKey", "millrace:RotateKeys", (request, names) -> names.cluster()),
-            rule("RewrapStreamKeys", "millrace:RotateKeys", (request, names) -> names.cluster()),
-            ActionRules.<SetDeliveryEncryptionRequest>rule(
-                            "SetDeliveryEncryption", START, (request, names) -> names.deliveryStream(request.getName()))
-                    .choosing(
+    static final PublicService SERVICE = new PublicService(
+            EncryptionServiceGrpc.getServiceDescriptor(),
+            Handler.CONTROLLER,
+            harmless(EncryptionServiceGrpc.getDescribeEncryptionMethod())
+                    .needsOnCluster("millrace:DescribeEncryption")
+                    .logs("exclusive_start_stream_name"),
+            harmless(EncryptionServiceGrpc.getRotateMasterKeyMethod())
+                    .needsOnCluster("millrace:RotateKeys")
+                    .logs("key_id"),
+            harmless(EncryptionServiceGrpc.getRewrapStreamKeysMethod())
+                    .needsOnCluster("millrace:RotateKeys")
+                    .since(FeatureLevels.ENCRYPTION, "encryption at rest")
+                    .logs("stream_name"),
+            harmless(EncryptionServiceGrpc.getSetDeliveryEncryptionMethod())
+                    .needsSome(
                             List.of(START, STOP),
-                            request -> List.of(request.getKeyId().isEmpty() ? STOP : START)));
-
-    static final PublicService SERVICE =
-            new PublicService(EncryptionServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, RULES);
+                            it -> List.of(it.getKeyId().isEmpty() ? STOP : START),
+                            (it, names) -> names.deliveryStream(it.getName()))
+                    .logs("name key_id"));
 
     private EncryptionActions() {}
 }

@@ -1,8 +1,12 @@
 package io.millrace.access.service;
 
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.IndirectPermissions.UPDATE_DESTINATION;
+
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.ResourceNames.Namesake;
+import io.millrace.access.service.PublicService.Handler;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.api.v1.ErasureServiceGrpc;
 import java.util.ArrayList;
@@ -13,11 +17,13 @@ final class ErasureActions {
 
     private static final String ERASE = "millrace:EraseRecords";
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            QueueRules.computed("EraseKeys", List.of(ERASE, ActionRules.UPDATE_DESTINATION), ErasureActions::erase));
-
-    static final PublicService SERVICE =
-            new PublicService(ErasureServiceGrpc.getServiceDescriptor(), PublicService.Handler.NODE, RULES);
+    static final PublicService SERVICE = new PublicService(
+            ErasureServiceGrpc.getServiceDescriptor(),
+            Handler.NODE,
+            call(ErasureServiceGrpc.getEraseKeysMethod(), Effect.DESTROYS)
+                    .needsComputed(List.of(ERASE), ErasureActions::erase)
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
+                    .logs("stream_name with_aggregates dry_run"));
 
     private ErasureActions() {}
 
@@ -34,7 +40,6 @@ final class ErasureActions {
             needed.addAll(
                     IndirectPermissions.onDeleted(erasing, streams.stream().filter(Namesake::isDeleted)));
         }
-        needed.addAll(IndirectPermissions.onOwner(ActionRules.UPDATE_DESTINATION, name, names));
         return needed;
     }
 }

@@ -1,23 +1,21 @@
 package io.millrace.access.service;
 
-import static io.millrace.access.service.ActionRules.rule;
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.Call.harmless;
 
-import com.google.protobuf.Message;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
+import io.millrace.access.service.PublicService.Handler;
 import io.millrace.common.function.Functions;
-import io.millrace.proto.api.v1.CreateFunctionRequest;
 import io.millrace.proto.api.v1.FailureDestination;
 import io.millrace.proto.api.v1.FunctionRequest;
 import io.millrace.proto.api.v1.FunctionServiceGrpc;
 import io.millrace.proto.api.v1.FunctionSpec;
-import io.millrace.proto.api.v1.ReportFunctionRequest;
 import io.millrace.proto.api.v1.TagFunctionRequest;
-import io.millrace.proto.api.v1.UpdateFunctionRequest;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Declares FunctionService, with the actions of Lambda's event source mappings. */
 final class FunctionActions {
@@ -39,42 +37,51 @@ final class FunctionActions {
                     PUT,
                     "firehose:PutRecord"));
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            function(
-                            "CreateFunction",
-                            CREATE,
-                            (CreateFunctionRequest request) -> request.getName().isEmpty() ? "*" : request.getName())
-                    .settingTags(CreateFunctionRequest::getTagsMap)
-                    .and(ON_BEHALF, (request, names) -> onBehalf(request.getSpec(), names)),
+    static final PublicService SERVICE = new PublicService(
+            FunctionServiceGrpc.getServiceDescriptor(),
+            Handler.CONTROLLER,
+            call(FunctionServiceGrpc.getCreateFunctionMethod(), Effect.READS, Effect.QUOTES)
+                    .affecting((it, names) -> sources(it.getSpec(), names))
+                    .needs(CREATE, (it, names) -> arn(it.getName().isEmpty() ? "*" : it.getName(), names))
+                    .needsComputed(ON_BEHALF, (it, names) -> onBehalf(it.getSpec(), names))
+                    .settingTags(it -> it.getTagsMap())
+                    .logs("name tags paused")
+                    .logsIn("FunctionSpec", "stream_name queue_name consumer_name batch_size batch_window_seconds")
+                    .logsIn("FunctionSpec", "parallelization max_retries max_age_seconds bisect partial_responses")
+                    .logsIn("FunctionSpec", "tumbling_window_seconds deaggregate timeout_seconds max_concurrency")
+                    .logsIn("FunctionSpec", "!url !handler !authorization !filters")
+                    .logsIn("FailureDestination", "stream_name queue_name bucket"),
             // The controller rejects any source but the stored one.
-            function("UpdateFunction", UPDATE, UpdateFunctionRequest::getName)
-                    .and(ON_BEHALF, (request, names) -> onBehalf(request.getSpec(), names)),
-            function("DescribeFunction", "lambda:GetEventSourceMapping", FunctionRequest::getName),
-            rule("ListFunctions", "lambda:ListEventSourceMappings", (request, names) -> "*"),
-            function("PauseFunction", UPDATE, FunctionRequest::getName),
-            function("ResumeFunction", UPDATE, FunctionRequest::getName).and(ON_BEHALF, FunctionActions::resuming),
-            function("DeleteFunction", "lambda:DeleteEventSourceMapping", FunctionRequest::getName),
-            function("TagFunction", TAG, TagFunctionRequest::getName)
-                    .choosing(List.of(TAG, UNTAG), FunctionActions::tagging)
-                    .changingTags(TagFunctionRequest::getTagsMap, TagFunctionRequest::getRemovedKeysList),
-            function("ReportFunction", "millrace:ReportFunction", ReportFunctionRequest::getName));
-
-    static final PublicService SERVICE =
-            new PublicService(FunctionServiceGrpc.getServiceDescriptor(), PublicService.Handler.CONTROLLER, RULES);
+            call(FunctionServiceGrpc.getUpdateFunctionMethod(), Effect.READS, Effect.QUOTES)
+                    .affecting((it, names) -> sources(it.getSpec(), names))
+                    .needs(UPDATE, (it, names) -> arn(it.getName(), names))
+                    .needsComputed(ON_BEHALF, (it, names) -> onBehalf(it.getSpec(), names))
+                    .logs("name version"),
+            call(FunctionServiceGrpc.getDescribeFunctionMethod(), Effect.QUOTES)
+                    .needs("lambda:GetEventSourceMapping", (it, names) -> arn(it.getName(), names))
+                    .logs("name"),
+            call(FunctionServiceGrpc.getListFunctionsMethod(), Effect.QUOTES)
+                    .needs("lambda:ListEventSourceMappings", (it, names) -> "*")
+                    .logs("after_name"),
+            call(FunctionServiceGrpc.getPauseFunctionMethod(), Effect.QUOTES)
+                    .needs(UPDATE, (it, names) -> arn(it.getName(), names)),
+            call(FunctionServiceGrpc.getResumeFunctionMethod(), Effect.READS, Effect.QUOTES)
+                    .affecting(FunctionActions::storedSources)
+                    .needs(UPDATE, (it, names) -> arn(it.getName(), names))
+                    .needsComputed(ON_BEHALF, FunctionActions::resuming),
+            call(FunctionServiceGrpc.getDeleteFunctionMethod(), Effect.QUOTES)
+                    .needs("lambda:DeleteEventSourceMapping", (it, names) -> arn(it.getName(), names)),
+            call(FunctionServiceGrpc.getTagFunctionMethod(), Effect.QUOTES)
+                    .needsSome(List.of(TAG, UNTAG), FunctionActions::tagging, (it, names) -> arn(it.getName(), names))
+                    .changingTags(it -> it.getTagsMap(), it -> it.getRemovedKeysList())
+                    .logs("name tags removed_keys"),
+            harmless(FunctionServiceGrpc.getReportFunctionMethod())
+                    .needs("millrace:ReportFunction", (it, names) -> arn(it.getName(), names))
+                    .logs("name id version !server !check_failure")
+                    .logsIn("BlockedSource", "!shard_id !since_millis !reason !server")
+                    .logsIn("FunctionCounts", "!read !filtered !delivered !given_up !expired !returned"));
 
     private FunctionActions() {}
-
-    private static <M extends Message> ActionRule<M> function(String method, String action, Function<M, String> name) {
-        return rule(method, action, (request, names) -> {
-            String given = name.apply(request);
-            return Functions.arn(
-                    names.region(),
-                    names.account(),
-                    Functions.find(names.lookup().definitions(), given)
-                            .map(DefinitionState::getName)
-                            .orElse(given));
-        });
-    }
 
     /** If this server does not know the function yet, only a caller who may read every stream may resume it. */
     private static List<Permission> resuming(FunctionRequest request, ResourceNames names) {
@@ -110,5 +117,26 @@ final class FunctionActions {
             return List.of(TAG);
         }
         return request.getTagsCount() == 0 ? List.of(UNTAG) : List.of(TAG, UNTAG);
+    }
+
+    private static String arn(String given, ResourceNames names) {
+        return Functions.arn(
+                names.region(),
+                names.account(),
+                Functions.find(names.lookup().definitions(), given)
+                        .map(DefinitionState::getName)
+                        .orElse(given));
+    }
+
+    static Stream<String> sources(FunctionSpec spec, ResourceNames names) {
+        return spec.getQueueName().isEmpty()
+                ? Stream.of(spec.getStreamName())
+                : QueueRules.sources(spec.getQueueName(), names);
+    }
+
+    private static Stream<String> storedSources(FunctionRequest request, ResourceNames names) {
+        return Functions.find(names.lookup().definitions(), request.getName())
+                .map(function -> sources(Functions.spec(function), names))
+                .orElseGet(() -> names.lookup().streamsOfUsers().stream());
     }
 }

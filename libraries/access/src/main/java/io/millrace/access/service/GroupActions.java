@@ -1,28 +1,15 @@
 package io.millrace.access.service;
 
-import static io.millrace.access.service.ActionRules.rule;
+import static io.millrace.access.service.Call.harmless;
 
-import com.google.protobuf.Message;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.proto.api.v1.BeginOutputRequest;
-import io.millrace.proto.api.v1.CheckpointRequest;
-import io.millrace.proto.api.v1.CommitOutputRequest;
-import io.millrace.proto.api.v1.DeleteGroupRequest;
-import io.millrace.proto.api.v1.DeleteIdleGroupRequest;
-import io.millrace.proto.api.v1.DescribeGroupRequest;
-import io.millrace.proto.api.v1.ExplainGroupRequest;
-import io.millrace.proto.api.v1.GroupLagRequest;
 import io.millrace.proto.api.v1.GroupOffset;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.GroupStream;
 import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
-import io.millrace.proto.api.v1.ResetGroupRequest;
-import io.millrace.proto.api.v1.WorkerMessage;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Declares GroupService: consumer groups. */
@@ -34,39 +21,72 @@ final class GroupActions {
 
     private static final String DESCRIBE = "kinesis:DescribeStreamSummary";
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            group("Work", "millrace:JoinGroup", GroupActions::joinedGroup)
-                    .choosing(JOIN, message -> message.hasJoin() ? JOIN : List.of()),
-            group("Checkpoint", "millrace:Checkpoint", CheckpointRequest::getGroupName),
-            group("BeginOutput", "millrace:Checkpoint", BeginOutputRequest::getGroupName),
-            group("CommitOutput", "millrace:Checkpoint", CommitOutputRequest::getGroupName),
-            rule("ListGroups", "millrace:ListGroups", (request, names) -> names.group("*")),
-            group("DescribeGroup", "millrace:DescribeGroup", DescribeGroupRequest::getGroupName),
-            group("GroupLag", "millrace:GroupLag", GroupLagRequest::getGroupName),
-            group("ExplainGroup", "millrace:ExplainGroup", ExplainGroupRequest::getGroupName),
-            group("ResetGroup", "millrace:ResetGroup", ResetGroupRequest::getGroupName)
-                    .also(DESCRIBE, (request, names) -> toSeeOffsets(request.getStreamsList(), List.of(), names)),
-            group("ResetGroupOffsets", "millrace:ResetGroup", ResetGroupOffsetsRequest::getGroupName)
-                    .also(SEARCH, GroupActions::toSearchTimestamps)
-                    .also(
-                            DESCRIBE,
-                            (request, names) ->
-                                    toSeeOffsets(request.getStreamsList(), request.getOffsetsList(), names)),
-            group("DeleteGroup", "millrace:DeleteGroup", DeleteGroupRequest::getGroupName),
-            rule("ListIdleGroups", "millrace:ListGroups", (request, names) -> names.group("*")),
-            group("DeleteIdleGroup", "millrace:DeleteGroup", DeleteIdleGroupRequest::getGroupName));
-
     static final PublicService SERVICE = new PublicService(
             GroupServiceGrpc.getServiceDescriptor(),
             Handler.CONTROLLER,
-            RULES,
-            Set.of("Work", "Checkpoint", "BeginOutput", "CommitOutput"));
+            harmless(GroupServiceGrpc.getWorkMethod())
+                    .needsSome(
+                            JOIN,
+                            it -> it.hasJoin() ? JOIN : List.of(),
+                            (it, names) -> names.group(it.getJoin().getGroupName()))
+                    .carriesData()
+                    .logsIn("JoinGroup", "group_name worker_id host read_mode !failover_millis !drain_millis")
+                    .logsIn("JoinGroup", "!max_leases !definition_id")
+                    .logsIn("GroupStream", "stream_name")
+                    .logsIn("LeaseToken", "!shard_uid !epoch")
+                    .logsIn("WorkerHeartbeat", "!number")
+                    .logsIn("LeaseProgress", "!sequence_number !millis_behind_latest !records !processing_millis")
+                    .logsIn("LeaseFailure", "!step !sequence_number !record_count !exception_class !since_millis")
+                    .logsIn("LeaseFailure", "!retrying")
+                    .logsIn("ProcessedRecord", "!sequence_number !sub_sequence_number"),
+            harmless(GroupServiceGrpc.getCheckpointMethod())
+                    .needsOnGroup("millrace:Checkpoint", it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name"),
+            harmless(GroupServiceGrpc.getBeginOutputMethod())
+                    .needsOnGroup("millrace:Checkpoint", it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name"),
+            harmless(GroupServiceGrpc.getCommitOutputMethod())
+                    .needsOnGroup("millrace:Checkpoint", it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name !producer_id !epoch"),
+            harmless(GroupServiceGrpc.getListGroupsMethod())
+                    .needsOnGroup("millrace:ListGroups", it -> "*")
+                    .logs("limit exclusive_start_group_name"),
+            harmless(GroupServiceGrpc.getDescribeGroupMethod())
+                    .needsOnGroup("millrace:DescribeGroup", it -> it.getGroupName())
+                    .logs("group_name"),
+            harmless(GroupServiceGrpc.getGroupLagMethod())
+                    .needsOnGroup("millrace:GroupLag", it -> it.getGroupName())
+                    .logs("group_name"),
+            harmless(GroupServiceGrpc.getExplainGroupMethod())
+                    .needsOnGroup("millrace:ExplainGroup", it -> it.getGroupName())
+                    .logs("group_name"),
+            harmless(GroupServiceGrpc.getResetGroupMethod())
+                    .needsOnGroup("millrace:ResetGroup", it -> it.getGroupName())
+                    .needsComputed(
+                            List.of(DESCRIBE), (it, names) -> toSeeOffsets(it.getStreamsList(), List.of(), names))
+                    .logs("group_name"),
+            harmless(GroupServiceGrpc.getResetGroupOffsetsMethod())
+                    .needsOnGroup("millrace:ResetGroup", it -> it.getGroupName())
+                    .needsComputed(List.of(SEARCH), GroupActions::toSearchTimestamps)
+                    .needsComputed(
+                            List.of(DESCRIBE),
+                            (it, names) -> toSeeOffsets(it.getStreamsList(), it.getOffsetsList(), names))
+                    .logs("group_name by_timestamp dry_run create")
+                    .logsIn("GroupOffset", "stream_name partition shard offset !metadata !stream_id"),
+            harmless(GroupServiceGrpc.getDeleteGroupMethod())
+                    .needsOnGroup("millrace:DeleteGroup", it -> it.getGroupName())
+                    .logs("group_name"),
+            harmless(GroupServiceGrpc.getListIdleGroupsMethod())
+                    .needsOnGroup("millrace:ListGroups", it -> "*")
+                    .logs("idle_millis exclusive_start_group_name"),
+            harmless(GroupServiceGrpc.getDeleteIdleGroupMethod())
+                    .needsOnGroup("millrace:DeleteGroup", it -> it.getGroupName())
+                    .logs("group_name idle_millis dry_run"));
 
     private GroupActions() {}
-
-    private static <M extends Message> ActionRule<M> group(String method, String action, Function<M, String> name) {
-        return rule(method, action, (request, names) -> names.group(name.apply(request)));
-    }
 
     /** A search by timestamp tells something about records, so it needs what ListPartitionOffsets needs. */
     private static List<Permission> toSearchTimestamps(ResetGroupOffsetsRequest request, ResourceNames names) {
@@ -85,9 +105,5 @@ final class GroupActions {
                 .distinct()
                 .map(stream -> Permission.unlessDenied(DESCRIBE, names.stream(stream)))
                 .toList();
-    }
-
-    private static String joinedGroup(WorkerMessage message) {
-        return message.getJoin().getGroupName();
     }
 }

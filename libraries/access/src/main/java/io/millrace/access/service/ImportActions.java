@@ -1,22 +1,26 @@
 package io.millrace.access.service;
 
-import io.millrace.proto.api.v1.DescribeImportsRequest;
-import io.millrace.proto.api.v1.ImportBlocksRequest;
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.Call.harmless;
+
+import io.millrace.access.service.PublicService.Handler;
 import io.millrace.proto.api.v1.ImportServiceGrpc;
-import java.util.List;
-import java.util.Set;
 
 /** Declares ImportService. The permission to put records does not allow imports. */
 final class ImportActions {
-    private static final List<ActionRule<?>> RULES = List.of(
-            ActionRules.stream("ImportBlocks", "millrace:ImportRecords", ImportBlocksRequest::getStreamName),
-            ActionRules.stream("DescribeImports", "kinesis:GetShardIterator", DescribeImportsRequest::getStreamName));
-
     static final PublicService SERVICE = new PublicService(
             ImportServiceGrpc.getServiceDescriptor(),
-            PublicService.Handler.NODE,
-            RULES,
-            Set.of("ImportBlocks", "DescribeImports"));
+            Handler.NODE,
+            call(ImportServiceGrpc.getImportBlocksMethod(), Effect.DESTROYS)
+                    .needsOnStream("millrace:ImportRecords", it -> it.getStreamName())
+                    .carriesData()
+                    .logs("stream_name shard_number !stream_uid !from_offset !to_offset !first_offset")
+                    .logs("!source_position !gap_arrival_millis !producers_from")
+                    .logsIn("ImportedBlock", "!base_offset !arrival_millis"),
+            harmless(ImportServiceGrpc.getDescribeImportsMethod())
+                    .needsOnStream("kinesis:GetShardIterator", it -> it.getStreamName())
+                    .carriesData()
+                    .logs("stream_name !stream_uid !shard_numbers"));
 
     private ImportActions() {}
 }

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 
 /** What a call needs beyond its own action, because it could otherwise be used to get around another permission. */
 final class IndirectPermissions {
+    static final String UPDATE_DESTINATION = "firehose:UpdateDestination";
+    static final String CREATE_DELIVERY_STREAM = "firehose:CreateDeliveryStream";
     static final String READ_SOURCE = "kinesis:GetRecords";
     static final String READ_SCHEMA = "millrace:DescribeSchema";
     static final String CREATE_ADMINISTRATOR_KEY = "millrace:CreateAdministratorKey";
@@ -59,7 +61,7 @@ final class IndirectPermissions {
 
     /** A stream with such a name blocks the delivery of that name, and gets what agents send to it. */
     static List<Permission> takeStreamName(String stream, ResourceNames names) {
-        return onDelivery("firehose:CreateDeliveryStream", DeliveryResources.deliveryNamedBy(stream), names);
+        return onDelivery(CREATE_DELIVERY_STREAM, DeliveryResources.deliveryNamedBy(stream), names);
     }
 
     private static List<Permission> onDelivery(String action, Optional<String> delivery, ResourceNames names) {

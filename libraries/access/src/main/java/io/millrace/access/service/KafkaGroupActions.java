@@ -1,25 +1,18 @@
 package io.millrace.access.service;
 
-import com.google.protobuf.Message;
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.Call.harmless;
+
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
+import io.millrace.access.service.PublicService.Handler;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.GroupConfigs;
-import io.millrace.proto.api.v1.ClassicHeartbeatRequest;
-import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
-import io.millrace.proto.api.v1.ConsumerHeartbeatRequest;
-import io.millrace.proto.api.v1.DeleteOffsetsRequest;
-import io.millrace.proto.api.v1.FetchOffsetsRequest;
-import io.millrace.proto.api.v1.JoinKafkaGroupRequest;
-import io.millrace.proto.api.v1.KafkaGroupRequest;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
-import io.millrace.proto.api.v1.LeaveKafkaGroupRequest;
-import io.millrace.proto.api.v1.SyncKafkaGroupRequest;
-import io.millrace.proto.api.v1.UpdateMatchedTopicsRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Declares KafkaGroupService. Kafka groups have the same actions and resource names as other consumer groups. */
 final class KafkaGroupActions {
@@ -30,43 +23,73 @@ final class KafkaGroupActions {
     private static final String PUT_TO_OWNER = "firehose:PutRecordBatch";
     private static final String DESCRIBE = "millrace:DescribeGroup";
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            group("JoinKafkaGroup", JOIN, JoinKafkaGroupRequest::getGroupName),
-            group("SyncKafkaGroup", JOIN, SyncKafkaGroupRequest::getGroupName),
-            group("ClassicHeartbeat", JOIN, ClassicHeartbeatRequest::getGroupName),
-            group("LeaveKafkaGroup", JOIN, LeaveKafkaGroupRequest::getGroupName),
-            group("ConsumerHeartbeat", JOIN, ConsumerHeartbeatRequest::getGroupName),
-            group("ShareHeartbeat", JOIN, ConsumerHeartbeatRequest::getGroupName),
-            group("ConfigureKafkaGroup", "millrace:ConfigureGroup", ConfigureKafkaGroupRequest::getGroupName)
-                    .and(List.of(PUT, PUT_TO_OWNER), KafkaGroupActions::toWriteDeadLetters),
-            group("DescribeGroupConfigs", "millrace:DescribeGroupConfigs", KafkaGroupRequest::getGroupName),
-            group("UpdateMatchedTopics", JOIN, UpdateMatchedTopicsRequest::getGroupName),
-            group("CommitOffsets", "millrace:Checkpoint", CommitOffsetsRequest::getGroupName),
-            group("FetchOffsets", DESCRIBE, FetchOffsetsRequest::getGroupName),
-            group("DeleteOffsets", "millrace:ResetGroup", DeleteOffsetsRequest::getGroupName),
-            group("DescribeKafkaGroup", DESCRIBE, KafkaGroupRequest::getGroupName),
-            ActionRules.rule("ListKafkaGroups", "millrace:ListGroups", (request, names) -> names.group("*")),
-            group("DeleteKafkaGroup", "millrace:DeleteGroup", KafkaGroupRequest::getGroupName));
+    private static final List<Call<?>> CALLS = List.of(
+            harmless(KafkaGroupServiceGrpc.getJoinKafkaGroupMethod())
+                    .needsOnGroup(JOIN, it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name client_id !client_host !session_timeout_millis !rebalance_timeout_millis")
+                    .logs("!protocol_type !confirm_id !can_skip_assignment")
+                    .logsIn("KafkaMemberId", "!member_id !instance_id")
+                    .logsIn("KafkaProtocol", "!name"),
+            harmless(KafkaGroupServiceGrpc.getSyncKafkaGroupMethod())
+                    .needsOnGroup(JOIN, it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name !generation !protocol_type !protocol_name !assignments"),
+            harmless(KafkaGroupServiceGrpc.getClassicHeartbeatMethod())
+                    .needsOnGroup(JOIN, it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name !generation"),
+            harmless(KafkaGroupServiceGrpc.getLeaveKafkaGroupMethod())
+                    .needsOnGroup(JOIN, it -> it.getGroupName())
+                    .logs("group_name"),
+            harmless(KafkaGroupServiceGrpc.getConsumerHeartbeatMethod())
+                    .needsOnGroup(JOIN, it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name client_id !epoch !client_host !rack !rebalance_timeout_millis !regex")
+                    .logs("!matched_topics !assignor")
+                    .logsIn("KafkaTopicNames", "!names")
+                    .logsIn("KafkaTopicPartitions", "topic_name partitions"),
+            harmless(KafkaGroupServiceGrpc.getShareHeartbeatMethod())
+                    .needsOnGroup(JOIN, it -> it.getGroupName())
+                    .since(FeatureLevels.SHARE_GROUPS, "share groups")
+                    .carriesData(),
+            call(KafkaGroupServiceGrpc.getConfigureKafkaGroupMethod(), Effect.READS)
+                    .affecting(KafkaGroupActions::copiedStreams)
+                    .needsOnGroup("millrace:ConfigureGroup", it -> it.getGroupName())
+                    .needsComputed(List.of(PUT, PUT_TO_OWNER), KafkaGroupActions::toWriteDeadLetters)
+                    .since(FeatureLevels.SHARE_GROUPS, "share groups")
+                    .logs("group_name set reset replace validate_only"),
+            harmless(KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod())
+                    .needsOnGroup("millrace:DescribeGroupConfigs", it -> it.getGroupName())
+                    .atAnyLevel(),
+            harmless(KafkaGroupServiceGrpc.getUpdateMatchedTopicsMethod())
+                    .needsOnGroup(JOIN, it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name !member_id !regex !matched_topics"),
+            harmless(KafkaGroupServiceGrpc.getCommitOffsetsMethod())
+                    .needsOnGroup("millrace:Checkpoint", it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name !generation !retention_millis !share")
+                    .logsIn("KafkaOffset", "topic_name partition offset !leader_epoch !metadata !lag !stream_uid"),
+            harmless(KafkaGroupServiceGrpc.getFetchOffsetsMethod())
+                    .needsOnGroup(DESCRIBE, it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name topic_names !all !member_id !epoch !require_stable !share"),
+            harmless(KafkaGroupServiceGrpc.getDeleteOffsetsMethod())
+                    .needsOnGroup("millrace:ResetGroup", it -> it.getGroupName())
+                    .logs("group_name share"),
+            harmless(KafkaGroupServiceGrpc.getDescribeKafkaGroupMethod())
+                    .needsOnGroup(DESCRIBE, it -> it.getGroupName())
+                    .logs("group_name"),
+            harmless(KafkaGroupServiceGrpc.getListKafkaGroupsMethod()).needsOnGroup("millrace:ListGroups", it -> "*"),
+            harmless(KafkaGroupServiceGrpc.getDeleteKafkaGroupMethod())
+                    .needsOnGroup("millrace:DeleteGroup", it -> it.getGroupName()));
 
     static final PublicService SERVICE = new PublicService(
-            KafkaGroupServiceGrpc.getServiceDescriptor(),
-            PublicService.Handler.CONTROLLER,
-            RULES,
-            Set.of(
-                    "JoinKafkaGroup",
-                    "SyncKafkaGroup",
-                    "ClassicHeartbeat",
-                    "ConsumerHeartbeat",
-                    "ShareHeartbeat",
-                    "UpdateMatchedTopics",
-                    "CommitOffsets",
-                    "FetchOffsets"));
+                    KafkaGroupServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS)
+            .since(FeatureLevels.KAFKA_GROUPS, "Kafka consumer groups");
 
     private KafkaGroupActions() {}
-
-    private static <M extends Message> ActionRule<M> group(String method, String action, Function<M, String> name) {
-        return ActionRules.rule(method, action, (request, names) -> names.group(name.apply(request)));
-    }
 
     /** The servers write dead letters, so whoever names their topic must be allowed to write there. */
     private static List<Permission> toWriteDeadLetters(ConfigureKafkaGroupRequest request, ResourceNames names) {
@@ -78,5 +101,16 @@ final class KafkaGroupActions {
         List<Permission> needed = new ArrayList<>(List.of(new Permission(PUT, names.stream(topic))));
         needed.addAll(IndirectPermissions.onOwner(PUT_TO_OWNER, topic, names));
         return needed;
+    }
+
+    /**
+     * A group may read any stream later. The configs therefore name their author, whose Denies are checked for each copy. Until the
+     * cluster can store that, any Deny counts.
+     */
+    private static Stream<String> copiedStreams(ConfigureKafkaGroupRequest request, ResourceNames names) {
+        return ConfigEffects.copying(request.getSetMap()).isEmpty()
+                        || names.lookup().allows(FeatureLevels.CONFIG_AUTHORS)
+                ? Stream.empty()
+                : names.lookup().streamsOfUsers().stream();
     }
 }

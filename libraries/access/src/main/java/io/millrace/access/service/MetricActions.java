@@ -1,20 +1,21 @@
 package io.millrace.access.service;
 
-import static io.millrace.access.service.ActionRules.rule;
+import static io.millrace.access.service.Call.harmless;
 
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.proto.api.v1.MetricServiceGrpc;
-import java.util.List;
-import java.util.Set;
 
 /** Declares MetricService: metrics that applications report. */
 final class MetricActions {
 
-    private static final List<ActionRule<?>> RULES =
-            List.of(rule("PutMetrics", "cloudwatch:PutMetricData", (request, names) -> "*"));
-
-    static final PublicService SERVICE =
-            new PublicService(MetricServiceGrpc.getServiceDescriptor(), Handler.GATEWAY, RULES, Set.of("PutMetrics"));
+    static final PublicService SERVICE = new PublicService(
+            MetricServiceGrpc.getServiceDescriptor(),
+            Handler.GATEWAY,
+            harmless(MetricServiceGrpc.getPutMetricsMethod())
+                    .needs("cloudwatch:PutMetricData", (it, names) -> "*")
+                    .carriesData()
+                    .logs("namespace")
+                    .logsIn("MetricValue", "!name !dimensions !sum !maximum !samples"));
 
     private MetricActions() {}
 }

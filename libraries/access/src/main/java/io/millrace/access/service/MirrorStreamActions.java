@@ -1,55 +1,66 @@
 package io.millrace.access.service;
 
-import io.millrace.access.Permission;
-import io.millrace.proto.api.v1.DemoteStreamRequest;
-import io.millrace.proto.api.v1.DescribeLayoutRequest;
-import io.millrace.proto.api.v1.FollowSourceRequest;
-import io.millrace.proto.api.v1.ImportCheckpointsRequest;
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.Call.harmless;
+import static io.millrace.access.service.IndirectPermissions.UPDATE_DESTINATION;
+
+import io.millrace.access.service.PublicService.Handler;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
-import io.millrace.proto.api.v1.PromoteStreamRequest;
-import io.millrace.proto.api.v1.ReportMirrorRequest;
 import java.util.List;
-import java.util.Set;
 
 /** Declares MirrorStreamService. Demoting has an action of its own, because it stops the producers of any stream. */
 final class MirrorStreamActions {
 
     private static final String MIRROR = "millrace:MirrorStream";
-    private static final String RESET = "millrace:ResetGroup";
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            ActionRules.stream("DescribeLayout", "kinesis:ListShards", DescribeLayoutRequest::getStreamName)
-                    .and(
-                            List.of("kinesis:ListTagsForStream"),
-                            (request, names) -> List.of(new Permission(
-                                    "kinesis:ListTagsForStream", names.stream(request.getStreamName())))),
-            ActionRules.stream("FollowSource", MIRROR, FollowSourceRequest::getStreamName)
-                    .and(
-                            ActionRules.CREATE_DELIVERY_STREAM,
-                            (request, names) -> IndirectPermissions.takeStreamName(request.getStreamName(), names))
-                    .settingTags(request -> request.getSettings().getTagsMap()),
-            ActionRules.stream("PromoteStream", MIRROR, PromoteStreamRequest::getStreamName),
-            ActionRules.stream(
-                            "ImportCheckpoints",
-                            MIRROR,
-                            (ImportCheckpointsRequest request) ->
-                                    request.getStream().getStreamName())
-                    .and(
-                            List.of(RESET),
-                            (request, names) -> List.of(new Permission(RESET, names.group(request.getGroupName())))),
-            ActionRules.stream("ReportMirror", MIRROR, ReportMirrorRequest::getStreamName),
-            ActionRules.rule("ListMirrors", "millrace:ClusterStatus", (request, names) -> names.cluster()),
-            ActionRules.ownable(
-                    "DemoteStream",
-                    "millrace:DemoteStream",
-                    ActionRules.UPDATE_DESTINATION,
-                    DemoteStreamRequest::getStreamName));
+    private static final List<Call<?>> CALLS = List.of(
+            harmless(MirrorStreamServiceGrpc.getDescribeLayoutMethod())
+                    .needsOnStream("kinesis:ListShards", it -> it.getStreamName())
+                    .needsOnStream("kinesis:ListTagsForStream", it -> it.getStreamName())
+                    .carriesData()
+                    .logs("stream_name"),
+            // A demoted stream takes the tags and retention of its source, and a rejoin saves its records under another
+            // name.
+            call(MirrorStreamServiceGrpc.getFollowSourceMethod(), Effect.READS, Effect.DESTROYS)
+                    .needsOnStream(MIRROR, it -> it.getStreamName())
+                    .needsToTakeName(it -> it.getStreamName())
+                    .settingTags(it -> it.getSettings().getTagsMap())
+                    .logs("stream_name partition_count !owner !copied_shards !idle_partitions !next_shard_number")
+                    .logs("!next_uid !stream_uid")
+                    .logsIn("Lineage", "!origin !promotions !promoted_at !gap !new_partition_offset")
+                    .logsIn("MirroredSettings", "retention_millis max_record_size_kib encryption_key_id !tags !mode")
+                    .logsIn("MirroredSettings", "!partitioning !topic !configs !cleaning_unconfirmed")
+                    .logsIn("MirroredSettings", "!record_distribution")
+                    .logsIn("LayoutShard", "!number !parents !epoch_seconds !created_millis !closed !partition")
+                    .logsIn("LayoutShard", "!base_offset !shard_uid"),
+            call(MirrorStreamServiceGrpc.getDemoteStreamMethod(), Effect.READS)
+                    .needsOnStream("millrace:DemoteStream", it -> it.getStreamName())
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
+                    .logs("stream_name promotions successor !owner !origin"),
+            harmless(MirrorStreamServiceGrpc.getPromoteStreamMethod())
+                    .needsOnStream(MIRROR, it -> it.getStreamName())
+                    .logs("stream_name promotions gap !owner !promoted_at !stream_uid"),
+            harmless(MirrorStreamServiceGrpc.getImportCheckpointsMethod())
+                    .needsOnStream(MIRROR, it -> it.getStream().getStreamName())
+                    .needsOnGroup("millrace:ResetGroup", it -> it.getGroupName())
+                    .atAnyLevel()
+                    .carriesData()
+                    .logs("group_name")
+                    .logsIn("ImportedCheckpoint", "!shard_number !before_start"),
+            harmless(MirrorStreamServiceGrpc.getReportMirrorMethod())
+                    .needsOnStream(MIRROR, it -> it.getStreamName())
+                    .carriesData()
+                    .logs("stream_name mirror_name !lag_millis !problem !delayed_change"),
+            harmless(MirrorStreamServiceGrpc.getListMirrorsMethod())
+                    .needsOnCluster("millrace:ClusterStatus")
+                    .atAnyLevel()
+                    .carriesData()
+                    .logs("stream_name"));
 
     static final PublicService SERVICE = new PublicService(
-            MirrorStreamServiceGrpc.getServiceDescriptor(),
-            PublicService.Handler.CONTROLLER,
-            RULES,
-            Set.of("DescribeLayout", "ImportCheckpoints", "ReportMirror", "ListMirrors"));
+                    MirrorStreamServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS)
+            .since(FeatureLevels.MIRROR_STREAMS, "mirror streams");
 
     private MirrorStreamActions() {}
 }

@@ -1,21 +1,18 @@
 package io.millrace.access.service;
 
-import static io.millrace.access.service.ActionRules.rule;
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.Call.harmless;
 
-import com.google.protobuf.Message;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.ResourceNames.Namesake;
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.proto.api.v1.CanStopNodeRequest;
-import io.millrace.proto.api.v1.DrainNodeRequest;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.api.v1.PurgeStreamRequest;
-import io.millrace.proto.api.v1.RemoveNodeRequest;
 import io.millrace.proto.api.v1.UndeleteStreamRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Declares OperationsService: nodes, upgrades and deleted streams. */
@@ -27,43 +24,57 @@ final class OperationsActions {
     private static final String DELETE = "kinesis:DeleteStream";
     private static final String SUBSCRIBE = "kinesis:SubscribeToShard";
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            rule("ListDeletedStreams", "millrace:ListDeletedStreams", (request, names) -> "*"),
-            QueueRules.computed(
-                    "UndeleteStream",
-                    List.of(
-                            UNDELETE,
-                            CREATE,
-                            IndirectPermissions.READ_SOURCE,
-                            SUBSCRIBE,
-                            "firehose:CreateDeliveryStream"),
-                    OperationsActions::undelete),
-            QueueRules.computed("PurgeStream", List.of(PURGE, DELETE), OperationsActions::purge),
-            rule("ListNodes", "millrace:ListNodes", (request, names) -> names.node("*")),
-            node("DrainNode", "millrace:DrainNode", DrainNodeRequest::getNodeId),
-            node("RemoveNode", "millrace:RemoveNode", RemoveNodeRequest::getNodeId),
-            node("CanStopNode", "millrace:CanStopNode", CanStopNodeRequest::getNodeId),
-            rule("DescribeControllers", "millrace:ClusterStatus", (request, names) -> names.cluster()),
-            rule("DescribeTier", "millrace:ClusterStatus", (request, names) -> names.cluster()),
-            rule("DescribeBalance", "millrace:ClusterStatus", (request, names) -> names.cluster()),
-            rule("PauseBalancer", "millrace:BalanceCluster", (request, names) -> names.cluster()),
-            rule("MovePartition", "millrace:BalanceCluster", (request, names) -> names.cluster()),
-            rule("AdoptTier", "millrace:AdoptTier", (request, names) -> names.cluster()),
-            rule("FinalizeUpgrade", "millrace:FinalizeUpgrade", (request, names) -> names.cluster()));
-
-    static final PublicService SERVICE =
-            new PublicService(OperationsServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, RULES);
+    static final PublicService SERVICE = new PublicService(
+            OperationsServiceGrpc.getServiceDescriptor(),
+            Handler.CONTROLLER,
+            harmless(OperationsServiceGrpc.getListDeletedStreamsMethod())
+                    .needs("millrace:ListDeletedStreams", (it, names) -> "*"),
+            call(OperationsServiceGrpc.getUndeleteStreamMethod(), Effect.READS)
+                    .affectingThoseOf(OperationsActions::renamed)
+                    .needsComputed(
+                            List.of(UNDELETE, CREATE, IndirectPermissions.READ_SOURCE, SUBSCRIBE),
+                            OperationsActions::undelete)
+                    .needsToTakeName(OperationsActions::newName)
+                    .since(FeatureLevels.UNDELETE, "keeping deleted streams")
+                    .logs("stream_name stream_uid new_name"),
+            call(OperationsServiceGrpc.getPurgeStreamMethod(), Effect.DESTROYS)
+                    .needsComputed(List.of(PURGE, DELETE), OperationsActions::purge)
+                    .since(FeatureLevels.UNDELETE, "keeping deleted streams")
+                    .logs("stream_name stream_uid"),
+            harmless(OperationsServiceGrpc.getListNodesMethod())
+                    .needs("millrace:ListNodes", (it, names) -> names.node("*")),
+            harmless(OperationsServiceGrpc.getDrainNodeMethod())
+                    .needs("millrace:DrainNode", (it, names) -> names.node(it.getNodeId()))
+                    .logs("node_id cancel"),
+            harmless(OperationsServiceGrpc.getRemoveNodeMethod())
+                    .needs("millrace:RemoveNode", (it, names) -> names.node(it.getNodeId()))
+                    .logs("node_id"),
+            harmless(OperationsServiceGrpc.getCanStopNodeMethod())
+                    .needs("millrace:CanStopNode", (it, names) -> names.node(it.getNodeId()))
+                    .logs("node_id claim"),
+            harmless(OperationsServiceGrpc.getDescribeControllersMethod()).needsOnCluster("millrace:ClusterStatus"),
+            harmless(OperationsServiceGrpc.getDescribeTierMethod()).needsOnCluster("millrace:ClusterStatus"),
+            harmless(OperationsServiceGrpc.getDescribeBalanceMethod()).needsOnCluster("millrace:ClusterStatus"),
+            harmless(OperationsServiceGrpc.getPauseBalancerMethod())
+                    .needsOnCluster("millrace:BalanceCluster")
+                    .since(FeatureLevels.PARTITION_MOVES, "moves of partitions")
+                    .logs("paused"),
+            harmless(OperationsServiceGrpc.getMovePartitionMethod())
+                    .needsOnCluster("millrace:BalanceCluster")
+                    .since(FeatureLevels.PARTITION_MOVES, "moves of partitions")
+                    .logs("stream_name partition to_group"),
+            harmless(OperationsServiceGrpc.getAdoptTierMethod())
+                    .needsOnCluster("millrace:AdoptTier")
+                    .since(FeatureLevels.TIERS, "tiers")
+                    .logs("force"),
+            harmless(OperationsServiceGrpc.getFinalizeUpgradeMethod()).needsOnCluster("millrace:FinalizeUpgrade"));
 
     private OperationsActions() {}
-
-    private static <M extends Message> ActionRule<M> node(String method, String action, Function<M, String> name) {
-        return rule(method, action, (request, names) -> names.node(name.apply(request)));
-    }
 
     /** Another name takes the records away from the rules for the old one, so the caller must be able to read them there. */
     private static List<Permission> undelete(UndeleteStreamRequest request, ResourceNames names) {
         String old = request.getStreamName();
-        String name = request.getNewName().isEmpty() ? old : request.getNewName();
+        String name = newName(request);
         List<Permission> needed = new ArrayList<>(
                 List.of(new Permission(UNDELETE, names.stream(old)), new Permission(CREATE, names.stream(name))));
         if (!name.equals(old)) {
@@ -74,11 +85,12 @@ final class OperationsActions {
         // Without a UID, the controller accepts the call only if exactly one deleted stream had the name.
         boolean onlyDeleted = request.getStreamUid() == 0
                 && names.lookup().namesakes(old).stream().anyMatch(Namesake::isDeleted);
-        return QueueRules.concat(
-                IndirectPermissions.onDeleted(
+        return IndirectPermissions.onDeleted(
                         needed,
-                        candidates(old, request.getStreamUid(), names).filter(it -> it.isDeleted() || !onlyDeleted)),
-                IndirectPermissions.takeStreamName(name, names));
+                        candidates(old, request.getStreamUid(), names).filter(it -> it.isDeleted() || !onlyDeleted))
+                .stream()
+                .distinct()
+                .toList();
     }
 
     private static List<Permission> purge(PurgeStreamRequest request, ResourceNames names) {
@@ -91,5 +103,19 @@ final class OperationsActions {
     /** The stream that has the name is one too, because this server may not have learned of its deletion yet. */
     private static Stream<Namesake> candidates(String name, long uid, ResourceNames names) {
         return names.lookup().namesakes(name).stream().filter(stream -> uid == 0 || stream.uid() == uid);
+    }
+
+    private static String newName(UndeleteStreamRequest request) {
+        return request.getNewName().isEmpty() ? request.getStreamName() : request.getNewName();
+    }
+
+    private static List<Permission> renamed(
+            UndeleteStreamRequest request, ResourceNames names, List<Permission> needed) {
+        String old = request.getStreamName();
+        return newName(request).equals(old)
+                ? List.of()
+                : needed.stream()
+                        .filter(own -> own.resource().equals(names.stream(old)))
+                        .toList();
     }
 }

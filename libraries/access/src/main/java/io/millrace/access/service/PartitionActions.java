@@ -1,11 +1,12 @@
 package io.millrace.access.service;
 
-import com.google.protobuf.Message;
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.Call.harmless;
+import static io.millrace.access.service.IndirectPermissions.UPDATE_DESTINATION;
+
 import io.millrace.access.Permission;
-import io.millrace.proto.api.v1.AppendBatchesRequest;
-import io.millrace.proto.api.v1.FetchBatchesRequest;
-import io.millrace.proto.api.v1.ListPartitionOffsetsRequest;
-import io.millrace.proto.api.v1.ListPartitionProducersRequest;
+import io.millrace.access.ResourceNames;
+import io.millrace.access.service.PublicService.Handler;
 import io.millrace.proto.api.v1.PartitionBatch;
 import io.millrace.proto.api.v1.PartitionFetch;
 import io.millrace.proto.api.v1.PartitionOffsetQuery;
@@ -13,86 +14,110 @@ import io.millrace.proto.api.v1.PartitionProducersQuery;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
 import io.millrace.proto.api.v1.PartitionTrim;
 import io.millrace.proto.api.v1.SharePartitionRequest;
-import io.millrace.proto.api.v1.ShareRecordsRequest;
 import io.millrace.proto.api.v1.TrimPartitionsRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Declares PartitionService: the Kafka port's writes and reads. A call needs its action on every stream that it names. */
 final class PartitionActions {
-    private static final List<ActionRule<?>> RULES = List.of(
-            streams(
-                            "AppendBatches",
-                            "kinesis:PutRecords",
-                            List.of("firehose:PutRecordBatch"),
-                            (AppendBatchesRequest request) ->
-                                    request.getBatchesList().stream().map(PartitionBatch::getStreamName))
-                    .also(
-                            TransactionActions.WRITE,
-                            (request, names) ->
-                                    TransactionActions.toWrite(Stream.of(request.getTransactionalId()), names)),
-            streams(
-                    "FetchBatches",
-                    "kinesis:GetRecords",
-                    List.of(),
-                    (FetchBatchesRequest request) ->
-                            request.getPartitionsList().stream().map(PartitionFetch::getStreamName)),
-            ActionRules.<ShareRecordsRequest>rule(
-                            "ShareRecords",
-                            KafkaGroupActions.JOIN,
-                            (request, names) -> names.group(request.getGroupName()))
-                    .also(
-                            "kinesis:GetRecords",
-                            (request, names) -> request.getPartitionsList().stream()
-                                    .map(SharePartitionRequest::getStreamName)
-                                    .distinct()
-                                    .map(name -> new Permission("kinesis:GetRecords", names.stream(name)))
-                                    .toList()),
-            streams(
-                    "ListPartitionOffsets",
-                    "kinesis:GetShardIterator",
-                    List.of(),
-                    (ListPartitionOffsetsRequest request) ->
-                            request.getPartitionsList().stream().map(PartitionOffsetQuery::getStreamName)),
-            streams(
-                    "ListPartitionProducers",
-                    "kinesis:GetRecords",
-                    List.of(),
-                    (ListPartitionProducersRequest request) ->
-                            request.getPartitionsList().stream().map(PartitionProducersQuery::getStreamName)),
-            streams(
-                            "TrimPartitions",
-                            "kinesis:DecreaseStreamRetentionPeriod",
-                            List.of(ActionRules.UPDATE_DESTINATION),
-                            (TrimPartitionsRequest request) ->
-                                    request.getPartitionsList().stream().map(PartitionTrim::getStreamName))
-                    .inAclsLike("kinesis:DecreaseStreamRetentionPeriod", "kinesis:DeleteStream"));
+    private static final String PUT = "kinesis:PutRecords";
+    private static final String PUT_TO_OWNER = "firehose:PutRecordBatch";
+    private static final String READ = "kinesis:GetRecords";
+    private static final String SEARCH = "kinesis:GetShardIterator";
+    private static final String TRIM = "kinesis:DecreaseStreamRetentionPeriod";
 
     static final PublicService SERVICE = new PublicService(
             PartitionServiceGrpc.getServiceDescriptor(),
-            PublicService.Handler.NODE,
-            RULES,
-            Set.of("AppendBatches", "FetchBatches", "ShareRecords", "ListPartitionOffsets"));
+            Handler.NODE,
+            call(PartitionServiceGrpc.getAppendBatchesMethod(), Effect.WRITES)
+                    .needsComputed(
+                            List.of(PUT, PUT_TO_OWNER),
+                            (it, names) -> withOwners(
+                                    PUT,
+                                    PUT_TO_OWNER,
+                                    streams(it.getBatchesList(), PartitionBatch::getStreamName),
+                                    names))
+                    .needsComputed(
+                            List.of(TransactionActions.WRITE),
+                            (it, names) -> TransactionActions.toWrite(Stream.of(it.getTransactionalId()), names))
+                    .carriesData()
+                    .logs("transactional_id !adds_partitions !unanswered")
+                    .logsIn("PartitionBatch", "stream_name partition !stream_uid !require_encryption")
+                    .logsIn("RequestOrder", "!connection_micros !sequence"),
+            call(PartitionServiceGrpc.getFetchBatchesMethod(), Effect.READS)
+                    .needsComputed(
+                            List.of(READ),
+                            (it, names) ->
+                                    on(READ, streams(it.getPartitionsList(), PartitionFetch::getStreamName), names))
+                    .carriesData()
+                    .logs("!max_bytes !min_bytes !wait_millis !overrun_bytes !zone !read_uncommitted !probe !partial")
+                    .logsIn("PartitionFetch", "stream_name partition !offset !max_bytes !leader_epoch !stream_uid")
+                    .logsIn("PartitionFetch", "!may_redirect"),
+            call(PartitionServiceGrpc.getShareRecordsMethod(), Effect.READS)
+                    .needsOnGroup(KafkaGroupActions.JOIN, it -> it.getGroupName())
+                    .needsComputed(
+                            List.of(READ),
+                            (it, names) -> it.getPartitionsList().stream()
+                                    .map(SharePartitionRequest::getStreamName)
+                                    .distinct()
+                                    .map(name -> new Permission(READ, names.stream(name)))
+                                    .toList())
+                    .carriesData()
+                    .logs("group_name !session !call_number !max_records !whole_batches !max_bytes !min_bytes")
+                    .logs("!wait_millis !refresh !ending !unanswered_call")
+                    .logsIn("SharePartitionRequest", "stream_name partition !stream_uid !fetch")
+                    .logsIn("ShareAcknowledgment", "!first_offset !last_offset !type"),
+            harmless(PartitionServiceGrpc.getListPartitionOffsetsMethod())
+                    .needsComputed(
+                            List.of(SEARCH),
+                            (it, names) -> on(
+                                    SEARCH,
+                                    streams(it.getPartitionsList(), PartitionOffsetQuery::getStreamName),
+                                    names))
+                    .carriesData()
+                    .logs("!read_uncommitted")
+                    .logsIn("PartitionOffsetQuery", "stream_name partition !timestamp_millis !leader_epoch"),
+            harmless(PartitionServiceGrpc.getListPartitionProducersMethod())
+                    .needsComputed(
+                            List.of(READ),
+                            (it, names) -> on(
+                                    READ,
+                                    streams(it.getPartitionsList(), PartitionProducersQuery::getStreamName),
+                                    names))
+                    .logsIn("PartitionProducersQuery", "stream_name partition"),
+            call(PartitionServiceGrpc.getTrimPartitionsMethod(), Effect.DESTROYS)
+                    .needsComputed(List.of(TRIM, UPDATE_DESTINATION), PartitionActions::trim)
+                    .logsIn("PartitionTrim", "stream_name partition before_offset"));
 
     private PartitionActions() {}
 
-    /** @param onOwner the actions that the call also needs on a delivery that owns one of the streams */
-    private static <M extends Message> ActionRule<M> streams(
-            String method, String action, List<String> onOwner, Function<M, Stream<String>> streams) {
-        return ActionRules.<M>stream(
-                        method,
-                        action,
-                        request -> streams.apply(request).findFirst().orElse(""))
-                .and(onOwner, (request, names) -> {
-                    List<String> all = streams.apply(request).distinct().toList();
-                    List<Permission> more = new ArrayList<>();
-                    all.stream().skip(1).forEach(name -> more.add(new Permission(action, names.stream(name))));
-                    all.forEach(name ->
-                            onOwner.forEach(owners -> more.addAll(IndirectPermissions.onOwner(owners, name, names))));
-                    return more;
-                });
+    /** A request that names no stream is checked all the same, for the empty name. */
+    private static <P> List<String> streams(List<P> partitions, Function<P, String> name) {
+        return partitions.isEmpty()
+                ? List.of("")
+                : partitions.stream().map(name).distinct().toList();
+    }
+
+    private static List<Permission> on(String action, List<String> streams, ResourceNames names) {
+        return streams.stream()
+                .map(name -> new Permission(action, names.stream(name)))
+                .toList();
+    }
+
+    /** @param onOwner the action that the call also needs on a delivery that owns one of the streams */
+    private static List<Permission> withOwners(
+            String action, String onOwner, List<String> streams, ResourceNames names) {
+        List<Permission> needed = new ArrayList<>(on(action, streams, names));
+        streams.forEach(name -> needed.addAll(IndirectPermissions.onOwner(onOwner, name, names)));
+        return needed;
+    }
+
+    private static List<Permission> trim(TrimPartitionsRequest request, ResourceNames names) {
+        List<String> streams = streams(request.getPartitionsList(), PartitionTrim::getStreamName);
+        return withOwners(TRIM, UPDATE_DESTINATION, streams, names).stream()
+                .map(it -> it.action().equals(TRIM) ? it.inAclsLike("kinesis:DeleteStream") : it)
+                .toList();
     }
 }

@@ -2,19 +2,15 @@ package io.millrace.access.service;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
-import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServiceDescriptor;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The declaration of one public gRPC service: its descriptor, the permissions of its methods, and its handler. Immutable. */
+/** The declaration of one public gRPC service: its descriptor, its calls, and its handler. Immutable. */
 public final class PublicService {
 
     /** The part of a server that implements a service. */
@@ -29,59 +25,60 @@ public final class PublicService {
         EVERY_SERVER
     }
 
-    private static final Pattern TAGGING_METHOD = Pattern.compile("(Tag|Untag)[A-Z].*");
+    private static final Pattern TAGGING_METHOD = Pattern.compile(".*/(Tag|Untag)[A-Z].*");
     private static final Pattern TAG_FIELD = Pattern.compile("(.*_)?tags?(_.*)?");
 
     private final ServiceDescriptor descriptor;
     private final Handler handler;
-    private final List<ActionRule<?>> rules;
-    private final Set<String> dataMethods;
+    private final List<Call<?>> calls;
 
-    /** Declares a service whose methods are all administrative. */
-    PublicService(ServiceDescriptor descriptor, Handler handler, List<ActionRule<?>> rules) {
-        this(descriptor, handler, rules, Set.of());
+    PublicService(ServiceDescriptor descriptor, Handler handler, Call<?>... calls) {
+        this(descriptor, handler, List.of(calls));
     }
 
-    /**
-     * Declares a service.
-     *
-     * @param dataMethods the methods that carry records or accompany them; the access log omits their successful calls
-     * @throws IllegalArgumentException unless each method has exactly one rule, every name belongs to a method, and the
-     *     rules of requests with tags declare them
-     */
-    PublicService(ServiceDescriptor descriptor, Handler handler, List<ActionRule<?>> rules, Set<String> dataMethods) {
-        List<String> methods = descriptor.getMethods().stream()
-                .map(MethodDescriptor::getBareMethodName)
-                .sorted()
+    /** @throws IllegalArgumentException unless each method has exactly one declaration, which is complete */
+    PublicService(ServiceDescriptor descriptor, Handler handler, List<Call<?>> calls) {
+        List<String> unmatched = Stream.concat(
+                        descriptor.getMethods().stream(), calls.stream().map(Call::method))
+                .distinct()
+                .filter(method -> !descriptor.getMethods().contains(method)
+                        || calls.stream()
+                                        .filter(call -> call.method().equals(method))
+                                        .count()
+                                != 1)
+                .map(MethodDescriptor::getFullMethodName)
                 .toList();
-        List<String> declared = rules.stream().map(ActionRule::method).sorted().toList();
-        if (!declared.equals(methods)) {
-            throw new IllegalArgumentException(descriptor.getName() + " has the methods " + methods
-                    + " but declares permissions for " + declared + "; declare one rule for each method");
+        if (!unmatched.isEmpty()) {
+            throw new IllegalArgumentException("declare each of " + unmatched + " exactly once, in its own service");
         }
-        if (!methods.containsAll(dataMethods)) {
-            throw new IllegalArgumentException(
-                    descriptor.getName() + " does not have all of the data methods " + dataMethods);
-        }
-        for (ActionRule<?> rule : rules) {
-            if (rule.tags() == null && changesTags(descriptor, rule.method())) {
-                throw new IllegalArgumentException("the requests of " + descriptor.getName() + "/" + rule.method()
+        for (Call<?> call : calls) {
+            String name = call.method().getFullMethodName();
+            if (!call.declaresPermissions()) {
+                throw new IllegalArgumentException(name + " does not say who may call it; use needs or forAnyCaller");
+            }
+            if (!call.declaresTags()
+                    && (TAGGING_METHOD.matcher(name).matches() || hasTags(call.requestType(), new HashSet<>()))) {
+                throw new IllegalArgumentException("the requests of " + name
                         + " have tags that policies would not see; declare them with settingTags or changingTags");
+            }
+            if (call.declaresLevel() && handler != Handler.CONTROLLER) {
+                throw new IllegalArgumentException(
+                        "only controllers check declared levels; check that of " + name + " in its handler");
             }
         }
         this.descriptor = descriptor;
         this.handler = handler;
-        this.rules = List.copyOf(rules);
-        this.dataMethods = Set.copyOf(dataMethods);
+        this.calls = calls;
     }
 
-    private static boolean changesTags(ServiceDescriptor service, String name) {
-        return TAGGING_METHOD.matcher(name).matches()
-                || service.getMethods().stream()
-                        .filter(method -> name.equals(method.getBareMethodName()))
-                        .map(method -> (PrototypeMarshaller<?>) method.getRequestMarshaller())
-                        .map(marshaller -> (Message) Objects.requireNonNull(marshaller.getMessagePrototype()))
-                        .anyMatch(request -> hasTags(request.getDescriptorForType(), new HashSet<>()));
+    /** Gives a feature level to all calls that do not declare their own. */
+    PublicService since(int level, String feature) {
+        return new PublicService(
+                descriptor,
+                handler,
+                calls.stream()
+                        .<Call<?>>map(call -> call.declaresLevel() ? call : call.since(level, feature))
+                        .toList());
     }
 
     private static boolean hasTags(Descriptor type, Set<Descriptor> seen) {
@@ -102,17 +99,7 @@ public final class PublicService {
         return handler;
     }
 
-    /** Returns the rules by full method name. */
-    Map<String, ActionRule<?>> rules() {
-        return rules.stream().collect(Collectors.toMap(rule -> fullName(rule.method()), rule -> rule));
-    }
-
-    /** Returns the full names of the data methods. */
-    List<String> dataMethods() {
-        return dataMethods.stream().map(this::fullName).toList();
-    }
-
-    private String fullName(String method) {
-        return MethodDescriptor.generateFullMethodName(descriptor.getName(), method);
+    List<Call<?>> calls() {
+        return calls;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.access.service;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
@@ -7,6 +8,7 @@ import io.millrace.access.Permission;
 import io.millrace.access.RequestTags;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
+import io.millrace.common.metadata.ClusterInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,26 +43,16 @@ public final class PublicServices {
             TopicActions.SERVICE,
             TransactionActions.SERVICE);
 
-    private static final Map<String, ActionRule<?>> RULES = ALL.stream()
-            .flatMap(service -> service.rules().entrySet().stream())
+    private static final Map<String, Call<?>> CALLS = ALL.stream()
+            .flatMap(service -> service.calls().stream())
+            .collect(Collectors.toUnmodifiableMap(call -> call.method().getFullMethodName(), call -> call));
+
+    /** Whether the access log may show each declared field, by its full name. A field may be declared only once. */
+    static final Map<String, Boolean> FIELDS = CALLS.values().stream()
+            .flatMap(call -> call.fields().stream())
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
-    private static final Set<String> DATA_METHODS =
-            ALL.stream().flatMap(service -> service.dataMethods().stream()).collect(Collectors.toUnmodifiableSet());
-
-    private static final Map<String, List<EffectRule<?>>> EFFECTS = complete(MethodEffects.byMethod(), RULES.keySet());
-
     private PublicServices() {}
-
-    /** @throws IllegalStateException unless exactly these methods have declared their effects */
-    static Map<String, List<EffectRule<?>>> complete(Map<String, List<EffectRule<?>>> effects, Set<String> methods) {
-        requireAll(
-                methods,
-                effects.keySet(),
-                "do not say what they do to records and access; declare that in MethodEffects");
-        requireAll(effects.keySet(), methods, "are declared in MethodEffects, but do not exist");
-        return effects;
-    }
 
     /** Returns all declarations. */
     public static List<PublicService> all() {
@@ -81,7 +73,25 @@ public final class PublicServices {
 
     /** Returns whether the method with this full name carries records or accompanies them, as checkpoints do. */
     public static boolean isDataMethod(String method) {
-        return DATA_METHODS.contains(method);
+        Call<?> call = CALLS.get(method);
+        return call != null && call.isData();
+    }
+
+    /** Returns whether the access log may show the value of a request's field. A field that nobody declared is private. */
+    public static boolean isLoggable(FieldDescriptor field) {
+        return FIELDS.getOrDefault(field.getFullName(), false);
+    }
+
+    /**
+     * Rejects a call until the cluster has reached the feature level that its method declares, if any.
+     *
+     * @throws io.millrace.common.error.MillraceException as {@link ClusterInfo#require} does
+     */
+    public static void requireLevel(String method, ClusterInfo cluster) {
+        Call<?> call = CALLS.get(method);
+        if (call != null) {
+            call.requireLevel(cluster);
+        }
     }
 
     /**
@@ -93,36 +103,18 @@ public final class PublicServices {
      * @throws IllegalArgumentException if the method is not part of the public API
      */
     public static List<Permission> neededBy(String method, Message request, ResourceNames names) {
-        List<Permission> own = rule(method).permissions(request, names);
-        List<Permission> all = own;
-        for (EffectRule<?> effect : effects(method)) {
-            List<Permission> guards = effect.guards(request, names, own);
-            all = guards.isEmpty() ? all : QueueRules.concat(all, guards);
-        }
-        return all;
+        return call(method).neededBy(request, names);
     }
 
-    /** Returns the ARNs of the streams whose tags a call changes. */
+    /** Returns the ARNs of the streams whose tags a public call changes. */
     public static List<String> retaggedBy(String method, Message request, ResourceNames names) {
-        return effects(method).stream()
-                .filter(rule -> rule.effect() == Effect.RETAGS)
-                .flatMap(rule -> rule.reached(request, names, rule(method).permissions(request, names)).stream())
-                .map(Permission::resource)
-                .toList();
+        return call(method).retaggedBy(request, names);
     }
 
     /** Returns whether some calls of the method with this full name have an effect. */
     public static boolean has(String method, Effect effect) {
-        for (EffectRule<?> rule : effects(method)) {
-            if (rule.effect() == effect) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static List<EffectRule<?>> effects(String method) {
-        return EFFECTS.getOrDefault(method, List.of());
+        Call<?> call = CALLS.get(method);
+        return call != null && call.has(effect);
     }
 
     /**
@@ -131,21 +123,21 @@ public final class PublicServices {
      * @throws IllegalArgumentException if the method is not part of the public API
      */
     public static RequestTags tagsOf(String method, Message request) {
-        return rule(method).tagsOf(request);
+        return call(method).tagsOf(request);
     }
 
-    private static ActionRule<?> rule(String method) {
-        ActionRule<?> rule = RULES.get(method);
-        if (rule == null) {
+    private static Call<?> call(String method) {
+        Call<?> call = CALLS.get(method);
+        if (call == null) {
             throw new IllegalArgumentException(method + " is not a method of the public API");
         }
-        return rule;
+        return call;
     }
 
     /** Returns all actions that calls may require, in alphabetical order. */
     public static List<String> actions() {
-        return RULES.values().stream()
-                .flatMap(rule -> rule.actions().stream())
+        return CALLS.values().stream()
+                .flatMap(call -> call.actions().stream())
                 .distinct()
                 .sorted()
                 .toList();
@@ -161,7 +153,8 @@ public final class PublicServices {
     public static void verify(List<ServerServiceDefinition> offered, Predicate<Handler> present) {
         Set<String> declared = ALL.stream()
                 .filter(service -> present.test(service.handler()))
-                .flatMap(service -> service.rules().keySet().stream())
+                .flatMap(service -> service.descriptor().getMethods().stream())
+                .map(MethodDescriptor::getFullMethodName)
                 .collect(Collectors.toSet());
         Set<String> implemented = offered.stream()
                 .flatMap(service -> service.getMethods().stream())

@@ -1,25 +1,18 @@
 package io.millrace.access.service;
 
-import com.google.protobuf.Message;
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.Call.harmless;
+
 import io.millrace.access.Permission;
 import io.millrace.access.QueueResources;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.access.service.QueueRules.Actions;
 import io.millrace.common.queue.Queues;
-import io.millrace.proto.api.v1.CancelMoveTaskRequest;
-import io.millrace.proto.api.v1.PeekMessagesRequest;
-import io.millrace.proto.api.v1.QueueRequest;
 import io.millrace.proto.api.v1.QueueServiceGrpc;
-import io.millrace.proto.api.v1.ReceiptsRequest;
-import io.millrace.proto.api.v1.ReceiveMessagesRequest;
-import io.millrace.proto.api.v1.SendMessagesRequest;
 import io.millrace.proto.api.v1.StartMoveTaskRequest;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /** Declares QueueService: the messages of queues. */
 final class QueueActions {
@@ -40,56 +33,63 @@ final class QueueActions {
     private static final List<String> MOVE =
             List.of("sqs:StartMessageMoveTask", "sqs:ReceiveMessage", "sqs:DeleteMessage");
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            standalone("SendMessages", QueueRules.SEND, SendMessagesRequest::getQueueName),
-            either(
-                    "ReceiveMessages",
-                    RECEIVE,
-                    RECEIVE_DEAD,
-                    ReceiveMessagesRequest::getQueueName,
-                    ReceiveMessagesRequest::getDeadLetters),
-            either(
-                    "PeekMessages",
-                    RECEIVE,
-                    RECEIVE_DEAD,
-                    PeekMessagesRequest::getQueueName,
-                    PeekMessagesRequest::getDeadLetters),
-            either(
-                    "DeleteMessages",
-                    DELETE,
-                    DELETE_DEAD,
-                    ReceiptsRequest::getQueueName,
-                    ReceiptsRequest::getDeadLetters),
-            either("ChangeVisibility", HIDE, HIDE_DEAD, ReceiptsRequest::getQueueName, ReceiptsRequest::getDeadLetters),
-            QueueRules.queue("RestoreMessages", RESTORE, ReceiptsRequest::getQueueName),
-            QueueRules.queue("RestoreDeadLetters", RESTORE, QueueRequest::getQueueName),
-            QueueRules.queue("PurgeQueue", PURGE, QueueRequest::getQueueName),
-            QueueRules.queue("GetQueueStats", QueueAdminActions.DESCRIBE, QueueRequest::getQueueName),
-            QueueRules.computed("StartMoveTask", QueueRules.concat(MOVE, List.of(QueueRules.SEND)), QueueActions::move),
-            standalone("CancelMoveTask", "sqs:CancelMessageMoveTask", CancelMoveTaskRequest::getQueueName),
-            standalone("ListMoveTasks", "sqs:ListMessageMoveTasks", QueueRequest::getQueueName));
-
     static final PublicService SERVICE = new PublicService(
             QueueServiceGrpc.getServiceDescriptor(),
             Handler.NODE,
-            RULES,
-            Set.of("SendMessages", "ReceiveMessages", "DeleteMessages", "ChangeVisibility", "GetQueueStats"));
+            harmless(QueueServiceGrpc.getSendMessagesMethod())
+                    .needs(QueueRules.SEND, (it, names) -> standalone(it.getQueueName(), names))
+                    .carriesData()
+                    .logs("queue_name")
+                    .logsIn("NewMessage", "!attributes !delay_seconds !group_id !deduplication_id !trace_header"),
+            call(QueueServiceGrpc.getReceiveMessagesMethod(), Effect.READS, Effect.OWNED_RECORDS)
+                    .affecting((it, names) -> QueueRules.sources(it.getQueueName(), names))
+                    .needsComputed(
+                            RECEIVE.and(RECEIVE_DEAD).all(),
+                            (it, names) -> QueueRules.on(
+                                    it.getQueueName(), it.getDeadLetters() ? RECEIVE_DEAD : RECEIVE, names))
+                    .carriesData()
+                    .logs("queue_name dead_letters queue_id !max_messages !wait_millis !visibility_timeout_seconds")
+                    .logs("!attempt_id"),
+            call(QueueServiceGrpc.getPeekMessagesMethod(), Effect.READS, Effect.OWNED_RECORDS)
+                    .affecting((it, names) -> QueueRules.sources(it.getQueueName(), names))
+                    .needsComputed(
+                            RECEIVE.and(RECEIVE_DEAD).all(),
+                            (it, names) -> QueueRules.on(
+                                    it.getQueueName(), it.getDeadLetters() ? RECEIVE_DEAD : RECEIVE, names))
+                    .logs("queue_name max_messages dead_letters"),
+            call(QueueServiceGrpc.getDeleteMessagesMethod(), Effect.OWNED_RECORDS)
+                    .needsComputed(
+                            DELETE.and(DELETE_DEAD).all(),
+                            (it, names) ->
+                                    QueueRules.on(it.getQueueName(), it.getDeadLetters() ? DELETE_DEAD : DELETE, names))
+                    .carriesData()
+                    .logs("queue_name dead_letters !release")
+                    .logsIn("Receipt", "!receipt_handle !visibility_timeout_seconds"),
+            harmless(QueueServiceGrpc.getChangeVisibilityMethod())
+                    .needsComputed(
+                            HIDE.and(HIDE_DEAD).all(),
+                            (it, names) ->
+                                    QueueRules.on(it.getQueueName(), it.getDeadLetters() ? HIDE_DEAD : HIDE, names))
+                    .carriesData(),
+            harmless(QueueServiceGrpc.getRestoreMessagesMethod()).needsOnQueue(RESTORE, it -> it.getQueueName()),
+            harmless(QueueServiceGrpc.getRestoreDeadLettersMethod())
+                    .needsOnQueue(RESTORE, it -> it.getQueueName())
+                    .logs("queue_name"),
+            call(QueueServiceGrpc.getPurgeQueueMethod(), Effect.OWNED_RECORDS)
+                    .needsOnQueue(PURGE, it -> it.getQueueName()),
+            harmless(QueueServiceGrpc.getGetQueueStatsMethod())
+                    .needsOnQueue(QueueAdminActions.DESCRIBE, it -> it.getQueueName())
+                    .carriesData(),
+            call(QueueServiceGrpc.getStartMoveTaskMethod(), Effect.OWNED_RECORDS)
+                    .needsComputed(QueueRules.concat(MOVE, List.of(QueueRules.SEND)), QueueActions::move)
+                    .logs("queue_name destination max_per_second"),
+            harmless(QueueServiceGrpc.getCancelMoveTaskMethod())
+                    .needs("sqs:CancelMessageMoveTask", (it, names) -> standalone(it.getQueueName(), names))
+                    .logs("queue_name task_id"),
+            harmless(QueueServiceGrpc.getListMoveTasksMethod())
+                    .needs("sqs:ListMessageMoveTasks", (it, names) -> standalone(it.getQueueName(), names)));
 
     private QueueActions() {}
-
-    private static <M extends Message> ActionRule<M> standalone(
-            String method, String action, Function<M, String> name) {
-        return ActionRules.rule(
-                method, action, (request, names) -> QueueResources.arns(names).standalone(name.apply(request)));
-    }
-
-    private static <M extends Message> ActionRule<M> either(
-            String method, Actions live, Actions dead, Function<M, String> name, Predicate<M> isDead) {
-        return QueueRules.computed(
-                method,
-                live.and(dead).all(),
-                (request, names) -> QueueRules.on(name.apply(request), isDead.test(request) ? dead : live, names));
-    }
 
     /** Without a destination, messages return to the queues that use this one for their dead letters. */
     private static List<Permission> move(StartMoveTaskRequest request, ResourceNames names) {
@@ -102,5 +102,9 @@ final class QueueActions {
                 QueueRules.each(MOVE, QueueResources.arns(names).standalone(request.getQueueName())),
                 (destinations.isEmpty() ? List.of("*") : destinations)
                         .stream().map(it -> QueueRules.send(it, names)).toList());
+    }
+
+    private static String standalone(String name, ResourceNames names) {
+        return QueueResources.arns(names).standalone(name);
     }
 }

@@ -1,5 +1,8 @@
 package io.millrace.access.service;
 
+import static io.millrace.access.service.Call.call;
+import static io.millrace.access.service.Call.harmless;
+
 import io.millrace.access.Permission;
 import io.millrace.access.QueueResources;
 import io.millrace.access.ResourceNames;
@@ -8,7 +11,6 @@ import io.millrace.access.service.QueueRules.Actions;
 import io.millrace.common.queue.QueueArns;
 import io.millrace.common.queue.Queues;
 import io.millrace.proto.api.v1.CreateQueueRequest;
-import io.millrace.proto.api.v1.DeleteQueueRequest;
 import io.millrace.proto.api.v1.DescribeQueueRequest;
 import io.millrace.proto.api.v1.ListQueuesRequest;
 import io.millrace.proto.api.v1.QueueAdminServiceGrpc;
@@ -38,23 +40,37 @@ final class QueueAdminActions {
 
     private static final List<String> SEND = List.of(QueueRules.SEND);
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            QueueRules.computed(
-                            "CreateQueue",
+    static final PublicService SERVICE = new PublicService(
+            QueueAdminServiceGrpc.getServiceDescriptor(),
+            Handler.CONTROLLER,
+            call(QueueAdminServiceGrpc.getCreateQueueMethod(), Effect.READS)
+                    .needsComputed(
                             QueueRules.concat(CREATE.all(), QueueRules.concat(ON_SOURCE, SEND)),
                             QueueAdminActions::create)
-                    .settingTags(CreateQueueRequest::getTagsMap),
-            QueueRules.computed("UpdateQueue", QueueRules.concat(UPDATE.all(), SEND), QueueAdminActions::update),
-            QueueRules.computed(
-                    "DescribeQueue", DESCRIBE.and(FIND).and(LIST_TAGS).all(), QueueAdminActions::describe),
-            QueueRules.computed(
-                    "ListQueues", QueueRules.concat(LIST.all(), List.of(LIST_SOURCES)), QueueAdminActions::list),
-            QueueRules.queue("DeleteQueue", DELETE, DeleteQueueRequest::getName),
-            QueueRules.computed("TagQueue", TAG.and(UNTAG).all(), QueueAdminActions::tag)
-                    .changingTags(TagQueueRequest::getSetMap, TagQueueRequest::getRemoveList));
-
-    static final PublicService SERVICE =
-            new PublicService(QueueAdminServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, RULES);
+                    .settingTags(it -> it.getTagsMap())
+                    .logs("name tags")
+                    .logsIn("QueueSpec", "stream_name ordered visibility_timeout_seconds max_receive_count")
+                    .logsIn("QueueSpec", "dead_letter_queue receive_wait_seconds start start_millis delay_seconds")
+                    .logsIn("QueueSpec", "retention_seconds max_message_bytes content_based_deduplication")
+                    .logsIn("QueueSpec", "deduplicate_per_group policy encryption_key_id !sqs_attributes")
+                    .logsIn("QueueSpec", "!replica_group")
+                    .logsIn("DeadLetterSources", "restricted queue_names"),
+            call(QueueAdminServiceGrpc.getUpdateQueueMethod(), Effect.OWNED_RECORDS)
+                    .needsComputed(QueueRules.concat(UPDATE.all(), SEND), QueueAdminActions::update)
+                    .logs("name id"),
+            harmless(QueueAdminServiceGrpc.getDescribeQueueMethod())
+                    .needsComputed(DESCRIBE.and(FIND).and(LIST_TAGS).all(), QueueAdminActions::describe)
+                    .logs("name id view"),
+            harmless(QueueAdminServiceGrpc.getListQueuesMethod())
+                    .needsComputed(QueueRules.concat(LIST.all(), List.of(LIST_SOURCES)), QueueAdminActions::list)
+                    .logs("name_prefix stream_name after_name limit kind dead_letter_queue"),
+            call(QueueAdminServiceGrpc.getDeleteQueueMethod(), Effect.OWNED_RECORDS)
+                    .needsOnQueue(DELETE, it -> it.getName())
+                    .logs("name id"),
+            harmless(QueueAdminServiceGrpc.getTagQueueMethod())
+                    .needsComputed(TAG.and(UNTAG).all(), QueueAdminActions::tag)
+                    .changingTags(it -> it.getSetMap(), it -> it.getRemoveList())
+                    .logs("name set remove"));
 
     private QueueAdminActions() {}
 

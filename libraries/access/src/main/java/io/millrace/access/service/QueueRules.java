@@ -1,6 +1,5 @@
 package io.millrace.access.service;
 
-import com.google.protobuf.Message;
 import io.millrace.access.Permission;
 import io.millrace.access.QueueResources;
 import io.millrace.access.ResourceNames;
@@ -9,12 +8,10 @@ import io.millrace.common.queue.Queues;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Builds the rules of calls on queues. SQS actions protect a standalone queue, and Kinesis actions protect a queue over a
+ * Computes the permissions of calls on queues. SQS actions protect a standalone queue, and Kinesis actions protect a queue over a
  * stream. If this server does not know the queue, the call needs both, because the server that handles it may know more.
  */
 final class QueueRules {
@@ -38,17 +35,6 @@ final class QueueRules {
     static final String SEND = "sqs:SendMessage";
 
     private QueueRules() {}
-
-    /** Returns the rule of a method that always needs the same actions. */
-    static <M extends Message> ActionRule<M> queue(String method, Actions actions, Function<M, String> name) {
-        return computed(method, actions.all(), (request, names) -> on(name.apply(request), actions, names));
-    }
-
-    /** Returns a rule that computes its permissions. */
-    static <M extends Message> ActionRule<M> computed(
-            String method, List<String> actions, BiFunction<M, ResourceNames, List<Permission>> needed) {
-        return new ActionRule<>(method, actions, (request, names) -> List.of(), (request, names) -> "*", needed);
-    }
 
     /** Returns the permissions for actions on the queue with a name. */
     static List<Permission> on(String name, Actions actions, ResourceNames names) {
@@ -75,5 +61,14 @@ final class QueueRules {
 
     static <T> List<T> concat(List<T> first, List<T> second) {
         return Stream.concat(first.stream(), second.stream()).distinct().toList();
+    }
+
+    /** A queue that this server does not know may be over any stream, because the server that handles the call may know more. */
+    static Stream<String> sources(String name, ResourceNames names) {
+        return names.lookup()
+                .definitions()
+                .find(Queues.KIND, name)
+                .map(queue -> queue.getOwnsStream() ? Stream.<String>empty() : Stream.of(queue.getStreamName()))
+                .orElseGet(() -> names.lookup().streamsOfUsers().stream());
     }
 }

@@ -72,7 +72,7 @@ public final class Quotations {
 
     private FunctionInfo function(FunctionInfo function) {
         if ((function.getStatusReason().isEmpty() && function.getBlockedCount() == 0)
-                || MethodEffects.ofFunction(function.getSpec(), names).noneMatch(isDenied)) {
+                || FunctionActions.sources(function.getSpec(), names).noneMatch(isDenied)) {
             return function;
         }
         FunctionInfo.Builder shown = function.toBuilder();

@@ -1,21 +1,13 @@
 package io.millrace.access.service;
 
-import com.google.protobuf.Message;
+import static io.millrace.access.service.Call.harmless;
+
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
-import io.millrace.proto.api.v1.CheckSchemaRequest;
-import io.millrace.proto.api.v1.DeleteSubjectRequest;
-import io.millrace.proto.api.v1.DescribeSubjectRequest;
-import io.millrace.proto.api.v1.FindSchemaVersionRequest;
-import io.millrace.proto.api.v1.GetRegistryConfigRequest;
-import io.millrace.proto.api.v1.GetSchemaVersionRequest;
-import io.millrace.proto.api.v1.RegisterSchemaRequest;
+import io.millrace.access.service.PublicService.Handler;
 import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.SchemaSource;
-import io.millrace.proto.api.v1.UpdateRegistryConfigRequest;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
 
 /** Declares RegistryService. Subjects have the same resource names as column lists. */
 final class RegistryActions {
@@ -24,46 +16,64 @@ final class RegistryActions {
     private static final String REGISTER = "millrace:RegisterSchema";
     private static final String CONFIGURE = "millrace:ConfigureSchema";
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            subject("RegisterSchema", REGISTER, RegisterSchemaRequest::getSubject)
-                    // Whoever chooses IDs affects all subjects.
-                    .choosing(
-                            List.of(REGISTER, CONFIGURE),
-                            request -> request.getId() == 0 ? List.of(REGISTER) : List.of(REGISTER, CONFIGURE))
-                    .and(List.of(DESCRIBE), (request, names) -> references(request.getSource(), names)),
-            subject("FindSchemaVersion", DESCRIBE, FindSchemaVersionRequest::getSubject)
-                    .and(List.of(), (request, names) -> references(request.getSource(), names)),
-            subject("CheckSchema", DESCRIBE, CheckSchemaRequest::getSubject)
-                    .and(List.of(), (request, names) -> references(request.getSource(), names)),
-            // Only the controller knows the subjects of an ID, so it checks the permission.
-            subject("GetRegisteredSchema", DESCRIBE, request -> "").choosing(List.of(DESCRIBE), request -> List.of()),
-            subject("GetSchemaVersion", DESCRIBE, GetSchemaVersionRequest::getSubject),
-            subject("ListSubjects", "millrace:ListSchemas", request -> ""),
-            subject("DescribeSubject", DESCRIBE, DescribeSubjectRequest::getSubject),
-            subject("DeleteSubject", "millrace:DeleteSchema", DeleteSubjectRequest::getSubject),
-            subject("GetRegistryConfig", DESCRIBE, GetRegistryConfigRequest::getSubject),
-            subject("UpdateRegistryConfig", CONFIGURE, UpdateRegistryConfigRequest::getSubject));
-
     static final PublicService SERVICE = new PublicService(
             RegistryServiceGrpc.getServiceDescriptor(),
-            PublicService.Handler.CONTROLLER,
-            RULES,
-            Set.of("FindSchemaVersion", "GetRegisteredSchema", "GetSchemaVersion"));
+            Handler.CONTROLLER,
+            // Whoever chooses IDs affects all subjects.
+            harmless(RegistryServiceGrpc.getRegisterSchemaMethod())
+                    .needsSome(
+                            List.of(REGISTER, CONFIGURE),
+                            it -> it.getId() == 0 ? List.of(REGISTER) : List.of(REGISTER, CONFIGURE),
+                            (it, names) -> subject(it.getSubject(), names))
+                    .needsComputed(List.of(DESCRIBE), (it, names) -> references(it.getSource(), names))
+                    .logs("subject id version !normalize")
+                    .logsIn("SchemaSource", "!type !text")
+                    .logsIn("SchemaReference", "name subject version"),
+            harmless(RegistryServiceGrpc.getFindSchemaVersionMethod())
+                    .needs(DESCRIBE, (it, names) -> subject(it.getSubject(), names))
+                    .needsComputed(List.of(DESCRIBE), (it, names) -> references(it.getSource(), names))
+                    .carriesData()
+                    .logs("subject !normalize !include_deleted !serialized"),
+            harmless(RegistryServiceGrpc.getCheckSchemaMethod())
+                    .needs(DESCRIBE, (it, names) -> subject(it.getSubject(), names))
+                    .needsComputed(List.of(DESCRIBE), (it, names) -> references(it.getSource(), names))
+                    .logs("subject version !normalize"),
+            // Only the controller knows the subjects of an ID, so it checks the permission.
+            harmless(RegistryServiceGrpc.getGetRegisteredSchemaMethod())
+                    .needsComputed(List.of(DESCRIBE), (it, names) -> List.of())
+                    .carriesData()
+                    .logs("id guid !serialized !include_versions"),
+            harmless(RegistryServiceGrpc.getGetSchemaVersionMethod())
+                    .needs(DESCRIBE, (it, names) -> subject(it.getSubject(), names))
+                    .carriesData()
+                    .logs("subject version !include_deleted !serialized"),
+            harmless(RegistryServiceGrpc.getListSubjectsMethod())
+                    .needs("millrace:ListSchemas", (it, names) -> names.schema("*"))
+                    .logs("prefix include_deleted after"),
+            harmless(RegistryServiceGrpc.getDescribeSubjectMethod())
+                    .needs(DESCRIBE, (it, names) -> subject(it.getSubject(), names))
+                    .logs("subject !include_deleted"),
+            harmless(RegistryServiceGrpc.getDeleteSubjectMethod())
+                    .needs("millrace:DeleteSchema", (it, names) -> subject(it.getSubject(), names))
+                    .logs("subject version permanent"),
+            harmless(RegistryServiceGrpc.getGetRegistryConfigMethod())
+                    .needs(DESCRIBE, (it, names) -> subject(it.getSubject(), names))
+                    .logs("subject"),
+            harmless(RegistryServiceGrpc.getUpdateRegistryConfigMethod())
+                    .needs(CONFIGURE, (it, names) -> subject(it.getSubject(), names))
+                    .logs("subject compatibility mode normalize force"));
 
     private RegistryActions() {}
-
-    /** The empty subject stands for all of them. */
-    private static <M extends Message> ActionRule<M> subject(String method, String action, Function<M, String> name) {
-        return ActionRules.rule(method, action, (request, names) -> {
-            String subject = name.apply(request);
-            return names.schema(subject.isEmpty() ? "*" : subject);
-        });
-    }
 
     private static List<Permission> references(SchemaSource source, ResourceNames names) {
         return source.getReferencesList().stream()
                 .map(reference -> new Permission(DESCRIBE, names.schema(reference.getSubject())))
                 .distinct()
                 .toList();
+    }
+
+    /** The empty subject stands for all of them. */
+    private static String subject(String name, ResourceNames names) {
+        return names.schema(name.isEmpty() ? "*" : name);
     }
 }

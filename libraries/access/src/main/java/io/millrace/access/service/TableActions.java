@@ -1,22 +1,17 @@
 package io.millrace.access.service;
 
-import static io.millrace.access.service.ActionRules.rule;
+import static io.millrace.access.service.Call.harmless;
 
-import com.google.protobuf.Message;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.proto.api.v1.CreateTableRequest;
-import io.millrace.proto.api.v1.DeleteTableRequest;
-import io.millrace.proto.api.v1.DescribeTableRequest;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.ItemWrite;
 import io.millrace.proto.api.v1.ReadItemsRequest;
 import io.millrace.proto.api.v1.TableServiceGrpc;
-import io.millrace.proto.api.v1.UpdateTableRequest;
 import io.millrace.proto.api.v1.WriteItemsRequest;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 
 /** Declares TableService: the lease tables of the Kinesis Client Library. */
 final class TableActions {
@@ -28,25 +23,50 @@ final class TableActions {
 
     private static final List<String> UPDATES = List.of("dynamodb:UpdateTable", "dynamodb:UpdateTimeToLive");
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            table("CreateTable", "dynamodb:CreateTable", CreateTableRequest::getTableName),
-            table("UpdateTable", UPDATES.get(0), UpdateTableRequest::getTableName)
-                    .choosing(UPDATES, request -> List.of(UPDATES.get(request.hasExpiryAttribute() ? 1 : 0))),
-            table("DeleteTable", "dynamodb:DeleteTable", DeleteTableRequest::getTableName),
-            table("DescribeTable", "dynamodb:DescribeTable", DescribeTableRequest::getTableName),
-            rule("ListTables", "dynamodb:ListTables", (request, names) -> "*"),
-            rule("ReadItems", READS.get(0), TableActions::tableOrIndex).choosing(READS, TableActions::reading),
-            table("WriteItems", WRITES.get(0), WriteItemsRequest::getTableName)
-                    .choosing(WRITES, TableActions::writing));
+    private static final List<Call<?>> CALLS = List.of(
+            harmless(TableServiceGrpc.getCreateTableMethod())
+                    .needs("dynamodb:CreateTable", (it, names) -> names.table(it.getTableName()))
+                    .logs("table_name key_attribute deletion_protection key_attributes")
+                    .logsIn("TableIndex", "index_name hash_attribute range_attribute keys_only")
+                    .logsIn("ProvisionedUnits", "read write"),
+            harmless(TableServiceGrpc.getUpdateTableMethod())
+                    .needsSome(
+                            UPDATES,
+                            it -> List.of(UPDATES.get(it.hasExpiryAttribute() ? 1 : 0)),
+                            (it, names) -> names.table(it.getTableName()))
+                    .logs("table_name remove_index deletion_protection expiry_attribute"),
+            harmless(TableServiceGrpc.getDeleteTableMethod())
+                    .needs("dynamodb:DeleteTable", (it, names) -> names.table(it.getTableName()))
+                    .logs("table_name"),
+            harmless(TableServiceGrpc.getDescribeTableMethod())
+                    .needs("dynamodb:DescribeTable", (it, names) -> names.table(it.getTableName()))
+                    .logs("table_name"),
+            harmless(TableServiceGrpc.getListTablesMethod())
+                    .needs("dynamodb:ListTables", (it, names) -> "*")
+                    .logs("limit exclusive_start_table_name"),
+            harmless(TableServiceGrpc.getReadItemsMethod())
+                    .needsSome(READS, TableActions::reading, TableActions::tableOrIndex)
+                    .carriesData()
+                    .logs("table_name !exclusive_start_key !limit")
+                    .logsIn("ItemKey", "!attribute !value !second_attribute !second_value")
+                    .logsIn("ItemQuery", "index_name !attribute")
+                    .logsIn("AttributeValue", "!s !n !truth !nothing")
+                    .logsIn("Texts", "!values")
+                    .logsIn("Attributes", "!values")
+                    .logsIn("AttributeTest", "!attribute !exists !type !path")
+                    .logsIn("ItemScan", "!segment !total_segments"),
+            harmless(TableServiceGrpc.getWriteItemsMethod())
+                    .needsSome(WRITES, TableActions::writing, (it, names) -> names.table(it.getTableName()))
+                    .carriesData()
+                    .logs("table_name")
+                    .logsIn("ItemWrite", "!when_written !when_failed")
+                    .logsIn("AttributeChange", "!attribute !add !remove !path"));
 
     static final PublicService SERVICE = new PublicService(
-            TableServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, RULES, Set.of("ReadItems", "WriteItems"));
+                    TableServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS)
+            .since(FeatureLevels.LEASE_TABLES, "lease tables");
 
     private TableActions() {}
-
-    private static <M extends Message> ActionRule<M> table(String method, String action, Function<M, String> name) {
-        return rule(method, action, (request, names) -> names.table(name.apply(request)));
-    }
 
     private static String tableOrIndex(ReadItemsRequest request, ResourceNames names) {
         String index = request.getQuery().getIndexName();

@@ -1,20 +1,14 @@
 package io.millrace.access.service;
 
-import com.google.protobuf.Message;
+import static io.millrace.access.service.Call.harmless;
+
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
-import io.millrace.proto.api.v1.AbortTransactionRequest;
-import io.millrace.proto.api.v1.AddOffsetsToTransactionRequest;
-import io.millrace.proto.api.v1.AddPartitionsToTransactionRequest;
-import io.millrace.proto.api.v1.CommitOffsetsInTransactionRequest;
-import io.millrace.proto.api.v1.DescribeTransactionRequest;
-import io.millrace.proto.api.v1.EndTransactionRequest;
-import io.millrace.proto.api.v1.InitTransactionsRequest;
+import io.millrace.access.service.PublicService.Handler;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
 import io.millrace.proto.api.v1.TransactionalProducer;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Declares TransactionService, whose resource is the transactional ID. */
@@ -24,32 +18,44 @@ final class TransactionActions {
     private static final String CHECKPOINT = "millrace:Checkpoint";
     private static final String GROUP_PREFIX = "millrace.group/";
 
-    private static final List<ActionRule<?>> RULES = List.of(
-            write("InitTransactions", InitTransactionsRequest::getProducer),
-            write("AddPartitionsToTransaction", AddPartitionsToTransactionRequest::getProducer),
-            withOffsets(
-                    "AddOffsetsToTransaction",
-                    AddOffsetsToTransactionRequest::getProducer,
-                    AddOffsetsToTransactionRequest::getGroupName),
-            withOffsets(
-                    "CommitOffsetsInTransaction",
-                    CommitOffsetsInTransactionRequest::getProducer,
-                    CommitOffsetsInTransactionRequest::getGroupName),
-            write("EndTransaction", EndTransactionRequest::getProducer),
-            onId("ListTransactions", "millrace:ListTransactions", request -> "*"),
-            onId("DescribeTransaction", "millrace:DescribeTransaction", DescribeTransactionRequest::getTransactionalId),
-            onId("AbortTransaction", "millrace:AbortTransaction", AbortTransactionRequest::getTransactionalId));
+    private static final List<Call<?>> CALLS = List.of(
+            harmless(TransactionServiceGrpc.getInitTransactionsMethod())
+                    .needs(WRITE, (it, names) -> id(it.getProducer(), names))
+                    .carriesData()
+                    .logs("!timeout_millis"),
+            harmless(TransactionServiceGrpc.getAddPartitionsToTransactionMethod())
+                    .needs(WRITE, (it, names) -> id(it.getProducer(), names))
+                    .carriesData()
+                    .logsIn("TransactionPartition", "topic_name partition"),
+            harmless(TransactionServiceGrpc.getAddOffsetsToTransactionMethod())
+                    .needs(WRITE, (it, names) -> id(it.getProducer(), names))
+                    .needsOnGroup(CHECKPOINT, it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name"),
+            harmless(TransactionServiceGrpc.getCommitOffsetsInTransactionMethod())
+                    .needs(WRITE, (it, names) -> id(it.getProducer(), names))
+                    .needsOnGroup(CHECKPOINT, it -> it.getGroupName())
+                    .carriesData()
+                    .logs("group_name !generation !may_begin !confirmed_abort"),
+            harmless(TransactionServiceGrpc.getEndTransactionMethod())
+                    .needs(WRITE, (it, names) -> id(it.getProducer(), names))
+                    .carriesData()
+                    .logs("commit !next_epoch"),
+            harmless(TransactionServiceGrpc.getListTransactionsMethod())
+                    .needs("millrace:ListTransactions", (it, names) -> names.transactionalId("*"))
+                    .logs("states producer_ids min_duration_millis after_transactional_id limit"),
+            harmless(TransactionServiceGrpc.getDescribeTransactionMethod())
+                    .needs(
+                            "millrace:DescribeTransaction",
+                            (it, names) -> names.transactionalId(it.getTransactionalId()))
+                    .logs("transactional_id !with_partitions"),
+            harmless(TransactionServiceGrpc.getAbortTransactionMethod())
+                    .needs("millrace:AbortTransaction", (it, names) -> names.transactionalId(it.getTransactionalId()))
+                    .logs("transactional_id number"));
 
     static final PublicService SERVICE = new PublicService(
-            TransactionServiceGrpc.getServiceDescriptor(),
-            PublicService.Handler.CONTROLLER,
-            RULES,
-            Set.of(
-                    "InitTransactions",
-                    "AddPartitionsToTransaction",
-                    "AddOffsetsToTransaction",
-                    "CommitOffsetsInTransaction",
-                    "EndTransaction"));
+                    TransactionServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS)
+            .since(FeatureLevels.TRANSACTIONS, "Transactions");
 
     private TransactionActions() {}
 
@@ -68,19 +74,7 @@ final class TransactionActions {
                 .toList();
     }
 
-    private static <M extends Message> ActionRule<M> onId(String method, String action, Function<M, String> id) {
-        return ActionRules.rule(method, action, (request, names) -> names.transactionalId(id.apply(request)));
-    }
-
-    private static <M extends Message> ActionRule<M> write(String method, Function<M, TransactionalProducer> producer) {
-        return onId(method, WRITE, producer.andThen(TransactionalProducer::getTransactionalId));
-    }
-
-    private static <M extends Message> ActionRule<M> withOffsets(
-            String method, Function<M, TransactionalProducer> producer, Function<M, String> group) {
-        return write(method, producer)
-                .and(
-                        List.of(CHECKPOINT),
-                        (request, names) -> List.of(new Permission(CHECKPOINT, names.group(group.apply(request)))));
+    private static String id(TransactionalProducer producer, ResourceNames names) {
+        return names.transactionalId(producer.getTransactionalId());
     }
 }

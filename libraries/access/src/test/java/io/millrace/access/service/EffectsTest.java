@@ -1,7 +1,6 @@
 package io.millrace.access.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -20,19 +19,12 @@ import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.FunctionInfo;
 import io.millrace.proto.api.v1.ShardLoad;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class EffectsTest {
-
-    @Test
-    void aMethodWithoutADeclarationIsRejected() {
-        assertThatThrownBy(() -> PublicServices.complete(Map.of("s/Old", List.of()), Set.of("s/Old", "s/New")))
-                .hasMessageContainingAll("[s/New]", "MethodEffects");
-    }
 
     @Test
     void everyConfigIsDeclaredOnce() {
@@ -46,7 +38,7 @@ class EffectsTest {
                         TopicConfigs.all().stream().map(TopicConfig::name).toList());
     }
 
-    /** A config with another effect needs its check in MethodEffects first. */
+    /** A config with another effect needs a check in the declaration of its call first. */
     @Test
     void theEffectsOfConfigsAreThoseThatAreChecked() {
         assertThat(ConfigEffects.OF_GROUPS.values()).containsOnly(Effect.READS);
@@ -78,9 +70,9 @@ class EffectsTest {
     @Test
     void noBuiltInPolicyButTheAdministratorsGrantsAccess() {
         List<String> granting = PublicServices.all().stream()
-                .flatMap(service -> service.rules().entrySet().stream())
-                .filter(rule -> PublicServices.has(rule.getKey(), Effect.GRANTS_ACCESS))
-                .flatMap(rule -> rule.getValue().actions().stream())
+                .flatMap(service -> service.calls().stream())
+                .filter(call -> call.has(Effect.GRANTS_ACCESS))
+                .flatMap(call -> call.actions().stream())
                 .toList();
 
         assertThat(granting).contains("millrace:PutIdentity", "millrace:CreateAccessKey");

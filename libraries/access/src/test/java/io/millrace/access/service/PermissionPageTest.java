@@ -165,9 +165,9 @@ class PermissionPageTest {
 
     private static Stream<String> calls(String action) {
         return PublicServices.all().stream()
-                .flatMap(service -> service.rules().values().stream())
-                .filter(rule -> rule.actions().contains(action))
-                .map(ActionRule::method);
+                .flatMap(service -> service.calls().stream())
+                .filter(call -> call.actions().contains(action))
+                .map(call -> call.method().getBareMethodName());
     }
 
     private static String cell(Stream<String> values) {

@@ -12,22 +12,19 @@ import io.millrace.proto.api.v1.ErasureServiceGrpc;
 import io.millrace.proto.api.v1.ImportServiceGrpc;
 import io.millrace.proto.api.v1.MetricServiceGrpc;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
+import io.millrace.proto.api.v1.QueueAdminServiceGrpc;
 import io.millrace.proto.api.v1.QueueServiceGrpc;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.proto.api.v1.TagQueueRequest;
 import io.millrace.proto.internal.v1.NodeServiceGrpc;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class PublicServicesTest {
 
     private static final ServerServiceDefinition STREAMS =
             new StreamServiceGrpc.StreamServiceImplBase() {}.bindService();
-    private static final ActionRule<?> PUT_METRICS = ActionRules.rule("PutMetrics", "a:B", (request, names) -> "*");
 
     @Test
     void acceptsTheDeclaredServicesOfARole() {
@@ -57,28 +54,47 @@ class PublicServicesTest {
     }
 
     @Test
-    void eachMethodNeedsExactlyOneRule() {
-        assertThatThrownBy(() -> metrics(List.of(), Set.of())).hasMessageContaining("one rule for each method");
-        assertThatThrownBy(() -> metrics(List.of(PUT_METRICS, PUT_METRICS), Set.of()))
-                .hasMessageContaining("one rule for each method");
-        assertThatThrownBy(() -> metrics(List.of(PUT_METRICS), Set.of("PutMetric")))
-                .hasMessageContaining("[PutMetric]");
-    }
+    void eachMethodNeedsExactlyOneDeclaration() {
+        Call<?> foreign = Call.harmless(StreamServiceGrpc.getPutRecordMethod()).forAnyCaller();
 
-    @ParameterizedTest
-    @ValueSource(strings = {"CreateQueue", "TagQueue"})
-    void aRuleMustDeclareTheTagsOfItsRequests(String method) {
-        List<ActionRule<?>> rules = QueueAdminActions.SERVICE.rules().values().stream()
-                .<ActionRule<?>>map(rule ->
-                        rule.method().equals(method) ? ActionRules.rule(method, "a:B", (request, names) -> "*") : rule)
-                .toList();
-
-        assertThatThrownBy(() -> new PublicService(QueueAdminActions.SERVICE.descriptor(), Handler.CONTROLLER, rules))
-                .hasMessageContainingAll("QueueAdminService/" + method, "settingTags");
+        assertThatThrownBy(() -> metrics()).hasMessageContainingAll("MetricService/PutMetrics", "exactly once");
+        assertThatThrownBy(
+                        () -> metrics(putMetrics().forAnyCaller(), putMetrics().forAnyCaller()))
+                .hasMessageContainingAll("MetricService/PutMetrics", "exactly once");
+        assertThatThrownBy(() -> metrics(putMetrics().forAnyCaller(), foreign))
+                .hasMessageContainingAll("StreamService/PutRecord", "its own service");
     }
 
     @Test
-    void theTagsOfARequestComeFromItsRule() {
+    void aDeclarationWithoutPermissionsIsRejected() {
+        assertThatThrownBy(() -> metrics(putMetrics())).hasMessageContaining("does not say who may call it");
+    }
+
+    @Test
+    void aLevelThatNobodyWouldCheckIsRejected() {
+        assertThatThrownBy(() -> metrics(putMetrics().forAnyCaller().since(2, "metrics")))
+                .hasMessageContaining("only controllers check");
+        assertThatThrownBy(() -> metrics(putMetrics().forAnyCaller()).since(2, "metrics"))
+                .hasMessageContaining("only controllers check");
+    }
+
+    @Test
+    void aDeclarationMustHaveTheTagsOfItsRequests() {
+        for (Call<?> untagged : List.of(
+                Call.harmless(QueueAdminServiceGrpc.getCreateQueueMethod()).forAnyCaller(),
+                Call.harmless(QueueAdminServiceGrpc.getTagQueueMethod()).forAnyCaller())) {
+            List<Call<?>> calls = QueueAdminActions.SERVICE.calls().stream()
+                    .<Call<?>>map(call -> call.method().equals(untagged.method()) ? untagged : call)
+                    .toList();
+
+            assertThatThrownBy(
+                            () -> new PublicService(QueueAdminActions.SERVICE.descriptor(), Handler.CONTROLLER, calls))
+                    .hasMessageContainingAll(untagged.method().getFullMethodName(), "settingTags");
+        }
+    }
+
+    @Test
+    void theTagsOfARequestComeFromItsDeclaration() {
         TagQueueRequest request = TagQueueRequest.newBuilder()
                 .putSet("team", "a")
                 .addRemove("old")
@@ -145,7 +161,11 @@ class PublicServicesTest {
                         "PutMetrics");
     }
 
-    private static PublicService metrics(List<ActionRule<?>> rules, Set<String> dataMethods) {
-        return new PublicService(MetricServiceGrpc.getServiceDescriptor(), Handler.GATEWAY, rules, dataMethods);
+    private static Call<?> putMetrics() {
+        return Call.harmless(MetricServiceGrpc.getPutMetricsMethod());
+    }
+
+    private static PublicService metrics(Call<?>... calls) {
+        return new PublicService(MetricServiceGrpc.getServiceDescriptor(), Handler.GATEWAY, calls);
     }
 }
