@@ -302,15 +302,13 @@ public final class Controller implements AutoCloseable {
 
     private Services services(
             ControllerFace face, Coordination coordination, EncryptionSettings encryption, DataKeyKeeper keys) {
-        Forwarding forwarding = new Forwarding(channels);
-        AdminCalls calls = new AdminCalls(face, forwarding);
+        AdminCalls calls = new AdminCalls(face, new Forwarding(channels));
         Stream<BindableService> handlers = Stream.of(
-                new AdminApi(face, forwarding, env, config.limits(), report),
-                new AccessApi(face, forwarding, config.sealing(), env.random("identities")),
-                new AccountApi(face, forwarding, env, config.sealing()),
-                new DeliveryApi(
-                        face, forwarding, stateMachine::coordination, coordination.stalls(), env, config.sealing()),
-                new SchemaApi(face, forwarding, stateMachine::registry),
+                new AdminApi(face, calls, env, config.limits(), report),
+                new AccessApi(face, calls, config.sealing(), env.random("identities")),
+                new AccountApi(face, calls, env, config.sealing()),
+                new DeliveryApi(face, calls, stateMachine::coordination, coordination.stalls(), env, config.sealing()),
+                new SchemaApi(face, calls, stateMachine::registry),
                 new RegistryApi(
                         face,
                         calls,
@@ -318,7 +316,7 @@ public final class Controller implements AutoCloseable {
                         (caller, subject) -> subjectAccess.mayDescribe(caller, subject),
                         threads.registry(),
                         env.time()),
-                new EncryptionApi(face, forwarding, encryption, keys),
+                new EncryptionApi(face, calls, encryption, keys),
                 new FunctionApi(
                         face,
                         calls,
@@ -327,7 +325,7 @@ public final class Controller implements AutoCloseable {
                         coordination.stalls(),
                         env,
                         config.sealing()),
-                new QueueAdminApi(face, forwarding, env),
+                new QueueAdminApi(face, calls, env),
                 new TopicApi(face, calls, config.self(), env.time(), config.topicDefaults()),
                 new MirrorStreamApi(
                         face,
@@ -337,7 +335,7 @@ public final class Controller implements AutoCloseable {
                         new CheckpointImports(coordination, this::quotas, env.time())),
                 new OperationsApi(
                         face,
-                        forwarding,
+                        calls,
                         env.time(),
                         config.settings().placement(),
                         new ControllerQuorum(config.members(), channels),

@@ -1,5 +1,7 @@
 package io.millrace.controller.api;
 
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.millrace.access.BuiltInPolicy;
 import io.millrace.access.ClusterPolicies;
@@ -21,38 +23,13 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.AccessRules;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
-import io.millrace.controller.calls.AdminCalls.Change;
-import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
-import io.millrace.proto.api.v1.AclList;
-import io.millrace.proto.api.v1.AlterClientQuotaRequest;
-import io.millrace.proto.api.v1.AlterClientQuotaResponse;
-import io.millrace.proto.api.v1.AlterPasswordsRequest;
-import io.millrace.proto.api.v1.AlterPasswordsResponse;
-import io.millrace.proto.api.v1.AlterQuotaRequest;
-import io.millrace.proto.api.v1.AlterQuotaResponse;
 import io.millrace.proto.api.v1.Caller;
-import io.millrace.proto.api.v1.CreateAclsRequest;
-import io.millrace.proto.api.v1.CreateAclsResponse;
-import io.millrace.proto.api.v1.DeleteAclsRequest;
-import io.millrace.proto.api.v1.DeleteAclsResponse;
 import io.millrace.proto.api.v1.DeleteIdentityRequest;
-import io.millrace.proto.api.v1.DeleteIdentityResponse;
-import io.millrace.proto.api.v1.DeletePolicyRequest;
-import io.millrace.proto.api.v1.DeletePolicyResponse;
-import io.millrace.proto.api.v1.DescribeAclsRequest;
-import io.millrace.proto.api.v1.DescribeQuotasRequest;
-import io.millrace.proto.api.v1.DescribeQuotasResponse;
 import io.millrace.proto.api.v1.EndSessionRequest;
-import io.millrace.proto.api.v1.EndSessionResponse;
-import io.millrace.proto.api.v1.GetCallerRequest;
 import io.millrace.proto.api.v1.Identity;
-import io.millrace.proto.api.v1.ListIdentitiesRequest;
 import io.millrace.proto.api.v1.ListIdentitiesResponse;
-import io.millrace.proto.api.v1.ListPasswordsRequest;
-import io.millrace.proto.api.v1.ListPasswordsResponse;
-import io.millrace.proto.api.v1.ListPoliciesRequest;
 import io.millrace.proto.api.v1.ListPoliciesResponse;
 import io.millrace.proto.api.v1.Policy;
 import io.millrace.proto.api.v1.PutIdentityRequest;
@@ -75,7 +52,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** AccessService on a controller. The leader answers; the others pass the call on to it. Handlers do not block. */
-public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
+public final class AccessApi implements BindableService {
 
     /** As IAM has names of users, groups and policies. */
     private static final Pattern NAME = Pattern.compile("[\\w+=,.@-]{1,128}", Pattern.UNICODE_CASE);
@@ -94,37 +71,50 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
     private final PasswordCalls passwords;
     private final RandomSource random;
 
-    public AccessApi(AdminBackend backend, Forwarding forwarding, Supplier<SealingKeys> sealing, RandomSource random) {
+    public AccessApi(AdminBackend backend, AdminCalls calls, Supplier<SealingKeys> sealing, RandomSource random) {
         this.backend = backend;
         this.random = random;
-        this.calls = new AdminCalls(backend, forwarding);
-        this.acls = new AclCalls(backend, calls);
-        this.quotas = new QuotaCalls(backend, calls);
-        this.passwords = new PasswordCalls(backend, calls, sealing, random);
+        this.calls = calls;
+        this.acls = new AclCalls(backend);
+        this.quotas = new QuotaCalls(backend);
+        this.passwords = new PasswordCalls(backend, sealing, random);
     }
 
     @Override
-    public void getCaller(GetCallerRequest request, StreamObserver<Caller> caller) {
+    public ServerServiceDefinition bindService() {
+        return calls.bind(AccessServiceGrpc.getServiceDescriptor())
+                .local(AccessServiceGrpc.getGetCallerMethod(), (request, caller) -> getCaller(caller))
+                .write(
+                        AccessServiceGrpc.getPutIdentityMethod(),
+                        this::identity,
+                        (request, response) -> request.getIdentity())
+                .write(AccessServiceGrpc.getPutRoleMethod(), this::role, (request, response) -> request.getRole())
+                .write(AccessServiceGrpc.getDeleteIdentityMethod(), this::deletion)
+                .read(AccessServiceGrpc.getListIdentitiesMethod(), request -> listIdentities())
+                .write(
+                        AccessServiceGrpc.getPutPolicyMethod(),
+                        this::policy,
+                        (request, response) -> own(request.getName(), request.getDocument()))
+                .write(
+                        AccessServiceGrpc.getDeletePolicyMethod(),
+                        request -> MetadataCommands.deleteIdentityPolicy(request.getName()))
+                .read(AccessServiceGrpc.getListPoliciesMethod(), request -> policies())
+                .read(AccessServiceGrpc.getSimulatePolicyMethod(), this::simulate)
+                .later(AccessServiceGrpc.getCreateAclsMethod(), acls::create)
+                .read(AccessServiceGrpc.getDescribeAclsMethod(), acls::describe)
+                .write(AccessServiceGrpc.getDeleteAclsMethod(), acls::delete, AclCalls::deleted)
+                .later(AccessServiceGrpc.getAlterQuotaMethod(), quotas::alter)
+                .later(AccessServiceGrpc.getAlterClientQuotaMethod(), quotas::alterClient)
+                .read(AccessServiceGrpc.getDescribeQuotasMethod(), quotas::describe)
+                .readLater(AccessServiceGrpc.getAlterPasswordsMethod(), passwords::alter)
+                .read(AccessServiceGrpc.getListPasswordsMethod(), request -> passwords.list())
+                .write(AccessServiceGrpc.getEndSessionMethod(), this::endedSession)
+                .build();
+    }
+
+    private static void getCaller(StreamObserver<Caller> caller) {
         caller.onNext(Callers.current());
         caller.onCompleted();
-    }
-
-    @Override
-    public void putIdentity(PutIdentityRequest request, StreamObserver<Identity> caller) {
-        calls.write(
-                AccessServiceGrpc.getPutIdentityMethod(),
-                request,
-                caller,
-                new Change<>(this::identity, response -> request.getIdentity()));
-    }
-
-    @Override
-    public void putRole(PutRoleRequest request, StreamObserver<Identity> caller) {
-        calls.write(
-                AccessServiceGrpc.getPutRoleMethod(),
-                request,
-                caller,
-                new Change<>(this::role, response -> request.getRole()));
     }
 
     /** A client may send back the trust policy that it has read. */
@@ -142,7 +132,6 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
     }
 
     private MetadataEntry role(PutRoleRequest request) {
-        backend.image().cluster().require(FeatureLevels.TRUST_POLICIES, "trust policies");
         Identity role = request.getRole();
         if (!role.getName().startsWith(Callers.ROLE)) {
             throw invalid("'" + role.getName() + "' is not a role, so it cannot have a trust policy; write role/NAME.");
@@ -194,15 +183,6 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
                 .addAllGroups(identity.getGroupsList());
     }
 
-    @Override
-    public void deleteIdentity(DeleteIdentityRequest request, StreamObserver<DeleteIdentityResponse> caller) {
-        calls.write(
-                AccessServiceGrpc.getDeleteIdentityMethod(),
-                request,
-                caller,
-                new Change<>(this::deletion, response -> DeleteIdentityResponse.getDefaultInstance()));
-    }
-
     /** The next identity of that name would inherit the trust. */
     private MetadataEntry deletion(DeleteIdentityRequest request) {
         String name = request.getName();
@@ -222,17 +202,12 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
         return MetadataCommands.deleteIdentity(name);
     }
 
-    @Override
-    public void listIdentities(ListIdentitiesRequest request, StreamObserver<ListIdentitiesResponse> caller) {
-        calls.read(
-                AccessServiceGrpc.getListIdentitiesMethod(),
-                request,
-                caller,
-                () -> ListIdentitiesResponse.newBuilder()
-                        .addAllIdentities(backend.image().access().identities().values().stream()
-                                .map(AccessApi::shown)
-                                .toList())
-                        .build());
+    private ListIdentitiesResponse listIdentities() {
+        return ListIdentitiesResponse.newBuilder()
+                .addAllIdentities(backend.image().access().identities().values().stream()
+                        .map(AccessApi::shown)
+                        .toList())
+                .build();
     }
 
     private static Identity shown(IdentityState identity) {
@@ -242,15 +217,6 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
                 .addAllGroups(identity.getGroupsList())
                 .setTrustPolicy(identity.getTrustPolicy())
                 .build();
-    }
-
-    @Override
-    public void putPolicy(PutPolicyRequest request, StreamObserver<Policy> caller) {
-        calls.write(
-                AccessServiceGrpc.getPutPolicyMethod(),
-                request,
-                caller,
-                new Change<>(this::policy, response -> own(request.getName(), request.getDocument())));
     }
 
     private MetadataEntry policy(PutPolicyRequest request) {
@@ -266,22 +232,6 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
             backend.image().cluster().require(FeatureLevels.DESTINATION_CONDITIONS, "policies that limit destinations");
         }
         return MetadataCommands.putIdentityPolicy(request.getName(), request.getDocument());
-    }
-
-    @Override
-    public void deletePolicy(DeletePolicyRequest request, StreamObserver<DeletePolicyResponse> caller) {
-        calls.write(
-                AccessServiceGrpc.getDeletePolicyMethod(),
-                request,
-                caller,
-                new Change<>(
-                        it -> MetadataCommands.deleteIdentityPolicy(it.getName()),
-                        response -> DeletePolicyResponse.getDefaultInstance()));
-    }
-
-    @Override
-    public void listPolicies(ListPoliciesRequest request, StreamObserver<ListPoliciesResponse> caller) {
-        calls.read(AccessServiceGrpc.getListPoliciesMethod(), request, caller, this::policies);
     }
 
     private ListPoliciesResponse policies() {
@@ -300,62 +250,7 @@ public final class AccessApi extends AccessServiceGrpc.AccessServiceImplBase {
                 .build();
     }
 
-    @Override
-    public void simulatePolicy(SimulatePolicyRequest request, StreamObserver<SimulatePolicyResponse> caller) {
-        calls.read(AccessServiceGrpc.getSimulatePolicyMethod(), request, caller, () -> simulate(request));
-    }
-
-    @Override
-    public void createAcls(CreateAclsRequest request, StreamObserver<CreateAclsResponse> caller) {
-        acls.create(request, caller);
-    }
-
-    @Override
-    public void describeAcls(DescribeAclsRequest request, StreamObserver<AclList> caller) {
-        acls.describe(request, caller);
-    }
-
-    @Override
-    public void deleteAcls(DeleteAclsRequest request, StreamObserver<DeleteAclsResponse> caller) {
-        acls.delete(request, caller);
-    }
-
-    @Override
-    public void alterQuota(AlterQuotaRequest request, StreamObserver<AlterQuotaResponse> caller) {
-        quotas.alter(request, caller);
-    }
-
-    @Override
-    public void alterClientQuota(AlterClientQuotaRequest request, StreamObserver<AlterClientQuotaResponse> caller) {
-        quotas.alterClient(request, caller);
-    }
-
-    @Override
-    public void describeQuotas(DescribeQuotasRequest request, StreamObserver<DescribeQuotasResponse> caller) {
-        quotas.describe(request, caller);
-    }
-
-    @Override
-    public void alterPasswords(AlterPasswordsRequest request, StreamObserver<AlterPasswordsResponse> caller) {
-        passwords.alter(request, caller);
-    }
-
-    @Override
-    public void listPasswords(ListPasswordsRequest request, StreamObserver<ListPasswordsResponse> caller) {
-        passwords.list(request, caller);
-    }
-
-    @Override
-    public void endSession(EndSessionRequest request, StreamObserver<EndSessionResponse> caller) {
-        calls.write(
-                AccessServiceGrpc.getEndSessionMethod(),
-                request,
-                caller,
-                new Change<>(this::endedSession, response -> EndSessionResponse.getDefaultInstance()));
-    }
-
     private MetadataEntry endedSession(EndSessionRequest request) {
-        backend.image().cluster().require(FeatureLevels.ENDED_SESSIONS, "sign-outs that apply to all servers");
         if (!SESSION.matcher(request.getId()).matches() || request.getOwner().length() > MAX_OWNER_LENGTH) {
             throw invalid("A session must have an ID of 32 hexadecimal digits and an owner of at most "
                     + MAX_OWNER_LENGTH + " characters.");

@@ -1,6 +1,7 @@
 package io.millrace.controller.api;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.env.Environment;
@@ -11,8 +12,6 @@ import io.millrace.common.metadata.AccessKeyInfo;
 import io.millrace.common.metadata.AccountInfo;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
-import io.millrace.controller.calls.AdminCalls.Change;
-import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Response;
 import io.millrace.proto.api.v1.AccessKey;
@@ -21,18 +20,13 @@ import io.millrace.proto.api.v1.AccountServiceGrpc;
 import io.millrace.proto.api.v1.CommitmentStatus;
 import io.millrace.proto.api.v1.CreateAccessKeyRequest;
 import io.millrace.proto.api.v1.CreateAccessKeyResponse;
-import io.millrace.proto.api.v1.DeleteAccessKeyRequest;
-import io.millrace.proto.api.v1.DeleteAccessKeyResponse;
-import io.millrace.proto.api.v1.DescribeAccountRequest;
-import io.millrace.proto.api.v1.ListAccessKeysRequest;
 import io.millrace.proto.api.v1.ListAccessKeysResponse;
-import io.millrace.proto.api.v1.UpdateAccountRequest;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.util.Base64;
 import java.util.function.Supplier;
 
 /** AccountService on a controller. The leader answers; the others pass the call on to it. Handlers do not block. */
-public final class AccountApi extends AccountServiceGrpc.AccountServiceImplBase {
+public final class AccountApi implements BindableService {
 
     /** Ids begin with it, so that a key that turns up somewhere tells where it belongs. */
     private static final String ID_PREFIX = "MRAK";
@@ -48,57 +42,30 @@ public final class AccountApi extends AccountServiceGrpc.AccountServiceImplBase 
     private final Supplier<SealingKeys> sealing;
 
     /** @param sealing keys that seal the secrets of access keys, as set now */
-    public AccountApi(AdminBackend backend, Forwarding forwarding, Environment env, Supplier<SealingKeys> sealing) {
+    public AccountApi(AdminBackend backend, AdminCalls calls, Environment env, Supplier<SealingKeys> sealing) {
         this.sealing = sealing;
         this.backend = backend;
-        this.calls = new AdminCalls(backend, forwarding);
+        this.calls = calls;
         this.time = env.time();
         this.random = env.random("access-keys");
     }
 
     @Override
-    public void createAccessKey(CreateAccessKeyRequest request, StreamObserver<CreateAccessKeyResponse> caller) {
-        calls.write(
-                AccountServiceGrpc.getCreateAccessKeyMethod(),
-                request,
-                caller,
-                new Change<>(this::draw, this::created));
-    }
-
-    @Override
-    public void listAccessKeys(ListAccessKeysRequest request, StreamObserver<ListAccessKeysResponse> caller) {
-        calls.read(AccountServiceGrpc.getListAccessKeysMethod(), request, caller, this::list);
-    }
-
-    @Override
-    public void deleteAccessKey(DeleteAccessKeyRequest request, StreamObserver<DeleteAccessKeyResponse> caller) {
-        calls.write(
-                AccountServiceGrpc.getDeleteAccessKeyMethod(),
-                request,
-                caller,
-                new Change<>(
-                        it -> MetadataCommands.deleteAccessKey(it.getId()),
-                        response -> DeleteAccessKeyResponse.getDefaultInstance()));
-    }
-
-    @Override
-    public void describeAccount(DescribeAccountRequest request, StreamObserver<Account> caller) {
-        calls.read(
-                AccountServiceGrpc.getDescribeAccountMethod(),
-                request,
-                caller,
-                () -> account(backend.image().account()));
-    }
-
-    @Override
-    public void updateAccount(UpdateAccountRequest request, StreamObserver<Account> caller) {
-        calls.write(
-                AccountServiceGrpc.getUpdateAccountMethod(),
-                request,
-                caller,
-                new Change<>(
-                        it -> MetadataCommands.updateAccount(it.getCommitted()),
-                        response -> account(((Response.AccountChanged) response).account())));
+    public ServerServiceDefinition bindService() {
+        return calls.bind(AccountServiceGrpc.getServiceDescriptor())
+                .write(AccountServiceGrpc.getCreateAccessKeyMethod(), this::draw, this::created)
+                .read(AccountServiceGrpc.getListAccessKeysMethod(), request -> list())
+                .write(
+                        AccountServiceGrpc.getDeleteAccessKeyMethod(),
+                        request -> MetadataCommands.deleteAccessKey(request.getId()))
+                .read(
+                        AccountServiceGrpc.getDescribeAccountMethod(),
+                        request -> account(backend.image().account()))
+                .write(
+                        AccountServiceGrpc.getUpdateAccountMethod(),
+                        request -> MetadataCommands.updateAccount(request.getCommitted()),
+                        response -> account(((Response.AccountChanged) response).account()))
+                .build();
     }
 
     private MetadataEntry draw(CreateAccessKeyRequest request) {

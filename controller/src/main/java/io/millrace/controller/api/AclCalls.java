@@ -1,18 +1,13 @@
 package io.millrace.controller.api;
 
-import io.grpc.stub.StreamObserver;
 import io.millrace.access.acl.AclValidation;
 import io.millrace.access.acl.KafkaUsers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.Acls;
 import io.millrace.controller.calls.AdminBackend;
-import io.millrace.controller.calls.AdminCalls;
-import io.millrace.controller.calls.AdminCalls.Change;
 import io.millrace.controller.command.AclCommands;
 import io.millrace.controller.command.Response;
-import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.Acl;
 import io.millrace.proto.api.v1.AclList;
 import io.millrace.proto.api.v1.CreateAclsRequest;
@@ -32,19 +27,13 @@ final class AclCalls {
     private static final int MAX_FILTER_BYTES = 2 << 20;
 
     private final AdminBackend backend;
-    private final AdminCalls calls;
 
-    AclCalls(AdminBackend backend, AdminCalls calls) {
+    AclCalls(AdminBackend backend) {
         this.backend = backend;
-        this.calls = calls;
     }
 
-    void create(CreateAclsRequest request, StreamObserver<CreateAclsResponse> caller) {
-        calls.later(AccessServiceGrpc.getCreateAclsMethod(), request, caller, this::create);
-    }
-
-    private CompletableFuture<CreateAclsResponse> create(CreateAclsRequest request) {
-        requireChange(request.getAclsCount(), "ACLs");
+    CompletableFuture<CreateAclsResponse> create(CreateAclsRequest request) {
+        checkCount(request.getAclsCount(), "ACLs");
         List<AclState> valid = new ArrayList<>();
         CreateAclsResponse.Builder response = CreateAclsResponse.newBuilder();
         for (int i = 0; i < request.getAclsCount(); i++) {
@@ -67,24 +56,12 @@ final class AclCalls {
                 : backend.propose(AclCommands.create(valid)).thenApply(done -> response.build());
     }
 
-    void describe(DescribeAclsRequest request, StreamObserver<AclList> caller) {
-        calls.read(
-                AccessServiceGrpc.getDescribeAclsMethod(),
-                request,
-                caller,
-                () -> list(backend.image().access().acls().select(request.getFilter())));
+    AclList describe(DescribeAclsRequest request) {
+        return list(backend.image().access().acls().select(request.getFilter()));
     }
 
-    void delete(DeleteAclsRequest request, StreamObserver<DeleteAclsResponse> caller) {
-        calls.write(
-                AccessServiceGrpc.getDeleteAclsMethod(),
-                request,
-                caller,
-                new Change<>(this::command, AclCalls::deleted));
-    }
-
-    private MetadataEntry command(DeleteAclsRequest request) {
-        requireChange(request.getFiltersCount(), "filters");
+    MetadataEntry delete(DeleteAclsRequest request) {
+        checkCount(request.getFiltersCount(), "filters");
         if (request.getSerializedSize() > MAX_FILTER_BYTES) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,
@@ -94,7 +71,7 @@ final class AclCalls {
         return AclCommands.delete(request.getFiltersList());
     }
 
-    private static DeleteAclsResponse deleted(Response response) {
+    static DeleteAclsResponse deleted(Response response) {
         return DeleteAclsResponse.newBuilder()
                 .addAllDeleted(((Response.AclsDeleted) response)
                         .byFilter().stream().map(AclCalls::list).toList())
@@ -105,8 +82,7 @@ final class AclCalls {
         return AclList.newBuilder().addAllAcls(acls).build();
     }
 
-    private void requireChange(int count, String what) {
-        backend.image().cluster().require(FeatureLevels.ACLS, "ACLs");
+    private static void checkCount(int count, String what) {
         if (count > Acls.MAX_PER_CALL) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,

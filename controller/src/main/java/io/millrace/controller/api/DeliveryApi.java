@@ -1,8 +1,7 @@
 package io.millrace.controller.api;
 
-import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.EndpointKeys;
@@ -14,8 +13,6 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
-import io.millrace.controller.calls.AdminCalls.Change;
-import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.coordination.CoordinationState;
@@ -29,13 +26,9 @@ import io.millrace.proto.api.v1.DeliveryProgress;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
-import io.millrace.proto.api.v1.DescribeDeliveryRequest;
 import io.millrace.proto.api.v1.ListDeliveriesRequest;
 import io.millrace.proto.api.v1.ListDeliveriesResponse;
-import io.millrace.proto.api.v1.PauseDeliveryRequest;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
-import io.millrace.proto.api.v1.ResumeDeliveryRequest;
-import io.millrace.proto.api.v1.TagDeliveryRequest;
 import io.millrace.proto.api.v1.UpdateDeliveryRequest;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
@@ -46,11 +39,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** DeliveryService on a controller. The leader answers; the others pass the call on to it. Handlers do not block. */
-public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBase {
+public final class DeliveryApi implements BindableService {
 
     private static final String NOBODY =
             "No running server has the role delivery, so nothing is delivered yet; add it to the `roles` of one.";
@@ -77,13 +70,13 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
      */
     public DeliveryApi(
             AdminBackend backend,
-            Forwarding forwarding,
+            AdminCalls calls,
             Supplier<CoordinationState> groups,
             Stalls stalls,
             Environment env,
             Supplier<SealingKeys> sealing) {
         this.backend = backend;
-        this.calls = new AdminCalls(backend, forwarding);
+        this.calls = calls;
         this.cycle = new LifeCycle(Deliveries.KIND, backend, groups, env.time());
         this.endpointKeys = new EndpointKeys(sealing, env.random("endpoint-keys"));
         this.stalls = stalls;
@@ -91,8 +84,33 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
     }
 
     @Override
-    public void createDelivery(CreateDeliveryRequest request, StreamObserver<Delivery> caller) {
-        change(DeliveryServiceGrpc.getCreateDeliveryMethod(), request, caller, this::create);
+    public ServerServiceDefinition bindService() {
+        return calls.bind(DeliveryServiceGrpc.getServiceDescriptor())
+                .write(DeliveryServiceGrpc.getCreateDeliveryMethod(), this::create, this::changed)
+                .write(DeliveryServiceGrpc.getUpdateDeliveryMethod(), this::update, this::changed)
+                .read(
+                        DeliveryServiceGrpc.getDescribeDeliveryMethod(),
+                        request ->
+                                request.getOnlyTags() ? tags(find(request.getName())) : shown(find(request.getName())))
+                .read(DeliveryServiceGrpc.getListDeliveriesMethod(), this::list)
+                .write(
+                        DeliveryServiceGrpc.getPauseDeliveryMethod(),
+                        request -> cycle.move(request.getName(), DefinitionStage.DEFINITION_STAGE_PAUSED),
+                        this::changed)
+                .write(
+                        DeliveryServiceGrpc.getResumeDeliveryMethod(),
+                        request -> cycle.move(request.getName(), DefinitionStage.DEFINITION_STAGE_UPDATING),
+                        this::changed)
+                .write(DeliveryServiceGrpc.getDeleteDeliveryMethod(), this::delete, this::changed)
+                .later(DeliveryServiceGrpc.getReportDeliveryMethod(), this::report)
+                .write(
+                        DeliveryServiceGrpc.getTagDeliveryMethod(),
+                        request -> cycle.tag(
+                                request.getName(),
+                                AdminCommands.tags(request.getTagsMap()),
+                                request.getRemovedKeysList()),
+                        this::changed)
+                .build();
     }
 
     private MetadataEntry create(CreateDeliveryRequest request) {
@@ -119,11 +137,6 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
         return HexFormat.of().formatHex(id);
     }
 
-    @Override
-    public void updateDelivery(UpdateDeliveryRequest request, StreamObserver<Delivery> caller) {
-        change(DeliveryServiceGrpc.getUpdateDeliveryMethod(), request, caller, this::update);
-    }
-
     private MetadataEntry update(UpdateDeliveryRequest request) {
         PutDefinitionCommand command = DeliveryRequests.update(
                 request,
@@ -142,20 +155,6 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
                 && Schemas.find(backend.image(), schema).isEmpty()) {
             throw SchemaApi.notFound(schema);
         }
-    }
-
-    @Override
-    public void describeDelivery(DescribeDeliveryRequest request, StreamObserver<Delivery> caller) {
-        calls.read(
-                DeliveryServiceGrpc.getDescribeDeliveryMethod(),
-                request,
-                caller,
-                () -> request.getOnlyTags() ? tags(find(request.getName())) : shown(find(request.getName())));
-    }
-
-    @Override
-    public void listDeliveries(ListDeliveriesRequest request, StreamObserver<ListDeliveriesResponse> caller) {
-        calls.read(DeliveryServiceGrpc.getListDeliveriesMethod(), request, caller, () -> list(request));
     }
 
     private ListDeliveriesResponse list(ListDeliveriesRequest request) {
@@ -181,58 +180,29 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
         };
     }
 
-    @Override
-    public void pauseDelivery(PauseDeliveryRequest request, StreamObserver<Delivery> caller) {
-        change(
-                DeliveryServiceGrpc.getPauseDeliveryMethod(),
-                request,
-                caller,
-                it -> cycle.move(it.getName(), DefinitionStage.DEFINITION_STAGE_PAUSED));
+    private MetadataEntry delete(DeleteDeliveryRequest request) {
+        if (!request.getId().isEmpty()) {
+            var unused = find(request.getName(), request.getId());
+        }
+        return cycle.move(request.getName(), DefinitionStage.DEFINITION_STAGE_DELETING);
     }
 
-    @Override
-    public void resumeDelivery(ResumeDeliveryRequest request, StreamObserver<Delivery> caller) {
-        change(
-                DeliveryServiceGrpc.getResumeDeliveryMethod(),
-                request,
-                caller,
-                it -> cycle.move(it.getName(), DefinitionStage.DEFINITION_STAGE_UPDATING));
-    }
-
-    @Override
-    public void deleteDelivery(DeleteDeliveryRequest request, StreamObserver<Delivery> caller) {
-        change(DeliveryServiceGrpc.getDeleteDeliveryMethod(), request, caller, it -> {
-            if (!it.getId().isEmpty()) {
-                var unused = find(it.getName(), it.getId());
-            }
-            return cycle.move(it.getName(), DefinitionStage.DEFINITION_STAGE_DELETING);
-        });
-    }
-
-    @Override
-    public void reportDelivery(ReportDeliveryRequest request, StreamObserver<Delivery> caller) {
+    private CompletableFuture<Delivery> report(ReportDeliveryRequest request) {
         if (request.hasProgress()) {
-            calls.read(DeliveryServiceGrpc.getReportDeliveryMethod(), request, caller, () -> hear(request));
-            return;
+            return backend.upToDate().thenApply(current -> hear(request));
         }
         if (!request.getMessage().isEmpty()) {
-            calls.write(
-                    DeliveryServiceGrpc.getReportDeliveryMethod(),
-                    request,
-                    caller,
-                    new Change<>(
-                            it -> MetadataCommands.putDefinition(DeliveryRequests.pinMessage(
-                                    it, find(it.getName()), backend.image().cluster())),
-                            response -> response instanceof Response.Defined it
-                                    ? shown(it.definition())
-                                    : Delivery.getDefaultInstance()));
-            return;
+            return backend.propose(MetadataCommands.putDefinition(DeliveryRequests.pinMessage(
+                            request, find(request.getName()), backend.image().cluster())))
+                    .thenApply(response ->
+                            response instanceof Response.Defined ? changed(response) : Delivery.getDefaultInstance());
         }
-        change(
-                DeliveryServiceGrpc.getReportDeliveryMethod(),
-                request,
-                caller,
-                it -> DeliveryRequests.report(it, cycle));
+        backend.image().cluster().require(FeatureLevels.DEFINITIONS, "deliveries");
+        return backend.propose(DeliveryRequests.report(request, cycle)).thenApply(this::changed);
+    }
+
+    private Delivery changed(Response response) {
+        return shown(((Response.Defined) response).definition());
     }
 
     /** The server may not know yet that the delivery is gone. */
@@ -246,32 +216,6 @@ public final class DeliveryApi extends DeliveryServiceGrpc.DeliveryServiceImplBa
         found.filter(it -> it.getId().equals(request.getId()))
                 .ifPresent(it -> stalls.report(it.getId(), progress.getServer(), sources));
         return found.map(this::shown).orElseGet(Delivery::getDefaultInstance);
-    }
-
-    @Override
-    public void tagDelivery(TagDeliveryRequest request, StreamObserver<Delivery> caller) {
-        change(
-                DeliveryServiceGrpc.getTagDeliveryMethod(),
-                request,
-                caller,
-                it -> cycle.tag(it.getName(), AdminCommands.tags(it.getTagsMap()), it.getRemovedKeysList()));
-    }
-
-    private <Q extends Message> void change(
-            MethodDescriptor<Q, Delivery> method,
-            Q request,
-            StreamObserver<Delivery> caller,
-            Function<Q, MetadataEntry> command) {
-        calls.write(
-                method,
-                request,
-                caller,
-                new Change<>(
-                        it -> {
-                            backend.image().cluster().require(FeatureLevels.DEFINITIONS, "deliveries");
-                            return command.apply(it);
-                        },
-                        response -> shown(((Response.Defined) response).definition())));
     }
 
     private static Delivery tags(DefinitionState definition) {

@@ -1,15 +1,14 @@
 package io.millrace.controller.api;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
-import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.encryption.DataKeyKeeper;
 import io.millrace.controller.encryption.EncryptionSettings;
@@ -28,9 +27,10 @@ import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** EncryptionService on a controller. The leader responds, and the others forward the call to it. Handlers do not block. */
-public final class EncryptionApi extends EncryptionServiceGrpc.EncryptionServiceImplBase {
+public final class EncryptionApi implements BindableService {
 
     private static final int PAGE_SIZE = 1000;
 
@@ -39,70 +39,61 @@ public final class EncryptionApi extends EncryptionServiceGrpc.EncryptionService
     private final EncryptionSettings settings;
     private final DataKeyKeeper keeper;
 
-    public EncryptionApi(
-            AdminBackend backend, Forwarding forwarding, EncryptionSettings settings, DataKeyKeeper keeper) {
+    public EncryptionApi(AdminBackend backend, AdminCalls calls, EncryptionSettings settings, DataKeyKeeper keeper) {
         this.backend = backend;
-        this.calls = new AdminCalls(backend, forwarding);
+        this.calls = calls;
         this.settings = settings;
         this.keeper = keeper;
     }
 
     @Override
-    public void describeEncryption(
-            DescribeEncryptionRequest request, StreamObserver<DescribeEncryptionResponse> caller) {
-        calls.read(EncryptionServiceGrpc.getDescribeEncryptionMethod(), request, caller, () -> {
-            List<StreamInfo> streams = backend.image().streams().values().stream()
-                    .filter(stream -> stream.name().compareTo(request.getExclusiveStartStreamName()) > 0)
-                    .filter(stream -> !stream.options().encryptionKeyId().isEmpty()
-                            || stream.options().encryption().getKeysCount() > 0)
-                    .sorted(Comparator.comparing(StreamInfo::name))
-                    .toList();
-            return DescribeEncryptionResponse.newBuilder()
-                    .setKeyService(settings.masterKeys().serviceName())
-                    .setEncryptsNewStreams(settings.encryptsNewStreams().getAsBoolean())
-                    .addAllStreams(streams.stream()
-                            .limit(PAGE_SIZE)
-                            .map(EncryptionApi::described)
-                            .toList())
-                    .setHasMore(streams.size() > PAGE_SIZE)
-                    .build();
-        });
+    public ServerServiceDefinition bindService() {
+        return calls.bind(EncryptionServiceGrpc.getServiceDescriptor())
+                .read(EncryptionServiceGrpc.getDescribeEncryptionMethod(), this::describeEncryption)
+                .later(EncryptionServiceGrpc.getRotateMasterKeyMethod(), this::rotateMasterKey)
+                .readLater(EncryptionServiceGrpc.getRewrapStreamKeysMethod(), this::rewrapStreamKeys)
+                .readLater(EncryptionServiceGrpc.getSetDeliveryEncryptionMethod(), this::setDeliveryEncryption)
+                .build();
     }
 
-    @Override
-    public void rotateMasterKey(RotateMasterKeyRequest request, StreamObserver<RotateMasterKeyResponse> caller) {
-        calls.later(
-                EncryptionServiceGrpc.getRotateMasterKeyMethod(),
-                request,
-                caller,
-                it -> settings.masterKeys()
-                        .rotate(it.getKeyId().isEmpty() ? MasterKeys.DEFAULT_KEY_ID : it.getKeyId())
-                        .thenApply(name -> RotateMasterKeyResponse.newBuilder()
-                                .setKey(MasterKey.newBuilder()
-                                        .setKeyService(settings.masterKeys().serviceName())
-                                        .setName(name))
-                                .build()));
+    private DescribeEncryptionResponse describeEncryption(DescribeEncryptionRequest request) {
+        List<StreamInfo> streams = backend.image().streams().values().stream()
+                .filter(stream -> stream.name().compareTo(request.getExclusiveStartStreamName()) > 0)
+                .filter(stream -> !stream.options().encryptionKeyId().isEmpty()
+                        || stream.options().encryption().getKeysCount() > 0)
+                .sorted(Comparator.comparing(StreamInfo::name))
+                .toList();
+        return DescribeEncryptionResponse.newBuilder()
+                .setKeyService(settings.masterKeys().serviceName())
+                .setEncryptsNewStreams(settings.encryptsNewStreams().getAsBoolean())
+                .addAllStreams(streams.stream()
+                        .limit(PAGE_SIZE)
+                        .map(EncryptionApi::described)
+                        .toList())
+                .setHasMore(streams.size() > PAGE_SIZE)
+                .build();
     }
 
-    @Override
-    public void rewrapStreamKeys(RewrapStreamKeysRequest request, StreamObserver<StreamEncryption> caller) {
-        calls.readLater(EncryptionServiceGrpc.getRewrapStreamKeysMethod(), request, caller, it -> {
-            backend.image().cluster().require(FeatureLevels.ENCRYPTION, "encryption at rest");
-            return keeper.renew(find(it.getStreamName())).thenApply(done -> described(find(it.getStreamName())));
-        });
+    private CompletableFuture<RotateMasterKeyResponse> rotateMasterKey(RotateMasterKeyRequest request) {
+        return settings.masterKeys()
+                .rotate(request.getKeyId().isEmpty() ? MasterKeys.DEFAULT_KEY_ID : request.getKeyId())
+                .thenApply(name -> RotateMasterKeyResponse.newBuilder()
+                        .setKey(MasterKey.newBuilder()
+                                .setKeyService(settings.masterKeys().serviceName())
+                                .setName(name))
+                        .build());
     }
 
-    @Override
-    public void setDeliveryEncryption(SetDeliveryEncryptionRequest request, StreamObserver<StreamEncryption> caller) {
-        calls.readLater(
-                EncryptionServiceGrpc.getSetDeliveryEncryptionMethod(),
-                request,
-                caller,
-                it -> backend.propose(StreamOptionMessages.command(UpdateStreamSettingsRequest.newBuilder()
-                                .setStreamName(ownStream(it.getName()))
-                                .setEncryptionKeyId(it.getKeyId())
-                                .build()))
-                        .thenApply(response -> described(((Response.StreamChanged) response).after())));
+    private CompletableFuture<StreamEncryption> rewrapStreamKeys(RewrapStreamKeysRequest request) {
+        return keeper.renew(find(request.getStreamName())).thenApply(done -> described(find(request.getStreamName())));
+    }
+
+    private CompletableFuture<StreamEncryption> setDeliveryEncryption(SetDeliveryEncryptionRequest request) {
+        return backend.propose(StreamOptionMessages.command(UpdateStreamSettingsRequest.newBuilder()
+                        .setStreamName(ownStream(request.getName()))
+                        .setEncryptionKeyId(request.getKeyId())
+                        .build()))
+                .thenApply(response -> described(((Response.StreamChanged) response).after()));
     }
 
     private String ownStream(String name) {

@@ -1,8 +1,7 @@
 package io.millrace.controller.api;
 
-import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.FieldChecks;
@@ -37,7 +36,6 @@ import io.millrace.proto.api.v1.ListFunctionsRequest;
 import io.millrace.proto.api.v1.ListFunctionsResponse;
 import io.millrace.proto.api.v1.ReportFunctionRequest;
 import io.millrace.proto.api.v1.ReportFunctionResponse;
-import io.millrace.proto.api.v1.TagFunctionRequest;
 import io.millrace.proto.api.v1.UpdateFunctionRequest;
 import io.millrace.proto.storage.v1.AddCountsCommand;
 import io.millrace.proto.storage.v1.CoordinationEntry;
@@ -50,11 +48,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** FunctionService on a controller. The leader answers, and the others forward calls to it. Handlers do not block. */
-public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBase {
+public final class FunctionApi implements BindableService {
 
     private static final String NO_SERVER =
             "No running server has the role delivery, which calls functions; add it to the `roles` of one.";
@@ -99,8 +96,27 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
     }
 
     @Override
-    public void createFunction(CreateFunctionRequest request, StreamObserver<FunctionInfo> caller) {
-        change(FunctionServiceGrpc.getCreateFunctionMethod(), request, caller, this::create);
+    public ServerServiceDefinition bindService() {
+        return calls.bind(FunctionServiceGrpc.getServiceDescriptor())
+                .readLater(FunctionServiceGrpc.getCreateFunctionMethod(), request -> change(create(request)))
+                .readLater(FunctionServiceGrpc.getUpdateFunctionMethod(), request -> change(update(request)))
+                .read(FunctionServiceGrpc.getDescribeFunctionMethod(), request -> shown(find(request.getName())))
+                .read(FunctionServiceGrpc.getListFunctionsMethod(), this::listFunctions)
+                .readLater(
+                        FunctionServiceGrpc.getPauseFunctionMethod(),
+                        request -> change(move(request, DefinitionStage.DEFINITION_STAGE_PAUSED)))
+                .readLater(
+                        FunctionServiceGrpc.getResumeFunctionMethod(),
+                        request -> change(move(request, DefinitionStage.DEFINITION_STAGE_UPDATING)))
+                .readLater(
+                        FunctionServiceGrpc.getDeleteFunctionMethod(),
+                        request -> change(move(request, DefinitionStage.DEFINITION_STAGE_DELETING)))
+                .readLater(
+                        FunctionServiceGrpc.getTagFunctionMethod(),
+                        request -> change(cycle.tag(
+                                find(request.getName()).getName(), request.getTagsMap(), request.getRemovedKeysList())))
+                .later(FunctionServiceGrpc.getReportFunctionMethod(), this::reportFunction)
+                .build();
     }
 
     private MetadataEntry create(CreateFunctionRequest request) {
@@ -152,11 +168,6 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
         return PutDefinitionCommand.newBuilder().setName(name);
     }
 
-    @Override
-    public void updateFunction(UpdateFunctionRequest request, StreamObserver<FunctionInfo> caller) {
-        change(FunctionServiceGrpc.getUpdateFunctionMethod(), request, caller, this::update);
-    }
-
     private MetadataEntry update(UpdateFunctionRequest request) {
         DefinitionState present = find(request.getName());
         FunctionSpec stored = Functions.spec(present);
@@ -177,76 +188,26 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
                         .setSeenVersion(request.getVersion() == 0 ? present.getVersion() : request.getVersion()));
     }
 
-    @Override
-    public void describeFunction(FunctionRequest request, StreamObserver<FunctionInfo> caller) {
-        calls.read(
-                FunctionServiceGrpc.getDescribeFunctionMethod(), request, caller, () -> shown(find(request.getName())));
-    }
-
-    @Override
-    public void listFunctions(ListFunctionsRequest request, StreamObserver<ListFunctionsResponse> caller) {
-        calls.read(FunctionServiceGrpc.getListFunctionsMethod(), request, caller, () -> {
-            List<DefinitionState> found = backend.image().definitions().of(Functions.KIND).stream()
-                    .filter(definition -> definition.getName().compareTo(request.getAfterName()) > 0)
-                    .toList();
-            return ListFunctionsResponse.newBuilder()
-                    .addAllFunctions(
-                            found.stream().limit(PAGE_SIZE).map(this::shown).toList())
-                    .setMore(found.size() > PAGE_SIZE)
-                    .build();
-        });
-    }
-
-    @Override
-    public void pauseFunction(FunctionRequest request, StreamObserver<FunctionInfo> caller) {
-        change(
-                FunctionServiceGrpc.getPauseFunctionMethod(),
-                request,
-                caller,
-                it -> move(it, DefinitionStage.DEFINITION_STAGE_PAUSED));
-    }
-
-    @Override
-    public void resumeFunction(FunctionRequest request, StreamObserver<FunctionInfo> caller) {
-        change(
-                FunctionServiceGrpc.getResumeFunctionMethod(),
-                request,
-                caller,
-                it -> move(it, DefinitionStage.DEFINITION_STAGE_UPDATING));
-    }
-
-    @Override
-    public void deleteFunction(FunctionRequest request, StreamObserver<FunctionInfo> caller) {
-        change(
-                FunctionServiceGrpc.getDeleteFunctionMethod(),
-                request,
-                caller,
-                it -> move(it, DefinitionStage.DEFINITION_STAGE_DELETING));
+    private ListFunctionsResponse listFunctions(ListFunctionsRequest request) {
+        List<DefinitionState> found = backend.image().definitions().of(Functions.KIND).stream()
+                .filter(definition -> definition.getName().compareTo(request.getAfterName()) > 0)
+                .toList();
+        return ListFunctionsResponse.newBuilder()
+                .addAllFunctions(
+                        found.stream().limit(PAGE_SIZE).map(this::shown).toList())
+                .setMore(found.size() > PAGE_SIZE)
+                .build();
     }
 
     private MetadataEntry move(FunctionRequest request, DefinitionStage stage) {
         return cycle.move(find(request.getName()).getName(), stage);
     }
 
-    @Override
-    public void tagFunction(TagFunctionRequest request, StreamObserver<FunctionInfo> caller) {
-        change(
-                FunctionServiceGrpc.getTagFunctionMethod(),
-                request,
-                caller,
-                it -> cycle.tag(find(it.getName()).getName(), it.getTagsMap(), it.getRemovedKeysList()));
-    }
-
-    @Override
-    public void reportFunction(ReportFunctionRequest request, StreamObserver<ReportFunctionResponse> caller) {
-        calls.later(
-                FunctionServiceGrpc.getReportFunctionMethod(),
-                request,
-                caller,
-                it -> report(it)
-                        .thenApply(done -> ReportFunctionResponse.newBuilder()
-                                .setConcurrency(it.hasCounts() ? share(it) : 0)
-                                .build()));
+    private CompletableFuture<ReportFunctionResponse> reportFunction(ReportFunctionRequest request) {
+        return report(request)
+                .thenApply(done -> ReportFunctionResponse.newBuilder()
+                        .setConcurrency(request.hasCounts() ? share(request) : 0)
+                        .build());
     }
 
     /** The pollers of a deleted function get no share, so that they stop taking messages. */
@@ -311,19 +272,11 @@ public final class FunctionApi extends FunctionServiceGrpc.FunctionServiceImplBa
         return stored;
     }
 
-    private <Q extends Message> void change(
-            MethodDescriptor<Q, FunctionInfo> method,
-            Q request,
-            StreamObserver<FunctionInfo> caller,
-            Function<Q, MetadataEntry> command) {
-        calls.readLater(method, request, caller, it -> {
-            backend.image().cluster().require(FeatureLevels.FUNCTIONS, "functions");
-            MetadataEntry entry = command.apply(it);
-            return backend.propose(entry.toBuilder()
-                            .setFeatureLevel(Math.max(entry.getFeatureLevel(), FeatureLevels.FUNCTIONS))
-                            .build())
-                    .thenApply(response -> shown(((Response.Defined) response).definition()));
-        });
+    private CompletableFuture<FunctionInfo> change(MetadataEntry entry) {
+        return backend.propose(entry.toBuilder()
+                        .setFeatureLevel(Math.max(entry.getFeatureLevel(), FeatureLevels.FUNCTIONS))
+                        .build())
+                .thenApply(response -> shown(((Response.Defined) response).definition()));
     }
 
     private FunctionInfo shown(DefinitionState definition) {

@@ -1,7 +1,8 @@
 package io.millrace.controller.api;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.MetadataImage;
@@ -21,13 +22,8 @@ import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.command.TopicCommands;
 import io.millrace.controller.coordination.api.CheckpointImports;
-import io.millrace.proto.api.v1.DemoteStreamRequest;
-import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.FollowSourceRequest;
-import io.millrace.proto.api.v1.ImportCheckpointsRequest;
-import io.millrace.proto.api.v1.ImportCheckpointsResponse;
 import io.millrace.proto.api.v1.LayoutShard;
-import io.millrace.proto.api.v1.ListMirrorsRequest;
 import io.millrace.proto.api.v1.ListMirrorsResponse;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.PromoteStreamRequest;
@@ -44,7 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** MirrorStreamService on a controller. The leader responds, and the others forward calls to it. Handlers do not block. */
-public final class MirrorStreamApi extends MirrorStreamServiceGrpc.MirrorStreamServiceImplBase {
+public final class MirrorStreamApi implements BindableService {
 
     private final AdminBackend backend;
     private final AdminCalls calls;
@@ -66,22 +62,35 @@ public final class MirrorStreamApi extends MirrorStreamServiceGrpc.MirrorStreamS
     }
 
     @Override
-    public void describeLayout(DescribeLayoutRequest request, StreamObserver<StreamLayout> caller) {
-        calls.read(
-                MirrorStreamServiceGrpc.getDescribeLayoutMethod(),
-                request,
-                caller,
-                () -> layout(image(), request.getStreamName()));
+    public ServerServiceDefinition bindService() {
+        return calls.bind(MirrorStreamServiceGrpc.getServiceDescriptor())
+                .read(
+                        MirrorStreamServiceGrpc.getDescribeLayoutMethod(),
+                        request -> layout(backend.image(), request.getStreamName()))
+                .readLater(MirrorStreamServiceGrpc.getFollowSourceMethod(), this::follow)
+                .later(MirrorStreamServiceGrpc.getPromoteStreamMethod(), this::promote)
+                .later(
+                        MirrorStreamServiceGrpc.getDemoteStreamMethod(),
+                        request -> propose(
+                                request.getStreamName(),
+                                MetadataEntry.newBuilder().setDemoteStream(request)))
+                .readLater(MirrorStreamServiceGrpc.getImportCheckpointsMethod(), checkpoints::store)
+                .read(MirrorStreamServiceGrpc.getReportMirrorMethod(), this::reportMirror)
+                .read(MirrorStreamServiceGrpc.getListMirrorsMethod(), request -> list(request.getStreamName()))
+                .build();
     }
 
-    @Override
-    public void followSource(FollowSourceRequest request, StreamObserver<StreamLayout> caller) {
-        calls.readLater(MirrorStreamServiceGrpc.getFollowSourceMethod(), request, caller, this::follow);
+    private ListMirrorsResponse list(String only) {
+        return ListMirrorsResponse.newBuilder()
+                .addAllStreams(reports.list(backend.image()).stream()
+                        .filter(status -> only.isEmpty() || only.equals(status.getStreamName()))
+                        .toList())
+                .build();
     }
 
     /** Copiers call this every few seconds, so only a command that changes something enters the log. */
     private CompletableFuture<StreamLayout> follow(FollowSourceRequest request) {
-        MetadataImage image = image();
+        MetadataImage image = backend.image();
         if (request.hasStreamUid()) {
             requireUid(image, request.getStreamName(), request.getStreamUid());
         }
@@ -107,14 +116,9 @@ public final class MirrorStreamApi extends MirrorStreamServiceGrpc.MirrorStreamS
                         .setNewStreamKeyId(request.getSettings().getEncryptionKeyId()));
     }
 
-    @Override
-    public void promoteStream(PromoteStreamRequest request, StreamObserver<StreamLayout> caller) {
-        calls.later(MirrorStreamServiceGrpc.getPromoteStreamMethod(), request, caller, this::promote);
-    }
-
     private CompletableFuture<StreamLayout> promote(PromoteStreamRequest request) {
         if (request.hasStreamUid()) {
-            requireUid(image(), request.getStreamName(), request.getStreamUid());
+            requireUid(backend.image(), request.getStreamName(), request.getStreamUid());
         }
         return propose(
                 request.getStreamName(),
@@ -128,53 +132,15 @@ public final class MirrorStreamApi extends MirrorStreamServiceGrpc.MirrorStreamS
         }
     }
 
-    @Override
-    public void demoteStream(DemoteStreamRequest request, StreamObserver<StreamLayout> caller) {
-        calls.later(
-                MirrorStreamServiceGrpc.getDemoteStreamMethod(),
-                request,
-                caller,
-                it -> propose(it.getStreamName(), MetadataEntry.newBuilder().setDemoteStream(it)));
-    }
-
-    @Override
-    public void importCheckpoints(ImportCheckpointsRequest request, StreamObserver<ImportCheckpointsResponse> caller) {
-        calls.readLater(MirrorStreamServiceGrpc.getImportCheckpointsMethod(), request, caller, checkpoints::store);
-    }
-
-    @Override
-    public void reportMirror(ReportMirrorRequest request, StreamObserver<ReportMirrorResponse> caller) {
-        calls.read(MirrorStreamServiceGrpc.getReportMirrorMethod(), request, caller, () -> {
-            reports.add(image(), request);
-            return ReportMirrorResponse.getDefaultInstance();
-        });
-    }
-
-    @Override
-    public void listMirrors(ListMirrorsRequest request, StreamObserver<ListMirrorsResponse> caller) {
-        String only = request.getStreamName();
-        calls.read(
-                MirrorStreamServiceGrpc.getListMirrorsMethod(),
-                request,
-                caller,
-                () -> ListMirrorsResponse.newBuilder()
-                        .addAllStreams(reports.list(backend.image()).stream()
-                                .filter(status -> only.isEmpty() || only.equals(status.getStreamName()))
-                                .toList())
-                        .build());
+    private ReportMirrorResponse reportMirror(ReportMirrorRequest request) {
+        reports.add(backend.image(), request);
+        return ReportMirrorResponse.getDefaultInstance();
     }
 
     private CompletableFuture<StreamLayout> propose(String stream, MetadataEntry.Builder command) {
-        image();
         return backend.propose(
                         command.setFeatureLevel(FeatureLevels.MIRROR_STREAMS).build())
                 .thenApply(done -> layout(backend.image(), stream));
-    }
-
-    private MetadataImage image() {
-        MetadataImage image = backend.image();
-        image.cluster().require(FeatureLevels.MIRROR_STREAMS, "mirror streams");
-        return image;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.millrace.controller.api;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -16,8 +17,6 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.balance.Balancer;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
-import io.millrace.controller.calls.AdminCalls.Change;
-import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.BalanceCommands;
 import io.millrace.controller.command.CommandRefusals;
 import io.millrace.controller.command.MetadataCommands;
@@ -33,35 +32,17 @@ import io.millrace.controller.placement.StopCheck;
 import io.millrace.controller.placement.Usage;
 import io.millrace.controller.undelete.PurgePolicy;
 import io.millrace.proto.api.v1.AdoptTierRequest;
-import io.millrace.proto.api.v1.AdoptTierResponse;
 import io.millrace.proto.api.v1.CanStopNodeRequest;
 import io.millrace.proto.api.v1.CanStopNodeResponse;
-import io.millrace.proto.api.v1.DescribeBalanceRequest;
-import io.millrace.proto.api.v1.DescribeBalanceResponse;
-import io.millrace.proto.api.v1.DescribeControllersRequest;
-import io.millrace.proto.api.v1.DescribeControllersResponse;
-import io.millrace.proto.api.v1.DescribeTierRequest;
-import io.millrace.proto.api.v1.DescribeTierResponse;
 import io.millrace.proto.api.v1.DrainNodeRequest;
 import io.millrace.proto.api.v1.DrainNodeResponse;
-import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
-import io.millrace.proto.api.v1.FinalizeUpgradeResponse;
-import io.millrace.proto.api.v1.ListDeletedStreamsRequest;
 import io.millrace.proto.api.v1.ListDeletedStreamsResponse;
-import io.millrace.proto.api.v1.ListNodesRequest;
 import io.millrace.proto.api.v1.ListNodesResponse;
 import io.millrace.proto.api.v1.MovePartitionRequest;
 import io.millrace.proto.api.v1.MovePartitionResponse;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
-import io.millrace.proto.api.v1.PauseBalancerRequest;
-import io.millrace.proto.api.v1.PauseBalancerResponse;
-import io.millrace.proto.api.v1.PurgeStreamRequest;
-import io.millrace.proto.api.v1.PurgeStreamResponse;
 import io.millrace.proto.api.v1.RemoveNodeRequest;
-import io.millrace.proto.api.v1.RemoveNodeResponse;
 import io.millrace.proto.api.v1.ReplicaMove;
-import io.millrace.proto.api.v1.UndeleteStreamRequest;
-import io.millrace.proto.api.v1.UndeleteStreamResponse;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +51,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** OperationsService on a controller. The leader answers; the others pass the call on to it. Handlers do not block. */
-public final class OperationsApi extends OperationsServiceGrpc.OperationsServiceImplBase {
+public final class OperationsApi implements BindableService {
 
     /** Shorter than the patience with nodes in general: a node that has just been stopped must not count as alive. */
     private static final Duration HEARD_JUST_NOW = Duration.ofMillis(2500);
@@ -90,7 +71,7 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
 
     public OperationsApi(
             AdminBackend backend,
-            Forwarding forwarding,
+            AdminCalls calls,
             TimeSource time,
             PlacementSettings placement,
             ControllerQuorum controllers,
@@ -99,7 +80,7 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
         this.purges = purges;
         this.balancer = balancer;
         this.backend = backend;
-        this.calls = new AdminCalls(backend, forwarding);
+        this.calls = calls;
         this.time = time;
         this.placement = placement;
         this.controllers = controllers;
@@ -107,145 +88,61 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
     }
 
     @Override
-    public void listNodes(ListNodesRequest request, StreamObserver<ListNodesResponse> caller) {
-        calls.read(OperationsServiceGrpc.getListNodesMethod(), request, caller, this::list);
+    public ServerServiceDefinition bindService() {
+        return calls.bind(OperationsServiceGrpc.getServiceDescriptor())
+                .read(OperationsServiceGrpc.getListNodesMethod(), request -> list())
+                .write(
+                        OperationsServiceGrpc.getDrainNodeMethod(),
+                        this::assign,
+                        (request, response) -> assigned(request.getNodeId()))
+                .write(OperationsServiceGrpc.getRemoveNodeMethod(), this::remove)
+                .later(OperationsServiceGrpc.getCanStopNodeMethod(), this::canStop)
+                .later(OperationsServiceGrpc.getFinalizeUpgradeMethod(), request -> upgrade.finalizeUpgrade())
+                .readLater(OperationsServiceGrpc.getDescribeControllersMethod(), request -> controllers.describe())
+                .read(
+                        OperationsServiceGrpc.getDescribeTierMethod(),
+                        request -> new TierViews(backend.image(), backend.liveness(), time.monotonicNanos()).describe())
+                .write(OperationsServiceGrpc.getAdoptTierMethod(), this::adopt)
+                .read(
+                        OperationsServiceGrpc.getDescribeBalanceMethod(),
+                        request -> balancer.report().describe())
+                .write(
+                        OperationsServiceGrpc.getPauseBalancerMethod(),
+                        request -> BalanceCommands.pause(request.getPaused()))
+                .later(OperationsServiceGrpc.getMovePartitionMethod(), this::movePartition)
+                .read(OperationsServiceGrpc.getListDeletedStreamsMethod(), request -> listDeletedStreams())
+                .write(
+                        OperationsServiceGrpc.getUndeleteStreamMethod(),
+                        request -> UndeleteCommands.undelete(
+                                request.getStreamName(), request.getStreamUid(), request.getNewName()))
+                .write(
+                        OperationsServiceGrpc.getPurgeStreamMethod(),
+                        request -> UndeleteCommands.purge(request.getStreamName(), request.getStreamUid()))
+                .build();
     }
 
-    @Override
-    public void drainNode(DrainNodeRequest request, StreamObserver<DrainNodeResponse> caller) {
-        calls.write(
-                OperationsServiceGrpc.getDrainNodeMethod(),
-                request,
-                caller,
-                new Change<>(this::assign, response -> assigned(request.getNodeId())));
+    private CompletableFuture<MovePartitionResponse> movePartition(MovePartitionRequest request) {
+        MetadataEntry command = move(request);
+        return balancer.checkSpace(command.getBalance().getBegin().getMoves(0))
+                .thenCompose(fits -> backend.propose(command))
+                .thenApply(done -> MovePartitionResponse.getDefaultInstance());
     }
 
-    @Override
-    public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> caller) {
-        calls.write(
-                OperationsServiceGrpc.getRemoveNodeMethod(),
-                request,
-                caller,
-                new Change<>(this::remove, response -> RemoveNodeResponse.getDefaultInstance()));
-    }
-
-    @Override
-    public void canStopNode(CanStopNodeRequest request, StreamObserver<CanStopNodeResponse> caller) {
-        calls.later(OperationsServiceGrpc.getCanStopNodeMethod(), request, caller, this::canStop);
-    }
-
-    @Override
-    public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> caller) {
-        calls.later(
-                OperationsServiceGrpc.getFinalizeUpgradeMethod(), request, caller, asked -> upgrade.finalizeUpgrade());
-    }
-
-    @Override
-    public void describeControllers(
-            DescribeControllersRequest request, StreamObserver<DescribeControllersResponse> caller) {
-        calls.readLater(
-                OperationsServiceGrpc.getDescribeControllersMethod(), request, caller, asked -> controllers.describe());
-    }
-
-    @Override
-    public void describeTier(DescribeTierRequest request, StreamObserver<DescribeTierResponse> caller) {
-        calls.read(
-                OperationsServiceGrpc.getDescribeTierMethod(),
-                request,
-                caller,
-                () -> new TierViews(backend.image(), backend.liveness(), time.monotonicNanos()).describe());
-    }
-
-    @Override
-    public void adoptTier(AdoptTierRequest request, StreamObserver<AdoptTierResponse> caller) {
-        calls.write(
-                OperationsServiceGrpc.getAdoptTierMethod(),
-                request,
-                caller,
-                new Change<>(this::adopt, response -> AdoptTierResponse.getDefaultInstance()));
-    }
-
-    @Override
-    public void describeBalance(DescribeBalanceRequest request, StreamObserver<DescribeBalanceResponse> caller) {
-        calls.read(
-                OperationsServiceGrpc.getDescribeBalanceMethod(),
-                request,
-                caller,
-                () -> balancer.report().describe());
-    }
-
-    @Override
-    public void pauseBalancer(PauseBalancerRequest request, StreamObserver<PauseBalancerResponse> caller) {
-        calls.write(
-                OperationsServiceGrpc.getPauseBalancerMethod(),
-                request,
-                caller,
-                new Change<>(this::pause, response -> PauseBalancerResponse.getDefaultInstance()));
-    }
-
-    @Override
-    public void movePartition(MovePartitionRequest request, StreamObserver<MovePartitionResponse> caller) {
-        calls.later(OperationsServiceGrpc.getMovePartitionMethod(), request, caller, it -> {
-            MetadataEntry command = move(it);
-            return balancer.checkSpace(command.getBalance().getBegin().getMoves(0))
-                    .thenCompose(fits -> backend.propose(command))
-                    .thenApply(done -> MovePartitionResponse.getDefaultInstance());
-        });
-    }
-
-    @Override
-    public void listDeletedStreams(
-            ListDeletedStreamsRequest request, StreamObserver<ListDeletedStreamsResponse> caller) {
-        calls.read(OperationsServiceGrpc.getListDeletedStreamsMethod(), request, caller, () -> {
-            MetadataImage image = backend.image();
-            ListDeletedStreamsResponse.Builder response = ListDeletedStreamsResponse.newBuilder();
-            DeletedStreams.kept(image)
-                    .forEach(stream -> response.addStreamsBuilder()
-                            .setStreamName(DeletedStreams.publicName(stream))
-                            .setStreamUid(stream.uid())
-                            .setOpenShards(stream.openShards().size())
-                            .setDeletedMillis(DeletedStreams.deletedMillis(stream))
-                            .setPurgeMillis(purges.purgeMillis(image.cluster(), stream)));
-            return response.build();
-        });
-    }
-
-    @Override
-    public void undeleteStream(UndeleteStreamRequest request, StreamObserver<UndeleteStreamResponse> caller) {
-        calls.write(
-                OperationsServiceGrpc.getUndeleteStreamMethod(),
-                request,
-                caller,
-                new Change<>(
-                        it -> ifStreamsAreKept(
-                                UndeleteCommands.undelete(it.getStreamName(), it.getStreamUid(), it.getNewName())),
-                        response -> UndeleteStreamResponse.getDefaultInstance()));
-    }
-
-    @Override
-    public void purgeStream(PurgeStreamRequest request, StreamObserver<PurgeStreamResponse> caller) {
-        calls.write(
-                OperationsServiceGrpc.getPurgeStreamMethod(),
-                request,
-                caller,
-                new Change<>(
-                        it -> ifStreamsAreKept(UndeleteCommands.purge(it.getStreamName(), it.getStreamUid())),
-                        response -> PurgeStreamResponse.getDefaultInstance()));
-    }
-
-    private MetadataEntry ifStreamsAreKept(MetadataEntry command) {
-        backend.image().cluster().require(FeatureLevels.UNDELETE, "keeping deleted streams");
-        return command;
-    }
-
-    private MetadataEntry pause(PauseBalancerRequest request) {
-        backend.image().cluster().require(FeatureLevels.PARTITION_MOVES, "moves of partitions");
-        return BalanceCommands.pause(request.getPaused());
+    private ListDeletedStreamsResponse listDeletedStreams() {
+        MetadataImage image = backend.image();
+        ListDeletedStreamsResponse.Builder response = ListDeletedStreamsResponse.newBuilder();
+        DeletedStreams.kept(image)
+                .forEach(stream -> response.addStreamsBuilder()
+                        .setStreamName(DeletedStreams.publicName(stream))
+                        .setStreamUid(stream.uid())
+                        .setOpenShards(stream.openShards().size())
+                        .setDeletedMillis(DeletedStreams.deletedMillis(stream))
+                        .setPurgeMillis(purges.purgeMillis(image.cluster(), stream)));
+        return response.build();
     }
 
     private MetadataEntry move(MovePartitionRequest request) {
         MetadataImage image = backend.image();
-        image.cluster().require(FeatureLevels.PARTITION_MOVES, "moves of partitions");
         StreamInfo stream = image.stream(request.getStreamName())
                 .orElseThrow(() ->
                         CommandRefusals.streamNotFound(request.getStreamName()).exception());
@@ -254,7 +151,6 @@ public final class OperationsApi extends OperationsServiceGrpc.OperationsService
 
     private MetadataEntry adopt(AdoptTierRequest request) {
         MetadataImage image = backend.image();
-        image.cluster().require(FeatureLevels.TIERS, "tiers");
         HeardTier heard = new HeardTier(image, backend.liveness(), time.monotonicNanos());
         boolean changesOwner = image.cluster().awaitsTierAdoption()
                 || heard.hasRival()

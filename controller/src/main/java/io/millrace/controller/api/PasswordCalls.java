@@ -1,7 +1,6 @@
 package io.millrace.controller.api;
 
 import com.google.protobuf.UnknownFieldSet;
-import io.grpc.stub.StreamObserver;
 import io.millrace.access.StoredPasswords;
 import io.millrace.access.acl.KafkaUsers;
 import io.millrace.common.auth.Callers;
@@ -11,14 +10,10 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.controller.calls.AdminBackend;
-import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.PasswordCommands;
-import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AlterPasswordsRequest;
 import io.millrace.proto.api.v1.AlterPasswordsResponse;
-import io.millrace.proto.api.v1.ListPasswordsRequest;
 import io.millrace.proto.api.v1.ListPasswordsResponse;
 import io.millrace.proto.api.v1.ScramCredential;
 import io.millrace.proto.storage.v1.AlterPasswordsCommand;
@@ -34,23 +29,16 @@ import java.util.stream.Stream;
 /** The password methods of AccessService. Handlers do not block. */
 final class PasswordCalls {
     private final AdminBackend backend;
-    private final AdminCalls calls;
     private final Supplier<SealingKeys> sealing;
     private final RandomSource random;
 
-    PasswordCalls(AdminBackend backend, AdminCalls calls, Supplier<SealingKeys> sealing, RandomSource random) {
+    PasswordCalls(AdminBackend backend, Supplier<SealingKeys> sealing, RandomSource random) {
         this.backend = backend;
-        this.calls = calls;
         this.sealing = sealing;
         this.random = random;
     }
 
-    void alter(AlterPasswordsRequest request, StreamObserver<AlterPasswordsResponse> caller) {
-        calls.readLater(AccessServiceGrpc.getAlterPasswordsMethod(), request, caller, this::alter);
-    }
-
-    private CompletableFuture<AlterPasswordsResponse> alter(AlterPasswordsRequest request) {
-        backend.image().cluster().require(FeatureLevels.PASSWORDS, "passwords");
+    CompletableFuture<AlterPasswordsResponse> alter(AlterPasswordsRequest request) {
         check(request);
         String identity = KafkaUsers.user(request.getUser()).orElse(Callers.USER + request.getUser());
         if (request.getSetCount() > 0) {
@@ -103,18 +91,16 @@ final class PasswordCalls {
                 });
     }
 
-    void list(ListPasswordsRequest request, StreamObserver<ListPasswordsResponse> caller) {
-        calls.read(AccessServiceGrpc.getListPasswordsMethod(), request, caller, () -> {
-            ListPasswordsResponse.Builder response = ListPasswordsResponse.newBuilder();
-            for (IdentityState user : backend.image().access().identities().values()) {
-                for (PasswordState password : user.getPasswordsList()) {
-                    response.addPasswordsBuilder()
-                            .setUser(KafkaUsers.nameOf(user.getName()))
-                            .setMechanism(password.getMechanism())
-                            .setIterations(password.getIterations());
-                }
+    ListPasswordsResponse list() {
+        ListPasswordsResponse.Builder response = ListPasswordsResponse.newBuilder();
+        for (IdentityState user : backend.image().access().identities().values()) {
+            for (PasswordState password : user.getPasswordsList()) {
+                response.addPasswordsBuilder()
+                        .setUser(KafkaUsers.nameOf(user.getName()))
+                        .setMechanism(password.getMechanism())
+                        .setIterations(password.getIterations());
             }
-            return response.build();
-        });
+        }
+        return response.build();
     }
 }

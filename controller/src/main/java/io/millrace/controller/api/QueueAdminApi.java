@@ -1,6 +1,7 @@
 package io.millrace.controller.api;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
@@ -14,7 +15,6 @@ import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
-import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.Creators;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.QueueHandlers;
@@ -30,7 +30,6 @@ import io.millrace.proto.api.v1.QueueKind;
 import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.api.v1.QueueView;
 import io.millrace.proto.api.v1.TagQueueRequest;
-import io.millrace.proto.api.v1.UpdateQueueRequest;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.TagDefinitionCommand;
@@ -42,7 +41,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** QueueAdminService on a controller. The leader responds, and the others forward the call to it. Handlers do not block. */
-public final class QueueAdminApi extends QueueAdminServiceGrpc.QueueAdminServiceImplBase {
+public final class QueueAdminApi implements BindableService {
 
     private static final int ID_BYTES = 8;
     private static final int MAX_LISTED = 1000;
@@ -56,16 +55,26 @@ public final class QueueAdminApi extends QueueAdminServiceGrpc.QueueAdminService
     private final Timers timers;
     private final RandomSource random;
 
-    public QueueAdminApi(AdminBackend backend, Forwarding forwarding, Environment env) {
+    public QueueAdminApi(AdminBackend backend, AdminCalls calls, Environment env) {
         this.backend = backend;
-        this.calls = new AdminCalls(backend, forwarding);
+        this.calls = calls;
         this.timers = env.timers();
         this.random = env.random("queue-ids");
     }
 
     @Override
-    public void createQueue(CreateQueueRequest request, StreamObserver<Queue> caller) {
-        calls.later(QueueAdminServiceGrpc.getCreateQueueMethod(), request, caller, this::create);
+    public ServerServiceDefinition bindService() {
+        return calls.bind(QueueAdminServiceGrpc.getServiceDescriptor())
+                .later(QueueAdminServiceGrpc.getCreateQueueMethod(), this::create)
+                .readLater(
+                        QueueAdminServiceGrpc.getUpdateQueueMethod(),
+                        request -> propose(
+                                QueueRequests.update(request, Queues.spec(find(request.getName(), request.getId())))))
+                .later(QueueAdminServiceGrpc.getDeleteQueueMethod(), this::deleteQueue)
+                .readLater(QueueAdminServiceGrpc.getTagQueueMethod(), this::tagQueue)
+                .read(QueueAdminServiceGrpc.getDescribeQueueMethod(), this::describe)
+                .read(QueueAdminServiceGrpc.getListQueuesMethod(), this::list)
+                .build();
     }
 
     private CompletableFuture<Queue> create(CreateQueueRequest request) {
@@ -85,43 +94,21 @@ public final class QueueAdminApi extends QueueAdminServiceGrpc.QueueAdminService
                 .thenCompose(queue -> untilOpen(name).thenApply(open -> queue));
     }
 
-    @Override
-    public void updateQueue(UpdateQueueRequest request, StreamObserver<Queue> caller) {
-        calls.readLater(
-                QueueAdminServiceGrpc.getUpdateQueueMethod(),
-                request,
-                caller,
-                it -> propose(QueueRequests.update(it, Queues.spec(find(it.getName(), it.getId())))));
+    private CompletableFuture<Queue> deleteQueue(DeleteQueueRequest request) {
+        if (!request.getId().isEmpty()) {
+            var unused = find(request.getName(), request.getId());
+        }
+        return propose(QueueRequests.delete(request.getName()));
     }
 
-    @Override
-    public void deleteQueue(DeleteQueueRequest request, StreamObserver<Queue> caller) {
-        calls.later(QueueAdminServiceGrpc.getDeleteQueueMethod(), request, caller, it -> {
-            if (!it.getId().isEmpty()) {
-                var unused = find(it.getName(), it.getId());
-            }
-            return propose(QueueRequests.delete(it.getName()));
-        });
-    }
-
-    @Override
-    public void tagQueue(TagQueueRequest request, StreamObserver<Queue> caller) {
-        calls.readLater(
-                QueueAdminServiceGrpc.getTagQueueMethod(),
-                request,
-                caller,
-                it -> propose(MetadataCommands.tagDefinition(TagDefinitionCommand.newBuilder()
-                                .setKind(Queues.KIND)
-                                .setName(find(it.getName()).getName())
-                                .putAllTags(it.getSetMap())
-                                .addAllRemovedKeys(it.getRemoveList())
-                                .build()))
-                        .thenApply(queue -> part(queue, QueueView.QUEUE_VIEW_TAGS)));
-    }
-
-    @Override
-    public void describeQueue(DescribeQueueRequest request, StreamObserver<Queue> caller) {
-        calls.read(QueueAdminServiceGrpc.getDescribeQueueMethod(), request, caller, () -> describe(request));
+    private CompletableFuture<Queue> tagQueue(TagQueueRequest request) {
+        return propose(MetadataCommands.tagDefinition(TagDefinitionCommand.newBuilder()
+                        .setKind(Queues.KIND)
+                        .setName(find(request.getName()).getName())
+                        .putAllTags(request.getSetMap())
+                        .addAllRemovedKeys(request.getRemoveList())
+                        .build()))
+                .thenApply(queue -> part(queue, QueueView.QUEUE_VIEW_TAGS));
     }
 
     private Queue describe(DescribeQueueRequest request) {
@@ -142,11 +129,6 @@ public final class QueueAdminApi extends QueueAdminServiceGrpc.QueueAdminService
             case QUEUE_VIEW_TAGS -> part.putAllTags(queue.getTagsMap()).build();
             case QUEUE_VIEW_NAME, UNRECOGNIZED -> part.build();
         };
-    }
-
-    @Override
-    public void listQueues(ListQueuesRequest request, StreamObserver<ListQueuesResponse> caller) {
-        calls.read(QueueAdminServiceGrpc.getListQueuesMethod(), request, caller, () -> list(request));
     }
 
     private ListQueuesResponse list(ListQueuesRequest request) {

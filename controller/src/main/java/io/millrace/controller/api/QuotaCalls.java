@@ -1,18 +1,14 @@
 package io.millrace.controller.api;
 
 import com.google.protobuf.UnknownFieldSet;
-import io.grpc.stub.StreamObserver;
 import io.millrace.access.acl.KafkaUsers;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClientQuotas;
 import io.millrace.common.metadata.UserQuotas;
 import io.millrace.controller.calls.AdminBackend;
-import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.QuotaCommands;
-import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AlterClientQuotaRequest;
 import io.millrace.proto.api.v1.AlterClientQuotaResponse;
 import io.millrace.proto.api.v1.AlterQuotaRequest;
@@ -34,19 +30,12 @@ final class QuotaCalls {
     private static final int MAX_NAME_BYTES = 512;
 
     private final AdminBackend backend;
-    private final AdminCalls calls;
 
-    QuotaCalls(AdminBackend backend, AdminCalls calls) {
+    QuotaCalls(AdminBackend backend) {
         this.backend = backend;
-        this.calls = calls;
     }
 
-    void alter(AlterQuotaRequest request, StreamObserver<AlterQuotaResponse> caller) {
-        calls.later(AccessServiceGrpc.getAlterQuotaMethod(), request, caller, this::alter);
-    }
-
-    private CompletableFuture<AlterQuotaResponse> alter(AlterQuotaRequest request) {
-        backend.image().cluster().require(FeatureLevels.USER_QUOTAS, "quotas");
+    CompletableFuture<AlterQuotaResponse> alter(AlterQuotaRequest request) {
         Quota change = request.getQuota().toBuilder()
                 .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                 .build();
@@ -61,12 +50,7 @@ final class QuotaCalls {
                 : backend.propose(QuotaCommands.alter(identity, change)).thenApply(done -> response);
     }
 
-    void alterClient(AlterClientQuotaRequest request, StreamObserver<AlterClientQuotaResponse> caller) {
-        calls.later(AccessServiceGrpc.getAlterClientQuotaMethod(), request, caller, this::alterClient);
-    }
-
-    private CompletableFuture<AlterClientQuotaResponse> alterClient(AlterClientQuotaRequest request) {
-        backend.image().cluster().require(FeatureLevels.CLIENT_QUOTAS, "quotas of client IDs");
+    CompletableFuture<AlterClientQuotaResponse> alterClient(AlterClientQuotaRequest request) {
         ClientQuota.Builder change =
                 request.getQuota().toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
         checkRates(change.getWriteBytesPerSecond(), change.getReadBytesPerSecond());
@@ -108,21 +92,19 @@ final class QuotaCalls {
         return identity;
     }
 
-    void describe(DescribeQuotasRequest request, StreamObserver<DescribeQuotasResponse> caller) {
-        calls.read(AccessServiceGrpc.getDescribeQuotasMethod(), request, caller, () -> {
-            UserQuotas quotas = backend.image().access().quotas();
-            Stream<Quota> found = request.hasUser()
-                    ? identity(request.getUser()).flatMap(quotas::of).stream()
-                    : quotas.byIdentity().values().stream().map(QuotaState::getQuota);
-            Optional<String> wanted = request.hasUser() ? identity(request.getUser()) : Optional.empty();
-            Stream<ClientQuota> ofClients = quotas.clients().byKey().values().stream()
-                    .filter(state -> !request.hasUser() || wanted.equals(Optional.of(state.getIdentity())))
-                    .map(ClientQuotaState::getQuota);
-            return DescribeQuotasResponse.newBuilder()
-                    .addAllQuotas(found.toList())
-                    .addAllClientQuotas(ofClients.toList())
-                    .build();
-        });
+    DescribeQuotasResponse describe(DescribeQuotasRequest request) {
+        UserQuotas quotas = backend.image().access().quotas();
+        Stream<Quota> found = request.hasUser()
+                ? identity(request.getUser()).flatMap(quotas::of).stream()
+                : quotas.byIdentity().values().stream().map(QuotaState::getQuota);
+        Optional<String> wanted = request.hasUser() ? identity(request.getUser()) : Optional.empty();
+        Stream<ClientQuota> ofClients = quotas.clients().byKey().values().stream()
+                .filter(state -> !request.hasUser() || wanted.equals(Optional.of(state.getIdentity())))
+                .map(ClientQuotaState::getQuota);
+        return DescribeQuotasResponse.newBuilder()
+                .addAllQuotas(found.toList())
+                .addAllClientQuotas(ofClients.toList())
+                .build();
     }
 
     private static Optional<String> identity(String user) {

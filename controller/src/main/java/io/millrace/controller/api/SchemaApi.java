@@ -1,6 +1,7 @@
 package io.millrace.controller.api;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.millrace.common.delivery.Schemas;
 import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
@@ -9,14 +10,10 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
-import io.millrace.controller.calls.AdminCalls.Change;
-import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.proto.api.v1.DeleteSchemaRequest;
-import io.millrace.proto.api.v1.DescribeSchemaRequest;
-import io.millrace.proto.api.v1.ListSchemasRequest;
 import io.millrace.proto.api.v1.ListSchemasResponse;
 import io.millrace.proto.api.v1.PutSchemaRequest;
 import io.millrace.proto.api.v1.Schema;
@@ -31,7 +28,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** SchemaService on a controller. The leader answers; the others pass the call on to it. Handlers do not block. */
-public final class SchemaApi extends SchemaServiceGrpc.SchemaServiceImplBase {
+public final class SchemaApi implements BindableService {
 
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]{1,128}");
 
@@ -39,20 +36,27 @@ public final class SchemaApi extends SchemaServiceGrpc.SchemaServiceImplBase {
     private final AdminCalls calls;
     private final Supplier<RegistryState> registry;
 
-    public SchemaApi(AdminBackend backend, Forwarding forwarding, Supplier<RegistryState> registry) {
+    public SchemaApi(AdminBackend backend, AdminCalls calls, Supplier<RegistryState> registry) {
         this.registry = registry;
         this.backend = backend;
-        this.calls = new AdminCalls(backend, forwarding);
+        this.calls = calls;
     }
 
     @Override
-    public void putSchema(PutSchemaRequest request, StreamObserver<Schema> caller) {
-        calls.write(
-                SchemaServiceGrpc.getPutSchemaMethod(), request, caller, new Change<>(this::put, this::shownResponse));
+    public ServerServiceDefinition bindService() {
+        return calls.bind(SchemaServiceGrpc.getServiceDescriptor())
+                .write(SchemaServiceGrpc.getPutSchemaMethod(), this::put, this::shownResponse)
+                .read(SchemaServiceGrpc.getDescribeSchemaMethod(), request -> shown(find(request.getName())))
+                .read(
+                        SchemaServiceGrpc.getListSchemasMethod(),
+                        request -> ListSchemasResponse.newBuilder()
+                                .addAllSchemas(Schemas.in(backend.image()))
+                                .build())
+                .write(SchemaServiceGrpc.getDeleteSchemaMethod(), this::delete, this::shownResponse)
+                .build();
     }
 
     private MetadataEntry put(PutSchemaRequest request) {
-        backend.image().cluster().require(FeatureLevels.DEFINITIONS, "schemas");
         if (!NAME.matcher(request.getName()).matches()) {
             throw new MillraceException(
                     ErrorCode.VALIDATION,
@@ -102,31 +106,6 @@ public final class SchemaApi extends SchemaServiceGrpc.SchemaServiceImplBase {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT, "The schema is invalid: " + wrong.getMessage(), wrong);
         }
-    }
-
-    @Override
-    public void describeSchema(DescribeSchemaRequest request, StreamObserver<Schema> caller) {
-        calls.read(SchemaServiceGrpc.getDescribeSchemaMethod(), request, caller, () -> shown(find(request.getName())));
-    }
-
-    @Override
-    public void listSchemas(ListSchemasRequest request, StreamObserver<ListSchemasResponse> caller) {
-        calls.read(
-                SchemaServiceGrpc.getListSchemasMethod(),
-                request,
-                caller,
-                () -> ListSchemasResponse.newBuilder()
-                        .addAllSchemas(Schemas.in(backend.image()))
-                        .build());
-    }
-
-    @Override
-    public void deleteSchema(DeleteSchemaRequest request, StreamObserver<Schema> caller) {
-        calls.write(
-                SchemaServiceGrpc.getDeleteSchemaMethod(),
-                request,
-                caller,
-                new Change<>(this::delete, this::shownResponse));
     }
 
     private MetadataEntry delete(DeleteSchemaRequest request) {

@@ -1,7 +1,7 @@
 package io.millrace.controller.api;
 
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -15,14 +15,9 @@ import io.millrace.common.metadata.TopicIds;
 import io.millrace.common.queue.Queues;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
-import io.millrace.controller.calls.AdminCalls.Change;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.command.TopicCommands;
-import io.millrace.proto.api.v1.AllocateProducerIdsRequest;
-import io.millrace.proto.api.v1.Brokers;
 import io.millrace.proto.api.v1.ConfigureTopicRequest;
-import io.millrace.proto.api.v1.CreateTopicRequest;
-import io.millrace.proto.api.v1.DescribeBrokersRequest;
 import io.millrace.proto.api.v1.DescribeTopicsRequest;
 import io.millrace.proto.api.v1.DescribeTopicsResponse;
 import io.millrace.proto.api.v1.GrowTopicRequest;
@@ -39,10 +34,9 @@ import io.millrace.proto.storage.v1.TopicCommand;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /** TopicService on a controller. The leader responds, and the others forward calls to it. Handlers do not block. */
-public final class TopicApi extends TopicServiceGrpc.TopicServiceImplBase {
+public final class TopicApi implements BindableService {
     private final AdminBackend backend;
     private final AdminCalls calls;
     private final TopicCreator creator;
@@ -60,21 +54,58 @@ public final class TopicApi extends TopicServiceGrpc.TopicServiceImplBase {
     }
 
     @Override
-    public void describeBrokers(DescribeBrokersRequest request, StreamObserver<Brokers> caller) {
-        calls.read(
-                TopicServiceGrpc.getDescribeBrokersMethod(),
-                request,
-                caller,
-                () -> views(image()).brokers(self));
+    public ServerServiceDefinition bindService() {
+        return calls.bind(TopicServiceGrpc.getServiceDescriptor())
+                .read(
+                        TopicServiceGrpc.getDescribeBrokersMethod(),
+                        request -> views(backend.image()).brokers(self))
+                .read(TopicServiceGrpc.getDescribeTopicsMethod(), this::describe)
+                .later(
+                        TopicServiceGrpc.getCreateTopicMethod(),
+                        request -> creator.create(request).thenApply(this::changed))
+                .write(TopicServiceGrpc.getGrowTopicMethod(), TopicApi::grow, this::changed)
+                .write(TopicServiceGrpc.getConfigureTopicMethod(), this::configure, this::changed)
+                .write(TopicServiceGrpc.getSetPartitioningMethod(), TopicApi::partitioning, this::changed)
+                .write(
+                        TopicServiceGrpc.getAllocateProducerIdsMethod(),
+                        request -> TopicCommands.entry(TopicCommand.newBuilder().setAllocateProducerIds(true)),
+                        TopicApi::range)
+                .build();
     }
 
-    @Override
-    public void describeTopics(DescribeTopicsRequest request, StreamObserver<DescribeTopicsResponse> caller) {
-        calls.read(TopicServiceGrpc.getDescribeTopicsMethod(), request, caller, () -> describe(request));
+    private static MetadataEntry grow(GrowTopicRequest request) {
+        return TopicCommands.entry(TopicCommand.newBuilder()
+                .setValidateOnly(request.getValidateOnly())
+                .setGrow(GrowTopicCommand.newBuilder()
+                        .setName(request.getName())
+                        .setPartitionCount(request.getPartitionCount())));
+    }
+
+    private MetadataEntry configure(ConfigureTopicRequest request) {
+        return TopicCommands.entry(TopicCommand.newBuilder()
+                .setValidateOnly(request.getValidateOnly())
+                .setConfigure(ConfigureTopicCommand.newBuilder()
+                        .setName(request.getName())
+                        .putAllSet(TopicCommands.checked(backend.image().cluster(), request.getSetMap()))
+                        .addAllReset(request.getResetList().stream()
+                                .map(name -> TopicConfigs.named(name).name())
+                                .distinct()
+                                .toList())
+                        .setReplace(request.getReplace())
+                        .setHasTieredObjects(hasTieredObjects(request.getName()))
+                        .setConfirmCleaning(confirmsCleaning(request))));
+    }
+
+    private static MetadataEntry partitioning(SetPartitioningRequest request) {
+        return TopicCommands.entry(TopicCommand.newBuilder()
+                .setSetPartitioning(SetPartitioningCommand.newBuilder()
+                        .setName(request.getName())
+                        .setPartitioning(rule(request))
+                        .setFirstWrite(request.getFirstWrite())));
     }
 
     private DescribeTopicsResponse describe(DescribeTopicsRequest request) {
-        MetadataImage image = image();
+        MetadataImage image = backend.image();
         Map<String, StreamInfo> streams = new TreeMap<>(request.getAll() ? image.streams() : Map.of());
         if (request.getWithoutInternal()) {
             streams.keySet().removeIf(name -> Queues.isOwnStream(image, name));
@@ -93,49 +124,8 @@ public final class TopicApi extends TopicServiceGrpc.TopicServiceImplBase {
         return response.build();
     }
 
-    @Override
-    public void createTopic(CreateTopicRequest request, StreamObserver<Topic> caller) {
-        calls.later(TopicServiceGrpc.getCreateTopicMethod(), request, caller, it -> {
-            requireTopics(backend.image());
-            return creator.create(it).thenApply(this::changed);
-        });
-    }
-
-    @Override
-    public void growTopic(GrowTopicRequest request, StreamObserver<Topic> caller) {
-        change(
-                TopicServiceGrpc.getGrowTopicMethod(),
-                request,
-                caller,
-                it -> TopicCommand.newBuilder()
-                        .setValidateOnly(it.getValidateOnly())
-                        .setGrow(GrowTopicCommand.newBuilder()
-                                .setName(it.getName())
-                                .setPartitionCount(it.getPartitionCount())));
-    }
-
-    @Override
-    public void configureTopic(ConfigureTopicRequest request, StreamObserver<Topic> caller) {
-        change(
-                TopicServiceGrpc.getConfigureTopicMethod(),
-                request,
-                caller,
-                it -> TopicCommand.newBuilder()
-                        .setValidateOnly(it.getValidateOnly())
-                        .setConfigure(ConfigureTopicCommand.newBuilder()
-                                .setName(it.getName())
-                                .putAllSet(TopicCommands.checked(image().cluster(), it.getSetMap()))
-                                .addAllReset(it.getResetList().stream()
-                                        .map(name -> TopicConfigs.named(name).name())
-                                        .distinct()
-                                        .toList())
-                                .setReplace(it.getReplace())
-                                .setHasTieredObjects(hasTieredObjects(it.getName()))
-                                .setConfirmCleaning(confirmsCleaning(it))));
-    }
-
     private boolean hasTieredObjects(String name) {
-        MetadataImage image = image();
+        MetadataImage image = backend.image();
         return image.cluster().tier().exists()
                 && image.stream(name)
                         .filter(new TierViews(image, backend.liveness(), time.monotonicNanos())::hasObjects)
@@ -144,22 +134,9 @@ public final class TopicApi extends TopicServiceGrpc.TopicServiceImplBase {
 
     private boolean confirmsCleaning(ConfigureTopicRequest request) {
         if (request.getConfirmCleaning()) {
-            image().cluster().require(FeatureLevels.COMPACTION, "cleaned topics");
+            backend.image().cluster().require(FeatureLevels.COMPACTION, "cleaned topics");
         }
         return request.getConfirmCleaning();
-    }
-
-    @Override
-    public void setPartitioning(SetPartitioningRequest request, StreamObserver<Topic> caller) {
-        change(
-                TopicServiceGrpc.getSetPartitioningMethod(),
-                request,
-                caller,
-                it -> TopicCommand.newBuilder()
-                        .setSetPartitioning(SetPartitioningCommand.newBuilder()
-                                .setName(it.getName())
-                                .setPartitioning(rule(it))
-                                .setFirstWrite(it.getFirstWrite())));
     }
 
     /** A first write needs less permission, so it must not be able to make a stream elastic. */
@@ -179,15 +156,6 @@ public final class TopicApi extends TopicServiceGrpc.TopicServiceImplBase {
         };
     }
 
-    @Override
-    public void allocateProducerIds(AllocateProducerIdsRequest request, StreamObserver<ProducerIdRange> caller) {
-        calls.write(
-                TopicServiceGrpc.getAllocateProducerIdsMethod(),
-                request,
-                caller,
-                new Change<>(it -> entry(TopicCommand.newBuilder().setAllocateProducerIds(true)), TopicApi::range));
-    }
-
     private static ProducerIdRange range(Response response) {
         Response.ProducerIds ids = (Response.ProducerIds) response;
         return ProducerIdRange.newBuilder()
@@ -196,31 +164,8 @@ public final class TopicApi extends TopicServiceGrpc.TopicServiceImplBase {
                 .build();
     }
 
-    private <Q> void change(
-            MethodDescriptor<Q, Topic> method,
-            Q request,
-            StreamObserver<Topic> caller,
-            Function<Q, TopicCommand.Builder> command) {
-        calls.write(method, request, caller, new Change<>(command.andThen(this::entry), this::changed));
-    }
-
     private Topic changed(Response response) {
-        return views(image()).topic(((Response.TopicChanged) response).stream(), false);
-    }
-
-    private MetadataEntry entry(TopicCommand.Builder command) {
-        requireTopics(backend.image());
-        return TopicCommands.entry(command);
-    }
-
-    private MetadataImage image() {
-        MetadataImage image = backend.image();
-        requireTopics(image);
-        return image;
-    }
-
-    private static void requireTopics(MetadataImage image) {
-        image.cluster().require(FeatureLevels.TOPICS, "Kafka topics");
+        return views(backend.image()).topic(((Response.TopicChanged) response).stream(), false);
     }
 
     private TopicViews views(MetadataImage image) {

@@ -1,18 +1,21 @@
 package io.millrace.controller.calls;
 
 import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
 import io.grpc.stub.StreamObserver;
+import io.millrace.access.service.PublicServices;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.controller.command.Response;
-import io.millrace.proto.storage.v1.MetadataEntry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** How every admin call is answered: by the leading controller, or passed on to it once. Thread-safe. */
+/**
+ * How every admin call is answered: by the leading controller, or passed on to it once. The leader first checks the feature level that
+ * the call declares. Thread-safe.
+ */
 public final class AdminCalls {
 
     private final AdminBackend backend;
@@ -23,30 +26,22 @@ public final class AdminCalls {
         this.forwarding = forwarding;
     }
 
-    /** How a request becomes a command, and the command's response an answer. */
-    public record Change<Q, A>(Function<Q, MetadataEntry> command, Function<Response, A> answer) {}
-
-    /** Answers from what the leader knows. */
-    public <Q, A> void read(MethodDescriptor<Q, A> method, Q request, StreamObserver<A> caller, Supplier<A> answer) {
-        later(method, request, caller, it -> backend.upToDate().thenApply(current -> answer.get()));
+    /** Begins the definition of a service whose calls are answered in this way. */
+    public ServiceBinder bind(ServiceDescriptor service) {
+        return new ServiceBinder(service, this, backend);
     }
 
-    /** As {@link #read}, of an answer that takes its time. */
+    /** Answers on the leader, once its image holds everything that was acknowledged before the call. */
     public <Q, A> void readLater(
             MethodDescriptor<Q, A> method,
             Q request,
             StreamObserver<A> caller,
             Function<Q, CompletableFuture<A>> answering) {
-        later(method, request, caller, it -> backend.upToDate().thenCompose(current -> answering.apply(it)));
-    }
-
-    /** Puts a command in the log and answers when it is decided. */
-    public <Q, A> void write(MethodDescriptor<Q, A> method, Q request, StreamObserver<A> caller, Change<Q, A> change) {
-        later(
+        onLeader(
                 method,
                 request,
                 caller,
-                it -> backend.propose(change.command().apply(it)).thenApply(change.answer()));
+                () -> backend.upToDate().thenCompose(current -> checked(method, request, answering)));
     }
 
     /** Answers on the leader when there is an answer. */
@@ -55,13 +50,27 @@ public final class AdminCalls {
             Q request,
             StreamObserver<A> caller,
             Function<Q, CompletableFuture<A>> answering) {
+        onLeader(method, request, caller, () -> checked(method, request, answering));
+    }
+
+    private <Q, A> CompletableFuture<A> checked(
+            MethodDescriptor<Q, A> method, Q request, Function<Q, CompletableFuture<A>> answering) {
+        PublicServices.requireLevel(method.getFullMethodName(), backend.image().cluster());
+        return answering.apply(request);
+    }
+
+    private <Q, A> void onLeader(
+            MethodDescriptor<Q, A> method,
+            Q request,
+            StreamObserver<A> caller,
+            Supplier<CompletableFuture<A>> answering) {
         if (!backend.leads()) {
             passOn(method, request, caller);
             return;
         }
         CompletableFuture<A> decided;
         try {
-            decided = answering.apply(request);
+            decided = answering.get();
         } catch (RuntimeException e) {
             caller.onError(GrpcErrors.toStatus(e));
             return;

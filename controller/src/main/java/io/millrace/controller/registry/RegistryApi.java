@@ -1,7 +1,8 @@
 package io.millrace.controller.registry;
 
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.delivery.Schemas;
@@ -16,26 +17,18 @@ import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.formats.schema.ProtobufSchema;
 import io.millrace.proto.api.v1.Caller;
-import io.millrace.proto.api.v1.CheckSchemaRequest;
-import io.millrace.proto.api.v1.CheckSchemaResponse;
 import io.millrace.proto.api.v1.DeleteSubjectRequest;
 import io.millrace.proto.api.v1.DeleteSubjectResponse;
-import io.millrace.proto.api.v1.DescribeSubjectRequest;
-import io.millrace.proto.api.v1.FindSchemaVersionRequest;
 import io.millrace.proto.api.v1.GetRegisteredSchemaRequest;
 import io.millrace.proto.api.v1.GetRegistryConfigRequest;
 import io.millrace.proto.api.v1.GetSchemaVersionRequest;
-import io.millrace.proto.api.v1.ListSubjectsRequest;
-import io.millrace.proto.api.v1.ListSubjectsResponse;
 import io.millrace.proto.api.v1.RegisterSchemaRequest;
 import io.millrace.proto.api.v1.RegisteredSchema;
 import io.millrace.proto.api.v1.RegistryConfig;
 import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.SchemaType;
 import io.millrace.proto.api.v1.SchemaVersion;
-import io.millrace.proto.api.v1.SubjectDescription;
 import io.millrace.proto.api.v1.SubjectVersion;
-import io.millrace.proto.api.v1.UpdateRegistryConfigRequest;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.RegistryCommand;
 import io.millrace.proto.storage.v1.StoredSchema;
@@ -44,6 +37,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -51,7 +45,7 @@ import java.util.function.Supplier;
  * RegistryService on a controller. The leader parses, checks and decides on the registry's thread, and logs only the result, so
  * replicas never depend on a parser's version. Handlers do not block.
  */
-public final class RegistryApi extends RegistryServiceGrpc.RegistryServiceImplBase {
+public final class RegistryApi implements BindableService {
 
     private static final int MAX_LISTED_VERSIONS = 10_000;
 
@@ -89,90 +83,77 @@ public final class RegistryApi extends RegistryServiceGrpc.RegistryServiceImplBa
     }
 
     @Override
-    public void registerSchema(RegisterSchemaRequest request, StreamObserver<SchemaVersion> caller) {
-        decide(RegistryServiceGrpc.getRegisterSchemaMethod(), request, caller, now -> {
-            String subject = request.getSubject();
-            if (!now.isLive(subject) && Schemas.find(backend.image(), subject).isPresent()) {
-                throw RegistryError.OPERATION_NOT_PERMITTED.exception("The name " + subject
-                        + " belongs to a column list. Use another subject, or delete the column list first.");
-            }
-            Decision<SchemaVersion> decision = registrations.register(now, request);
-            // Earlier servers cannot parse such a schema. A stored text is canonical, and begins with its edition.
-            if (decision.records().stream()
-                    .anyMatch(record -> record.getSchema().getText().startsWith("edition = \"2024\""))) {
-                backend.image().cluster().require(FeatureLevels.PROTOBUF_2024, "schemas of Protobuf's edition 2024");
-            }
-            return decision;
-        });
+    public ServerServiceDefinition bindService() {
+        return calls.bind(RegistryServiceGrpc.getServiceDescriptor())
+                .readLater(RegistryServiceGrpc.getRegisterSchemaMethod(), deciding(this::register))
+                .readLater(RegistryServiceGrpc.getDeleteSubjectMethod(), deciding(this::delete))
+                .readLater(RegistryServiceGrpc.getUpdateRegistryConfigMethod(), deciding(Settings::update))
+                .readLater(
+                        RegistryServiceGrpc.getFindSchemaVersionMethod(),
+                        parsing((now, request) ->
+                                version(now, registrations.find(now, request), request.getSerialized())))
+                .readLater(RegistryServiceGrpc.getCheckSchemaMethod(), parsing(registrations::check))
+                .readLater(RegistryServiceGrpc.getGetSchemaVersionMethod(), this::schemaVersion)
+                .local(RegistryServiceGrpc.getGetRegisteredSchemaMethod(), this::getRegisteredSchema)
+                .readLater(RegistryServiceGrpc.getListSubjectsMethod(), parsing(RegistryViews::list))
+                .read(
+                        RegistryServiceGrpc.getDescribeSubjectMethod(),
+                        request -> RegistryViews.describe(state.get(), request))
+                .read(RegistryServiceGrpc.getGetRegistryConfigMethod(), this::getRegistryConfig)
+                .build();
     }
 
-    @Override
-    public void deleteSubject(DeleteSubjectRequest request, StreamObserver<DeleteSubjectResponse> caller) {
-        decide(RegistryServiceGrpc.getDeleteSubjectMethod(), request, caller, now -> {
-            String subject = request.getSubject();
-            Decision<DeleteSubjectResponse> decision = Deletions.decide(now, request);
-            List<String> deliveries = Schemas.deliveriesUsing(backend.image(), subject);
-            if (!deliveries.isEmpty()
-                    && now.isLive(subject)
-                    && !now.apply(decision.records()).isLive(subject)) {
-                throw RegistryError.OPERATION_NOT_PERMITTED.exception(
-                        "Schema " + subject + " is used by delivery " + deliveries.get(0) + ". Delete that first.");
-            }
-            return decision;
-        });
+    private Decision<SchemaVersion> register(RegistryState now, RegisterSchemaRequest request) {
+        String subject = request.getSubject();
+        if (!now.isLive(subject) && Schemas.find(backend.image(), subject).isPresent()) {
+            throw RegistryError.OPERATION_NOT_PERMITTED.exception("The name " + subject
+                    + " belongs to a column list. Use another subject, or delete the column list first.");
+        }
+        Decision<SchemaVersion> decision = registrations.register(now, request);
+        // Earlier servers cannot parse such a schema. A stored text is canonical, and begins with its edition.
+        if (decision.records().stream()
+                .anyMatch(record -> record.getSchema().getText().startsWith("edition = \"2024\""))) {
+            backend.image().cluster().require(FeatureLevels.PROTOBUF_2024, "schemas of Protobuf's edition 2024");
+        }
+        return decision;
     }
 
-    @Override
-    public void updateRegistryConfig(UpdateRegistryConfigRequest request, StreamObserver<RegistryConfig> caller) {
-        decide(
-                RegistryServiceGrpc.getUpdateRegistryConfigMethod(),
-                request,
-                caller,
-                now -> Settings.update(now, request));
+    private Decision<DeleteSubjectResponse> delete(RegistryState now, DeleteSubjectRequest request) {
+        String subject = request.getSubject();
+        Decision<DeleteSubjectResponse> decision = Deletions.decide(now, request);
+        List<String> deliveries = Schemas.deliveriesUsing(backend.image(), subject);
+        if (!deliveries.isEmpty()
+                && now.isLive(subject)
+                && !now.apply(decision.records()).isLive(subject)) {
+            throw RegistryError.OPERATION_NOT_PERMITTED.exception(
+                    "Schema " + subject + " is used by delivery " + deliveries.get(0) + ". Delete that first.");
+        }
+        return decision;
     }
 
-    @Override
-    public void findSchemaVersion(FindSchemaVersionRequest request, StreamObserver<SchemaVersion> caller) {
-        parse(
-                RegistryServiceGrpc.getFindSchemaVersionMethod(),
-                request,
-                caller,
-                now -> version(now, registrations.find(now, request), request.getSerialized()));
+    private CompletableFuture<SchemaVersion> schemaVersion(GetSchemaVersionRequest request) {
+        return request.getSerialized()
+                ? parsing(this::requestedVersion).apply(request)
+                : CompletableFuture.completedFuture(requestedVersion(state.get(), request));
     }
 
-    @Override
-    public void checkSchema(CheckSchemaRequest request, StreamObserver<CheckSchemaResponse> caller) {
-        parse(RegistryServiceGrpc.getCheckSchemaMethod(), request, caller, now -> registrations.check(now, request));
-    }
-
-    @Override
-    public void getSchemaVersion(GetSchemaVersionRequest request, StreamObserver<SchemaVersion> caller) {
-        Function<RegistryState, SchemaVersion> response = now -> version(
+    private SchemaVersion requestedVersion(RegistryState now, GetSchemaVersionRequest request) {
+        return version(
                 now,
                 Subjects.version(now, request.getSubject(), request.getVersion(), request.getIncludeDeleted()),
                 request.getSerialized());
-        if (request.getSerialized()) {
-            parse(RegistryServiceGrpc.getGetSchemaVersionMethod(), request, caller, response);
-        } else {
-            calls.read(
-                    RegistryServiceGrpc.getGetSchemaVersionMethod(),
-                    request,
-                    caller,
-                    () -> response.apply(state.get()));
-        }
     }
 
     /** An ID always means the same schema, so a controller that has it responds even without a leader. */
-    @Override
-    public void getRegisteredSchema(GetRegisteredSchemaRequest request, StreamObserver<RegisteredSchema> caller) {
+    private void getRegisteredSchema(GetRegisteredSchemaRequest request, StreamObserver<RegisteredSchema> caller) {
         Caller asking = Callers.current();
         RegistryState known = state.get();
         if (request.getIncludeVersions() || visible(known, request, asking).isEmpty()) {
-            parse(
+            calls.readLater(
                     RegistryServiceGrpc.getGetRegisteredSchemaMethod(),
                     request,
                     caller,
-                    now -> schema(now, request, asking));
+                    parsing((now, it) -> schema(now, it, asking)));
             return;
         }
         CompletableFuture<RegisteredSchema> response = request.getSerialized()
@@ -242,43 +223,21 @@ public final class RegistryApi extends RegistryServiceGrpc.RegistryServiceImplBa
         return shown.build();
     }
 
-    @Override
-    public void listSubjects(ListSubjectsRequest request, StreamObserver<ListSubjectsResponse> caller) {
-        parse(RegistryServiceGrpc.getListSubjectsMethod(), request, caller, now -> RegistryViews.list(now, request));
+    private RegistryConfig getRegistryConfig(GetRegistryConfigRequest request) {
+        if (!request.getSubject().isEmpty()) {
+            Subjects.validate(request.getSubject());
+        }
+        return Settings.config(state.get(), request.getSubject());
     }
 
-    @Override
-    public void describeSubject(DescribeSubjectRequest request, StreamObserver<SubjectDescription> caller) {
-        calls.read(
-                RegistryServiceGrpc.getDescribeSubjectMethod(),
-                request,
-                caller,
-                () -> RegistryViews.describe(state.get(), request));
+    /** Returns the handler of a read that takes too long for the controller's main thread. */
+    private <Q extends Message, A> Function<Q, CompletableFuture<A>> parsing(BiFunction<RegistryState, Q, A> response) {
+        return deciding((now, request) -> new Decision<>(List.of(), response.apply(now, request)));
     }
 
-    @Override
-    public void getRegistryConfig(GetRegistryConfigRequest request, StreamObserver<RegistryConfig> caller) {
-        calls.read(RegistryServiceGrpc.getGetRegistryConfigMethod(), request, caller, () -> {
-            if (!request.getSubject().isEmpty()) {
-                Subjects.validate(request.getSubject());
-            }
-            return Settings.config(state.get(), request.getSubject());
-        });
-    }
-
-    /** Serves a read that takes too long for the controller's main thread. */
-    private <Q extends Message, A> void parse(
-            MethodDescriptor<Q, A> method, Q request, StreamObserver<A> caller, Function<RegistryState, A> response) {
-        decide(method, request, caller, now -> new Decision<>(List.of(), response.apply(now)));
-    }
-
-    private <Q extends Message, A> void decide(
-            MethodDescriptor<Q, A> method,
-            Q request,
-            StreamObserver<A> caller,
-            Function<RegistryState, Decision<A>> decider) {
-        calls.readLater(
-                method, request, caller, it -> queue.submit(request.getSerializedSize(), () -> commit(decider)));
+    private <Q extends Message, A> Function<Q, CompletableFuture<A>> deciding(
+            BiFunction<RegistryState, Q, Decision<A>> decider) {
+        return request -> queue.submit(request.getSerializedSize(), () -> commit(now -> decider.apply(now, request)));
     }
 
     private <A> CompletableFuture<A> commit(Function<RegistryState, Decision<A>> decider) {

@@ -1,5 +1,7 @@
 package io.millrace.controller.coordination.api;
 
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
@@ -20,32 +22,23 @@ import io.millrace.controller.coordination.lag.GroupLag;
 import io.millrace.controller.coordination.session.CheckpointWrites;
 import io.millrace.controller.coordination.session.GroupView;
 import io.millrace.controller.coordination.session.WriteQueue;
-import io.millrace.proto.api.v1.BeginOutputRequest;
 import io.millrace.proto.api.v1.CheckpointRequest;
 import io.millrace.proto.api.v1.CheckpointResponse;
 import io.millrace.proto.api.v1.CheckpointResult;
-import io.millrace.proto.api.v1.CommitOutputRequest;
 import io.millrace.proto.api.v1.CoordinatorMessage;
 import io.millrace.proto.api.v1.DeleteGroupRequest;
 import io.millrace.proto.api.v1.DeleteGroupResponse;
-import io.millrace.proto.api.v1.DeleteIdleGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupResponse;
-import io.millrace.proto.api.v1.ExplainGroupRequest;
 import io.millrace.proto.api.v1.ExplainGroupResponse;
-import io.millrace.proto.api.v1.GroupLagRequest;
 import io.millrace.proto.api.v1.GroupLagResponse;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.ListGroupsRequest;
 import io.millrace.proto.api.v1.ListGroupsResponse;
-import io.millrace.proto.api.v1.ListIdleGroupsRequest;
-import io.millrace.proto.api.v1.ListIdleGroupsResponse;
-import io.millrace.proto.api.v1.OutputProducer;
 import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.ResetGroupOffsetsResponse;
 import io.millrace.proto.api.v1.ResetGroupRequest;
 import io.millrace.proto.api.v1.ResetGroupResponse;
-import io.millrace.proto.api.v1.WorkerMessage;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.ResetGroupCommand;
@@ -56,7 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** GroupService on a controller. The leader answers; the others pass unary calls on to it. Handlers do not block. */
-public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
+public final class GroupApi implements BindableService {
 
     private static final int MAX_LISTED = 1000;
     private static final int LISTED = 100;
@@ -77,23 +70,26 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
     }
 
     @Override
-    public StreamObserver<WorkerMessage> work(StreamObserver<CoordinatorMessage> answers) {
-        return new WorkCall(backend, time, (ServerCallStreamObserver<CoordinatorMessage>) answers);
-    }
-
-    @Override
-    public void checkpoint(CheckpointRequest request, StreamObserver<CheckpointResponse> caller) {
-        calls.later(GroupServiceGrpc.getCheckpointMethod(), request, caller, this::store);
-    }
-
-    @Override
-    public void beginOutput(BeginOutputRequest request, StreamObserver<OutputProducer> caller) {
-        calls.later(GroupServiceGrpc.getBeginOutputMethod(), request, caller, new GroupOutputs(backend)::begin);
-    }
-
-    @Override
-    public void commitOutput(CommitOutputRequest request, StreamObserver<OutputProducer> caller) {
-        calls.later(GroupServiceGrpc.getCommitOutputMethod(), request, caller, new GroupOutputs(backend)::commit);
+    public ServerServiceDefinition bindService() {
+        return calls.bind(GroupServiceGrpc.getServiceDescriptor())
+                .session(
+                        GroupServiceGrpc.getWorkMethod(),
+                        answers -> new WorkCall(backend, time, (ServerCallStreamObserver<CoordinatorMessage>) answers))
+                .later(GroupServiceGrpc.getCheckpointMethod(), this::store)
+                .later(GroupServiceGrpc.getBeginOutputMethod(), new GroupOutputs(backend)::begin)
+                .later(GroupServiceGrpc.getCommitOutputMethod(), new GroupOutputs(backend)::commit)
+                .readLater(GroupServiceGrpc.getListGroupsMethod(), request -> backend.ask(() -> list(request)))
+                .readLater(GroupServiceGrpc.getDescribeGroupMethod(), this::describeGroup)
+                .readLater(
+                        GroupServiceGrpc.getExplainGroupMethod(),
+                        request -> backend.ask(() -> explain(request.getGroupName())))
+                .readLater(GroupServiceGrpc.getGroupLagMethod(), request -> lag(request.getGroupName()))
+                .later(GroupServiceGrpc.getResetGroupMethod(), this::resetGroup)
+                .local(GroupServiceGrpc.getResetGroupOffsetsMethod(), this::resetGroupOffsets)
+                .later(GroupServiceGrpc.getDeleteGroupMethod(), this::deleteGroup)
+                .readLater(GroupServiceGrpc.getListIdleGroupsMethod(), new IdleGroupCalls(backend, time)::list)
+                .readLater(GroupServiceGrpc.getDeleteIdleGroupMethod(), new IdleGroupCalls(backend, time)::delete)
+                .build();
     }
 
     private CompletableFuture<CheckpointResponse> store(CheckpointRequest request) {
@@ -129,11 +125,6 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
         return response.build();
     }
 
-    @Override
-    public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> caller) {
-        calls.readLater(GroupServiceGrpc.getListGroupsMethod(), request, caller, it -> backend.ask(() -> list(it)));
-    }
-
     private ListGroupsResponse list(ListGroupsRequest request) {
         int limit = request.getLimit() == 0 ? LISTED : request.getLimit();
         if (limit < 0 || limit > MAX_LISTED) {
@@ -155,25 +146,11 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
         return response.build();
     }
 
-    @Override
-    public void describeGroup(DescribeGroupRequest request, StreamObserver<DescribeGroupResponse> caller) {
-        calls.readLater(
-                GroupServiceGrpc.getDescribeGroupMethod(),
-                request,
-                caller,
-                it -> backend.ask(() -> backend.reports()
-                        .describe(it.getGroupName())
-                        .map(GroupMessages::description)
-                        .orElseThrow(() -> notFound(it.getGroupName()))));
-    }
-
-    @Override
-    public void explainGroup(ExplainGroupRequest request, StreamObserver<ExplainGroupResponse> caller) {
-        calls.readLater(
-                GroupServiceGrpc.getExplainGroupMethod(),
-                request,
-                caller,
-                it -> backend.ask(() -> explain(it.getGroupName())));
+    private CompletableFuture<DescribeGroupResponse> describeGroup(DescribeGroupRequest request) {
+        return backend.ask(() -> backend.reports()
+                .describe(request.getGroupName())
+                .map(GroupMessages::description)
+                .orElseThrow(() -> notFound(request.getGroupName())));
     }
 
     private ExplainGroupResponse explain(String group) {
@@ -183,11 +160,6 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
                 .orElseThrow(() -> notFound(group))
                 .forEach(explanation -> response.addShards(GroupMessages.explanation(explanation)));
         return response.build();
-    }
-
-    @Override
-    public void groupLag(GroupLagRequest request, StreamObserver<GroupLagResponse> caller) {
-        calls.readLater(GroupServiceGrpc.getGroupLagMethod(), request, caller, it -> lag(it.getGroupName()));
     }
 
     private CompletableFuture<GroupLagResponse> lag(String group) {
@@ -200,28 +172,22 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
         return answer;
     }
 
-    @Override
-    public void resetGroup(ResetGroupRequest request, StreamObserver<ResetGroupResponse> caller) {
-        calls.later(
-                GroupServiceGrpc.getResetGroupMethod(),
-                request,
-                caller,
-                it -> kafkaGroup(it.getGroupName())
-                        .map(group -> reset(group, it))
-                        .orElseGet(() -> stopped(
-                                CoordinationEntry.newBuilder()
-                                        .setResetGroup(ResetGroupCommand.newBuilder()
-                                                .setGroup(GroupRequests.groupName(it.getGroupName()))
-                                                .addAllStreams(GroupRequests.starts(it.getStreamsList())))
-                                        .build(),
-                                it.getGroupName(),
-                                answer -> ResetGroupResponse.newBuilder()
-                                        .setForgottenLeaseCount(((Answer.Forgotten) answer).count())
-                                        .build())));
+    private CompletableFuture<ResetGroupResponse> resetGroup(ResetGroupRequest request) {
+        return kafkaGroup(request.getGroupName())
+                .map(group -> reset(group, request))
+                .orElseGet(() -> stopped(
+                        CoordinationEntry.newBuilder()
+                                .setResetGroup(ResetGroupCommand.newBuilder()
+                                        .setGroup(GroupRequests.groupName(request.getGroupName()))
+                                        .addAllStreams(GroupRequests.starts(request.getStreamsList())))
+                                .build(),
+                        request.getGroupName(),
+                        answer -> ResetGroupResponse.newBuilder()
+                                .setForgottenLeaseCount(((Answer.Forgotten) answer).count())
+                                .build()));
     }
 
-    @Override
-    public void resetGroupOffsets(ResetGroupOffsetsRequest request, StreamObserver<ResetGroupOffsetsResponse> caller) {
+    private void resetGroupOffsets(ResetGroupOffsetsRequest request, StreamObserver<ResetGroupOffsetsResponse> caller) {
         // The reset continues on another thread, which does not know the caller.
         String creator = Creators.ofGroups(Callers.current(), backend.image());
         calls.readLater(
@@ -294,35 +260,15 @@ public final class GroupApi extends GroupServiceGrpc.GroupServiceImplBase {
                                 done -> plan.report()));
     }
 
-    @Override
-    public void deleteGroup(DeleteGroupRequest request, StreamObserver<DeleteGroupResponse> caller) {
-        calls.later(
-                GroupServiceGrpc.getDeleteGroupMethod(),
-                request,
-                caller,
-                it -> kafkaGroup(it.getGroupName())
-                        .map(this::delete)
-                        .orElseGet(() -> stopped(
-                                CoordinationEntry.newBuilder()
-                                        .setDeleteGroup(GroupRequests.groupName(it.getGroupName()))
-                                        .build(),
-                                it.getGroupName(),
-                                answer -> DeleteGroupResponse.getDefaultInstance())));
-    }
-
-    @Override
-    public void listIdleGroups(ListIdleGroupsRequest request, StreamObserver<ListIdleGroupsResponse> caller) {
-        calls.readLater(
-                GroupServiceGrpc.getListIdleGroupsMethod(), request, caller, new IdleGroupCalls(backend, time)::list);
-    }
-
-    @Override
-    public void deleteIdleGroup(DeleteIdleGroupRequest request, StreamObserver<DeleteGroupResponse> caller) {
-        calls.readLater(
-                GroupServiceGrpc.getDeleteIdleGroupMethod(),
-                request,
-                caller,
-                new IdleGroupCalls(backend, time)::delete);
+    private CompletableFuture<DeleteGroupResponse> deleteGroup(DeleteGroupRequest request) {
+        return kafkaGroup(request.getGroupName())
+                .map(this::delete)
+                .orElseGet(() -> stopped(
+                        CoordinationEntry.newBuilder()
+                                .setDeleteGroup(GroupRequests.groupName(request.getGroupName()))
+                                .build(),
+                        request.getGroupName(),
+                        answer -> DeleteGroupResponse.getDefaultInstance()));
     }
 
     /** Returns the Kafka group of this name, unless the servers have a group of their own with it. */

@@ -1,6 +1,7 @@
 package io.millrace.controller.coordination.api;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers;
@@ -23,7 +24,6 @@ import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
 import io.millrace.proto.api.v1.ConsumerHeartbeatRequest;
 import io.millrace.proto.api.v1.ConsumerHeartbeatResponse;
-import io.millrace.proto.api.v1.DeleteOffsetsRequest;
 import io.millrace.proto.api.v1.DescribeGroupConfigsResponse;
 import io.millrace.proto.api.v1.DescribeKafkaGroupResponse;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
@@ -36,7 +36,6 @@ import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.KafkaMemberId;
 import io.millrace.proto.api.v1.LeaveKafkaGroupRequest;
-import io.millrace.proto.api.v1.ListKafkaGroupsRequest;
 import io.millrace.proto.api.v1.ListKafkaGroupsResponse;
 import io.millrace.proto.api.v1.SyncKafkaGroupRequest;
 import io.millrace.proto.api.v1.SyncKafkaGroupResponse;
@@ -54,7 +53,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** KafkaGroupService on a controller. The leader responds, and the others forward calls to it. Handlers do not block. */
-public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupServiceImplBase {
+public final class KafkaGroupApi implements BindableService {
 
     private final GroupBackend backend;
     private final AdminCalls calls;
@@ -73,8 +72,38 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
     }
 
     @Override
-    public void joinKafkaGroup(JoinKafkaGroupRequest request, StreamObserver<JoinKafkaGroupResponse> caller) {
-        calls.later(KafkaGroupServiceGrpc.getJoinKafkaGroupMethod(), request, caller, this::join);
+    public ServerServiceDefinition bindService() {
+        return calls.bind(KafkaGroupServiceGrpc.getServiceDescriptor())
+                .later(KafkaGroupServiceGrpc.getJoinKafkaGroupMethod(), this::join)
+                .later(
+                        KafkaGroupServiceGrpc.getSyncKafkaGroupMethod(),
+                        rejecting(
+                                this::sync,
+                                error -> SyncKafkaGroupResponse.newBuilder()
+                                        .setError(error)
+                                        .build()))
+                .later(KafkaGroupServiceGrpc.getClassicHeartbeatMethod(), rejecting(this::heartbeat))
+                .later(KafkaGroupServiceGrpc.getLeaveKafkaGroupMethod(), rejecting(this::leave))
+                .later(
+                        KafkaGroupServiceGrpc.getConsumerHeartbeatMethod(),
+                        rejecting(this::reconcile, KafkaGroupApi::failedHeartbeat))
+                .later(
+                        KafkaGroupServiceGrpc.getShareHeartbeatMethod(),
+                        rejecting(this::share, KafkaGroupApi::failedHeartbeat))
+                .later(KafkaGroupServiceGrpc.getConfigureKafkaGroupMethod(), rejecting(this::configure))
+                .read(KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod(), this::describeGroupConfigs)
+                .later(KafkaGroupServiceGrpc.getUpdateMatchedTopicsMethod(), rejecting(this::match))
+                .later(
+                        KafkaGroupServiceGrpc.getCommitOffsetsMethod(),
+                        rejecting(request -> write(KafkaGroupRequests.commit(withKind(request), backend.image()))))
+                .later(
+                        KafkaGroupServiceGrpc.getDeleteOffsetsMethod(),
+                        rejecting(request -> write(KafkaGroupRequests.deletion(request, backend.image()))))
+                .later(KafkaGroupServiceGrpc.getDeleteKafkaGroupMethod(), this::deleteKafkaGroup)
+                .readLater(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), this::fetchOffsets)
+                .readLater(KafkaGroupServiceGrpc.getDescribeKafkaGroupMethod(), this::describeKafkaGroup)
+                .readLater(KafkaGroupServiceGrpc.getListKafkaGroupsMethod(), request -> backend.ask(this::list))
+                .build();
     }
 
     private CompletableFuture<JoinKafkaGroupResponse> join(JoinKafkaGroupRequest request) {
@@ -105,19 +134,6 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
         return new UUID(random.nextLong(), random.nextLong()).toString();
     }
 
-    @Override
-    public void syncKafkaGroup(SyncKafkaGroupRequest request, StreamObserver<SyncKafkaGroupResponse> caller) {
-        calls.later(
-                KafkaGroupServiceGrpc.getSyncKafkaGroupMethod(),
-                request,
-                caller,
-                it -> answer(
-                        () -> sync(it),
-                        error -> SyncKafkaGroupResponse.newBuilder()
-                                .setError(error)
-                                .build()));
-    }
-
     private CompletableFuture<SyncKafkaGroupResponse> sync(SyncKafkaGroupRequest request) {
         String group = groupName(request.getGroupName());
         return backend.askKafka(coordinator -> coordinator.sync(group, KafkaGroupRequests.sync(request)))
@@ -125,15 +141,6 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
                         .orElseGet(() -> SyncKafkaGroupResponse.newBuilder()
                                 .setWaiting(true)
                                 .build()));
-    }
-
-    @Override
-    public void classicHeartbeat(ClassicHeartbeatRequest request, StreamObserver<KafkaGroupResponse> caller) {
-        calls.later(
-                KafkaGroupServiceGrpc.getClassicHeartbeatMethod(),
-                request,
-                caller,
-                it -> answer(() -> heartbeat(it), KafkaGroupResponses::rejected));
     }
 
     private CompletableFuture<KafkaGroupResponse> heartbeat(ClassicHeartbeatRequest request) {
@@ -145,33 +152,11 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
         });
     }
 
-    @Override
-    public void leaveKafkaGroup(LeaveKafkaGroupRequest request, StreamObserver<KafkaGroupResponse> caller) {
-        calls.later(
-                KafkaGroupServiceGrpc.getLeaveKafkaGroupMethod(),
-                request,
-                caller,
-                it -> answer(() -> leave(it), KafkaGroupResponses::rejected));
-    }
-
     private CompletableFuture<KafkaGroupResponse> leave(LeaveKafkaGroupRequest request) {
         String group = groupName(request.getGroupName());
         List<KafkaMemberState> members = KafkaGroupRequests.leaving(request);
         return backend.askKafka(coordinator -> coordinator.leave(group, members))
                 .thenApply(KafkaGroupResponses::results);
-    }
-
-    @Override
-    public void consumerHeartbeat(ConsumerHeartbeatRequest request, StreamObserver<ConsumerHeartbeatResponse> caller) {
-        calls.later(
-                KafkaGroupServiceGrpc.getConsumerHeartbeatMethod(),
-                request,
-                caller,
-                it -> answer(
-                        () -> reconcile(it),
-                        error -> ConsumerHeartbeatResponse.newBuilder()
-                                .setError(error)
-                                .build()));
     }
 
     private CompletableFuture<ConsumerHeartbeatResponse> reconcile(ConsumerHeartbeatRequest request) {
@@ -182,21 +167,7 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
                 .thenApply(reply -> KafkaGroupResponses.reply(reply, backend.image()));
     }
 
-    @Override
-    public void shareHeartbeat(ConsumerHeartbeatRequest request, StreamObserver<ConsumerHeartbeatResponse> caller) {
-        calls.later(
-                KafkaGroupServiceGrpc.getShareHeartbeatMethod(),
-                request,
-                caller,
-                it -> answer(
-                        () -> share(it),
-                        error -> ConsumerHeartbeatResponse.newBuilder()
-                                .setError(error)
-                                .build()));
-    }
-
     private CompletableFuture<ConsumerHeartbeatResponse> share(ConsumerHeartbeatRequest request) {
-        requireShareGroups();
         String group = groupName(request.getGroupName());
         ServerAssignedGroup.Heartbeat heartbeat = KafkaGroupRequests.heartbeat(request, this::uniqueId);
         String creator = creator();
@@ -204,17 +175,7 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
                 .thenApply(reply -> KafkaGroupResponses.reply(reply, backend.image()));
     }
 
-    @Override
-    public void configureKafkaGroup(ConfigureKafkaGroupRequest request, StreamObserver<KafkaGroupResponse> caller) {
-        calls.later(
-                KafkaGroupServiceGrpc.getConfigureKafkaGroupMethod(),
-                request,
-                caller,
-                it -> answer(() -> configure(it), KafkaGroupResponses::rejected));
-    }
-
     private CompletableFuture<KafkaGroupResponse> configure(ConfigureKafkaGroupRequest request) {
-        requireShareGroups();
         KafkaGroupCommand command = KafkaGroupRequests.configuration(
                 request,
                 Optional.of(Callers.current())
@@ -249,26 +210,11 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
         return later;
     }
 
-    @Override
-    public void describeGroupConfigs(KafkaGroupRequest request, StreamObserver<DescribeGroupConfigsResponse> caller) {
-        calls.read(
-                KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod(),
-                request,
-                caller,
-                () -> DescribeGroupConfigsResponse.newBuilder()
-                        .putAllConfigs(
-                                groups().configsOf(request.getGroupName()).values())
-                        .putDefaults(GroupConfigs.CONSUMER_SESSION_TIMEOUT, Long.toString(consumerSession.toMillis()))
-                        .build());
-    }
-
-    @Override
-    public void updateMatchedTopics(UpdateMatchedTopicsRequest request, StreamObserver<KafkaGroupResponse> caller) {
-        calls.later(
-                KafkaGroupServiceGrpc.getUpdateMatchedTopicsMethod(),
-                request,
-                caller,
-                it -> answer(() -> match(it), KafkaGroupResponses::rejected));
+    private DescribeGroupConfigsResponse describeGroupConfigs(KafkaGroupRequest request) {
+        return DescribeGroupConfigsResponse.newBuilder()
+                .putAllConfigs(groups().configsOf(request.getGroupName()).values())
+                .putDefaults(GroupConfigs.CONSUMER_SESSION_TIMEOUT, Long.toString(consumerSession.toMillis()))
+                .build();
     }
 
     private CompletableFuture<KafkaGroupResponse> match(UpdateMatchedTopicsRequest request) {
@@ -279,17 +225,6 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
                 .thenApply(stored -> KafkaGroupResponse.getDefaultInstance()));
     }
 
-    @Override
-    public void commitOffsets(CommitOffsetsRequest request, StreamObserver<KafkaGroupResponse> caller) {
-        calls.later(
-                KafkaGroupServiceGrpc.getCommitOffsetsMethod(),
-                request,
-                caller,
-                it -> answer(
-                        () -> write(KafkaGroupRequests.commit(withKind(it), backend.image())),
-                        KafkaGroupResponses::rejected));
-    }
-
     private CommitOffsetsRequest withKind(CommitOffsetsRequest request) {
         return !request.hasShare()
                         && groups().shareGroup(request.getGroupName()).isPresent()
@@ -297,28 +232,13 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
                 : request;
     }
 
-    @Override
-    public void deleteOffsets(DeleteOffsetsRequest request, StreamObserver<KafkaGroupResponse> caller) {
-        calls.later(
-                KafkaGroupServiceGrpc.getDeleteOffsetsMethod(),
-                request,
-                caller,
-                it -> answer(
-                        () -> write(KafkaGroupRequests.deletion(it, backend.image())), KafkaGroupResponses::rejected));
-    }
-
-    @Override
-    public void deleteKafkaGroup(KafkaGroupRequest request, StreamObserver<KafkaGroupResponse> caller) {
-        calls.later(
-                KafkaGroupServiceGrpc.getDeleteKafkaGroupMethod(),
-                request,
-                caller,
-                it -> answer(
-                        () -> write(KafkaGroupCommand.newBuilder()
-                                .setGroup(groupName(it.getGroupName()))
-                                .setDeleteGroup(true)
-                                .build()),
-                        KafkaGroupResponses::rejected));
+    private CompletableFuture<KafkaGroupResponse> deleteKafkaGroup(KafkaGroupRequest request) {
+        return answer(
+                () -> write(KafkaGroupCommand.newBuilder()
+                        .setGroup(groupName(request.getGroupName()))
+                        .setDeleteGroup(true)
+                        .build()),
+                KafkaGroupResponses::rejected);
     }
 
     private CompletableFuture<KafkaGroupResponse> write(KafkaGroupCommand command) {
@@ -338,19 +258,12 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
         return Creators.ofGroups(Callers.current(), backend.image());
     }
 
-    @Override
-    public void fetchOffsets(FetchOffsetsRequest request, StreamObserver<FetchOffsetsResponse> caller) {
-        calls.readLater(
-                KafkaGroupServiceGrpc.getFetchOffsetsMethod(),
-                request,
-                caller,
-                it -> answer(
-                        () -> it.getShare()
-                                ? startOffsets(it)
-                                : backend.ask(() -> KafkaGroupResponses.offsets(backend.state(), it, backend.image())),
-                        error -> FetchOffsetsResponse.newBuilder()
-                                .setError(error)
-                                .build()));
+    private CompletableFuture<FetchOffsetsResponse> fetchOffsets(FetchOffsetsRequest request) {
+        return answer(
+                () -> request.getShare()
+                        ? startOffsets(request)
+                        : backend.ask(() -> KafkaGroupResponses.offsets(backend.state(), request, backend.image())),
+                error -> FetchOffsetsResponse.newBuilder().setError(error).build());
     }
 
     private CompletableFuture<FetchOffsetsResponse> startOffsets(FetchOffsetsRequest request) {
@@ -369,30 +282,16 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
         });
     }
 
-    @Override
-    public void describeKafkaGroup(KafkaGroupRequest request, StreamObserver<DescribeKafkaGroupResponse> caller) {
-        calls.readLater(
-                KafkaGroupServiceGrpc.getDescribeKafkaGroupMethod(),
-                request,
-                caller,
-                it -> answer(
-                        () -> backend.ask(() -> KafkaGroupResponses.description(
-                                groups().group(it.getGroupName())
-                                        .orElseThrow(() -> GroupException.notFound(it.getGroupName())),
-                                backend.image())),
-                        error -> DescribeKafkaGroupResponse.newBuilder()
-                                .setError(error)
-                                .build()));
-    }
-
-    @Override
-    public void listKafkaGroups(ListKafkaGroupsRequest request, StreamObserver<ListKafkaGroupsResponse> caller) {
-        calls.readLater(
-                KafkaGroupServiceGrpc.getListKafkaGroupsMethod(), request, caller, it -> backend.ask(this::list));
+    private CompletableFuture<DescribeKafkaGroupResponse> describeKafkaGroup(KafkaGroupRequest request) {
+        return answer(
+                () -> backend.ask(() -> KafkaGroupResponses.description(
+                        groups().group(request.getGroupName())
+                                .orElseThrow(() -> GroupException.notFound(request.getGroupName())),
+                        backend.image())),
+                error -> DescribeKafkaGroupResponse.newBuilder().setError(error).build());
     }
 
     private ListKafkaGroupsResponse list() {
-        requireLevel();
         return ListKafkaGroupsResponse.newBuilder()
                 .addAllConfiguredNames(groups().configs().keySet())
                 .addAllGroups(groups().byName().values().stream()
@@ -413,14 +312,23 @@ public final class KafkaGroupApi extends KafkaGroupServiceGrpc.KafkaGroupService
         backend.image().cluster().require(FeatureLevels.SHARE_GROUPS, "share groups");
     }
 
-    private void requireLevel() {
-        backend.image().cluster().require(FeatureLevels.KAFKA_GROUPS, "Kafka consumer groups");
+    private static ConsumerHeartbeatResponse failedHeartbeat(KafkaGroupError error) {
+        return ConsumerHeartbeatResponse.newBuilder().setError(error).build();
+    }
+
+    private static <Q> Function<Q, CompletableFuture<KafkaGroupResponse>> rejecting(
+            Function<Q, CompletableFuture<KafkaGroupResponse>> handler) {
+        return rejecting(handler, KafkaGroupResponses::rejected);
+    }
+
+    private static <Q, A> Function<Q, CompletableFuture<A>> rejecting(
+            Function<Q, CompletableFuture<A>> handler, Function<KafkaGroupError, A> rejected) {
+        return request -> answer(() -> handler.apply(request), rejected);
     }
 
     /** Runs a request, and turns a rejection by the protocol into a response. */
-    private <A> CompletableFuture<A> answer(
+    private static <A> CompletableFuture<A> answer(
             Supplier<CompletableFuture<A>> request, Function<KafkaGroupError, A> rejected) {
-        requireLevel();
         return attempt(request)
                 .exceptionallyCompose(failure -> GrpcErrors.unwrap(failure) instanceof GroupException rejection
                         ? CompletableFuture.completedFuture(rejected.apply(KafkaGroupResponses.error(rejection)))

@@ -7,6 +7,7 @@ import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.proto.internal.v1.GetShareGroupRequest;
 import io.millrace.proto.internal.v1.GetShareGroupResponse;
 import io.millrace.proto.internal.v1.ShareGroupServiceGrpc;
+import java.util.concurrent.CompletableFuture;
 
 /** ShareGroupService on a controller, which tells nodes where share groups start. Handlers do not block. */
 public final class ShareGroupApi extends ShareGroupServiceGrpc.ShareGroupServiceImplBase {
@@ -25,11 +26,11 @@ public final class ShareGroupApi extends ShareGroupServiceGrpc.ShareGroupService
             caller.onError(GrpcErrors.toStatus(backend.notLeader()));
             return;
         }
-        calls.read(
+        calls.readLater(
                 ShareGroupServiceGrpc.getGetShareGroupMethod(),
                 request,
                 caller,
-                () -> describe(request.getGroupName()));
+                it -> CompletableFuture.completedFuture(describe(it.getGroupName())));
     }
 
     private GetShareGroupResponse describe(String name) {

@@ -1,12 +1,12 @@
 package io.millrace.controller.coordination.api;
 
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.Creators;
@@ -17,15 +17,8 @@ import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.controller.coordination.table.LeaseTable;
 import io.millrace.controller.coordination.table.TableFeatures;
 import io.millrace.proto.api.v1.CreateTableRequest;
-import io.millrace.proto.api.v1.DeleteTableRequest;
-import io.millrace.proto.api.v1.DescribeTableRequest;
-import io.millrace.proto.api.v1.ListTablesRequest;
-import io.millrace.proto.api.v1.ListTablesResponse;
-import io.millrace.proto.api.v1.ReadItemsRequest;
-import io.millrace.proto.api.v1.ReadItemsResponse;
 import io.millrace.proto.api.v1.TableDescription;
 import io.millrace.proto.api.v1.TableServiceGrpc;
-import io.millrace.proto.api.v1.UpdateTableRequest;
 import io.millrace.proto.api.v1.WriteItemsRequest;
 import io.millrace.proto.api.v1.WriteItemsResponse;
 import io.millrace.proto.storage.v1.CoordinationEntry;
@@ -35,7 +28,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** TableService on a controller. The leader answers; the others pass calls on to it. Handlers do not block. */
-public final class TableApi extends TableServiceGrpc.TableServiceImplBase {
+public final class TableApi implements BindableService {
 
     private final GroupBackend backend;
     private final AdminCalls calls;
@@ -50,89 +43,43 @@ public final class TableApi extends TableServiceGrpc.TableServiceImplBase {
     }
 
     @Override
-    public void createTable(CreateTableRequest request, StreamObserver<TableDescription> caller) {
-        if (isTooEarly(caller)) {
-            return;
-        }
-        calls.later(
-                TableServiceGrpc.getCreateTableMethod(),
-                request,
-                caller,
-                it -> change(TableCommand.newBuilder()
-                        .setCreate(TableRequests.table(it).toBuilder()
-                                .setCreator(Creators.ofGroups(Callers.current(), backend.image())))
-                        .build()));
+    public ServerServiceDefinition bindService() {
+        return calls.bind(TableServiceGrpc.getServiceDescriptor())
+                // A server of an earlier version may lead, and would not know these calls.
+                .checkingLevelsFirst()
+                .later(TableServiceGrpc.getCreateTableMethod(), this::createTable)
+                .later(
+                        TableServiceGrpc.getUpdateTableMethod(),
+                        request -> change(TableCommand.newBuilder()
+                                .setUpdate(TableRequests.update(request))
+                                .build()))
+                .later(
+                        TableServiceGrpc.getDeleteTableMethod(),
+                        request -> change(TableCommand.newBuilder()
+                                .setDelete(request.getTableName())
+                                .build()))
+                .readLater(
+                        TableServiceGrpc.getDescribeTableMethod(),
+                        request -> backend.ask(() -> TableMessages.description(table(request.getTableName()))))
+                .readLater(
+                        TableServiceGrpc.getListTablesMethod(),
+                        request -> backend.ask(() -> TableReads.list(
+                                backend.state().tables().byName().navigableKeySet(), request)))
+                .readLater(
+                        TableServiceGrpc.getReadItemsMethod(),
+                        request -> backend.ask(() -> TableReads.items(table(request.getTableName()), request)))
+                .local(TableServiceGrpc.getWriteItemsMethod(), this::writeItems)
+                .build();
     }
 
-    @Override
-    public void updateTable(UpdateTableRequest request, StreamObserver<TableDescription> caller) {
-        if (isTooEarly(caller)) {
-            return;
-        }
-        calls.later(
-                TableServiceGrpc.getUpdateTableMethod(),
-                request,
-                caller,
-                it -> change(TableCommand.newBuilder()
-                        .setUpdate(TableRequests.update(it))
-                        .build()));
+    private CompletableFuture<TableDescription> createTable(CreateTableRequest request) {
+        return change(TableCommand.newBuilder()
+                .setCreate(TableRequests.table(request).toBuilder()
+                        .setCreator(Creators.ofGroups(Callers.current(), backend.image())))
+                .build());
     }
 
-    @Override
-    public void deleteTable(DeleteTableRequest request, StreamObserver<TableDescription> caller) {
-        if (isTooEarly(caller)) {
-            return;
-        }
-        calls.later(
-                TableServiceGrpc.getDeleteTableMethod(),
-                request,
-                caller,
-                it -> change(
-                        TableCommand.newBuilder().setDelete(it.getTableName()).build()));
-    }
-
-    @Override
-    public void describeTable(DescribeTableRequest request, StreamObserver<TableDescription> caller) {
-        if (isTooEarly(caller)) {
-            return;
-        }
-        calls.readLater(
-                TableServiceGrpc.getDescribeTableMethod(),
-                request,
-                caller,
-                it -> backend.ask(() -> TableMessages.description(table(it.getTableName()))));
-    }
-
-    @Override
-    public void listTables(ListTablesRequest request, StreamObserver<ListTablesResponse> caller) {
-        if (isTooEarly(caller)) {
-            return;
-        }
-        calls.readLater(
-                TableServiceGrpc.getListTablesMethod(),
-                request,
-                caller,
-                it -> backend.ask(
-                        () -> TableReads.list(backend.state().tables().byName().navigableKeySet(), it)));
-    }
-
-    @Override
-    public void readItems(ReadItemsRequest request, StreamObserver<ReadItemsResponse> caller) {
-        if (isTooEarly(caller)) {
-            return;
-        }
-        calls.readLater(
-                TableServiceGrpc.getReadItemsMethod(),
-                request,
-                caller,
-                it -> backend.ask(() -> TableReads.items(table(it.getTableName()), it)));
-    }
-
-    @Override
-    public void writeItems(WriteItemsRequest request, StreamObserver<WriteItemsResponse> caller) {
-        if (isTooEarly(caller)) {
-            return;
-        }
+    private void writeItems(WriteItemsRequest request, StreamObserver<WriteItemsResponse> caller) {
         if (Forwarding.isForwarded()) {
             decide(request, caller);
         } else {
@@ -182,23 +129,5 @@ public final class TableApi extends TableServiceGrpc.TableServiceImplBase {
                 .tables()
                 .table(name)
                 .orElseThrow(() -> TableRefusals.notFound(name).exception());
-    }
-
-    /**
-     * Refuses calls while servers of an earlier version may be there: one of them may lead, and would not know the call. A controller that
-     * does not know its cluster yet lets the leader say so.
-     */
-    private boolean isTooEarly(StreamObserver<?> caller) {
-        ClusterInfo cluster = backend.image().cluster();
-        if (cluster.clusterId().isEmpty()) {
-            return false;
-        }
-        try {
-            cluster.require(FeatureLevels.LEASE_TABLES, "lease tables");
-            return false;
-        } catch (MillraceException refusal) {
-            caller.onError(GrpcErrors.toStatus(refusal));
-            return true;
-        }
     }
 }

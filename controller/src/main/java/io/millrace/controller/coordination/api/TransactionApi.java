@@ -1,7 +1,7 @@
 package io.millrace.controller.coordination.api;
 
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -15,14 +15,9 @@ import io.millrace.controller.coordination.transactionstate.TransactionResult;
 import io.millrace.controller.coordination.transactionstate.TransactionScopes;
 import io.millrace.controller.coordination.transactionstate.Transactions;
 import io.millrace.proto.api.v1.AbortTransactionRequest;
-import io.millrace.proto.api.v1.AddOffsetsToTransactionRequest;
 import io.millrace.proto.api.v1.AddPartitionsToTransactionRequest;
 import io.millrace.proto.api.v1.CommitOffsetsInTransactionRequest;
 import io.millrace.proto.api.v1.DescribeTransactionRequest;
-import io.millrace.proto.api.v1.EndTransactionRequest;
-import io.millrace.proto.api.v1.InitTransactionsRequest;
-import io.millrace.proto.api.v1.ListTransactionsRequest;
-import io.millrace.proto.api.v1.ListTransactionsResponse;
 import io.millrace.proto.api.v1.TransactionDescription;
 import io.millrace.proto.api.v1.TransactionError;
 import io.millrace.proto.api.v1.TransactionResponse;
@@ -37,10 +32,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** TransactionService on a controller. The leader responds, and the others forward calls to it. Handlers do not block. */
-public final class TransactionApi extends TransactionServiceGrpc.TransactionServiceImplBase {
+public final class TransactionApi implements BindableService {
     private final GroupBackend backend;
     private final AdminCalls calls;
     private final GrpcShardMeter nodes;
@@ -58,18 +53,26 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
     }
 
     @Override
-    public void initTransactions(InitTransactionsRequest request, StreamObserver<TransactionResponse> caller) {
-        respond(
-                TransactionServiceGrpc.getInitTransactionsMethod(),
-                request,
-                caller,
-                () -> submit(TransactionRequests.init(request, maxTimeout)));
-    }
-
-    @Override
-    public void addPartitionsToTransaction(
-            AddPartitionsToTransactionRequest request, StreamObserver<TransactionResponse> caller) {
-        respond(TransactionServiceGrpc.getAddPartitionsToTransactionMethod(), request, caller, () -> add(request));
+    public ServerServiceDefinition bindService() {
+        return calls.bind(TransactionServiceGrpc.getServiceDescriptor())
+                .later(
+                        TransactionServiceGrpc.getInitTransactionsMethod(),
+                        rejecting(request -> submit(TransactionRequests.init(request, maxTimeout))))
+                .later(TransactionServiceGrpc.getAddPartitionsToTransactionMethod(), rejecting(this::add))
+                .later(
+                        TransactionServiceGrpc.getAddOffsetsToTransactionMethod(),
+                        rejecting(request -> submit(TransactionRequests.add(request, backend.image()))))
+                .later(TransactionServiceGrpc.getCommitOffsetsInTransactionMethod(), rejecting(this::commitOffsets))
+                .later(
+                        TransactionServiceGrpc.getEndTransactionMethod(),
+                        rejecting(request -> submit(TransactionRequests.end(request))))
+                .readLater(
+                        TransactionServiceGrpc.getListTransactionsMethod(),
+                        request ->
+                                view().thenApply(all -> TransactionDescriptions.list(all, request, time.wallMillis())))
+                .readLater(TransactionServiceGrpc.getDescribeTransactionMethod(), this::describeTransaction)
+                .readLater(TransactionServiceGrpc.getAbortTransactionMethod(), this::abort)
+                .build();
     }
 
     private CompletableFuture<TransactionResponse> add(AddPartitionsToTransactionRequest request) {
@@ -87,26 +90,6 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
                 .thenApply(added -> added.toBuilder()
                         .addAllResults(Collections.nCopies(groups.size(), GroupError.NONE.name()))
                         .build());
-    }
-
-    @Override
-    public void addOffsetsToTransaction(
-            AddOffsetsToTransactionRequest request, StreamObserver<TransactionResponse> caller) {
-        respond(
-                TransactionServiceGrpc.getAddOffsetsToTransactionMethod(),
-                request,
-                caller,
-                () -> submit(TransactionRequests.add(request, backend.image())));
-    }
-
-    @Override
-    public void commitOffsetsInTransaction(
-            CommitOffsetsInTransactionRequest request, StreamObserver<TransactionResponse> caller) {
-        respond(
-                TransactionServiceGrpc.getCommitOffsetsInTransactionMethod(),
-                request,
-                caller,
-                () -> commitOffsets(request));
     }
 
     /** The check and the submission are one step of the coordinator, so no later transaction can begin in between. */
@@ -131,35 +114,11 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
                         .build());
     }
 
-    @Override
-    public void endTransaction(EndTransactionRequest request, StreamObserver<TransactionResponse> caller) {
-        respond(
-                TransactionServiceGrpc.getEndTransactionMethod(),
-                request,
-                caller,
-                () -> submit(TransactionRequests.end(request)));
-    }
-
-    @Override
-    public void listTransactions(ListTransactionsRequest request, StreamObserver<ListTransactionsResponse> caller) {
-        calls.readLater(
-                TransactionServiceGrpc.getListTransactionsMethod(),
-                request,
-                caller,
-                it -> view().thenApply(all -> TransactionDescriptions.list(all, it, time.wallMillis())));
-    }
-
-    @Override
-    public void describeTransaction(DescribeTransactionRequest request, StreamObserver<TransactionDescription> caller) {
-        calls.readLater(
-                TransactionServiceGrpc.getDescribeTransactionMethod(),
-                request,
-                caller,
-                it -> view().thenApply(all -> describe(
-                                all.find(it.getTransactionalId()).orElseThrow(() -> notFound(it.getTransactionalId()))))
-                        .thenCompose(found -> it.getWithPartitions()
-                                ? withPartitions(found)
-                                : CompletableFuture.completedFuture(found)));
+    private CompletableFuture<TransactionDescription> describeTransaction(DescribeTransactionRequest request) {
+        return view().thenApply(all -> describe(all.find(request.getTransactionalId())
+                        .orElseThrow(() -> notFound(request.getTransactionalId()))))
+                .thenCompose(found ->
+                        request.getWithPartitions() ? withPartitions(found) : CompletableFuture.completedFuture(found));
     }
 
     /** The coordinator knows only the replica groups of a transaction. */
@@ -176,13 +135,7 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
                                 .build());
     }
 
-    @Override
-    public void abortTransaction(AbortTransactionRequest request, StreamObserver<TransactionDescription> caller) {
-        calls.readLater(TransactionServiceGrpc.getAbortTransactionMethod(), request, caller, this::abort);
-    }
-
     private CompletableFuture<TransactionDescription> abort(AbortTransactionRequest request) {
-        requireLevel(backend);
         String id = request.getTransactionalId();
         if (backend.state().transactions().find(id).isEmpty()) {
             throw notFound(id);
@@ -206,10 +159,10 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
     }
 
     private CompletableFuture<Transactions> view() {
-        requireLevel(backend);
         return backend.ask(() -> backend.transactions().view());
     }
 
+    /** Checks the level for calls of other services that use transactions. */
     static void requireLevel(GroupBackend backend) {
         backend.image().cluster().require(FeatureLevels.TRANSACTIONS, "Transactions");
     }
@@ -229,19 +182,13 @@ public final class TransactionApi extends TransactionServiceGrpc.TransactionServ
                 .build();
     }
 
-    /** Runs a producer's request, and turns a rejection by the protocol into a response. */
-    private <Q> void respond(
-            MethodDescriptor<Q, TransactionResponse> method,
-            Q request,
-            StreamObserver<TransactionResponse> caller,
-            Supplier<CompletableFuture<TransactionResponse>> work) {
-        calls.later(method, request, caller, it -> {
-            requireLevel(backend);
-            return KafkaGroupApi.attempt(work)
-                    .exceptionallyCompose(failure -> GrpcErrors.unwrap(failure) instanceof GroupException rejection
-                            ? CompletableFuture.completedFuture(rejected(rejection))
-                            : CompletableFuture.failedFuture(failure));
-        });
+    /** Returns a producer's handler that turns a rejection by the protocol into a response. */
+    private static <Q> Function<Q, CompletableFuture<TransactionResponse>> rejecting(
+            Function<Q, CompletableFuture<TransactionResponse>> handler) {
+        return request -> KafkaGroupApi.attempt(() -> handler.apply(request))
+                .exceptionallyCompose(failure -> GrpcErrors.unwrap(failure) instanceof GroupException rejection
+                        ? CompletableFuture.completedFuture(rejected(rejection))
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private static TransactionResponse rejected(GroupException rejection) {
