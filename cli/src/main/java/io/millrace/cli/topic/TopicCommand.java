@@ -279,12 +279,15 @@ public final class TopicCommand {
                             required = true,
                             paramLabel = "N",
                             description = "Number of partitions afterward.")
-                    int total)
+                    int total,
+            @Option(names = IfNotExists.NAME, description = "Succeed if the topic already has exactly that many.")
+                    boolean ifNotExists)
             throws IOException {
         return connection.runOn(name, cluster -> {
-            if (TopicSettings.ifAvailable(cluster, name)
-                    .filter(topic -> topic.isFixedAt(total))
-                    .isEmpty()) {
+            if (!ifNotExists
+                    || TopicSettings.ifAvailable(cluster, name)
+                            .filter(topic -> topic.isFixedAt(total))
+                            .isEmpty()) {
                 cluster.topics().grow(name, total);
             }
             return finish(cluster, connection, output, wait, "adding partitions to", name);

@@ -144,9 +144,10 @@ class ClientCommandsIT {
         assertThat(run("topic", "configure", name, "-c", "retention.ms=7d")).isNotZero();
         assertThat(cli.err).contains("Invalid value '7d'");
         assertThat(run("topic", "configure", name)).isEqualTo(ExitCode.USAGE);
-        assertThat(run("topic", "add-partitions", name, "--total", "2")).isZero();
-        assertThat(run("topic", "add-partitions", name, "--total", "1")).isNotZero();
+        assertThat(run("topic", "add-partitions", name, "--total", "2")).isNotZero();
         assertThat(cli.err).contains("already has 2 partitions");
+        assertThat(run("topic", "add-partitions", name, "--total", "2", "--if-not-exists"))
+                .isZero();
 
         assertThat(run("topic", "delete", name)).as(cli.err).isZero();
         assertThat(run("topic", "describe", name)).isEqualTo(ExitCode.REFUSED);
