@@ -99,7 +99,7 @@ public record LimitsConfig(
 
         @Setting(
                 doc =
-                        "The estimated heap that the metadata may take. At this size, it stops growing. The default is a third of the leading controller's heap.",
+                        "The estimated heap that the metadata may take. At this size, new streams, groups and schemas are rejected. The default is a third of the leading controller's heap.",
                 live = true)
         Optional<DataSize> metadataMemory,
 
