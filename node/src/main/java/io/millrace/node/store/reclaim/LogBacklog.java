@@ -86,7 +86,10 @@ final class LogBacklog implements Survey {
 
     private boolean yields() {
         return context.rules()
-                .yields(context.sinceLastFile().get(), context.db().entries().unsettledBytes(), context.pressure());
+                .yields(
+                        context.writes().isBusy(context.time().monotonicNanos()),
+                        context.db().entries().unsettledBytes(),
+                        context.pressure());
     }
 
     private Optional<Candidate> examine(EntryFiles.Kept file) throws RocksDBException {

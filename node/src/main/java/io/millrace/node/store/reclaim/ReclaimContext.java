@@ -8,27 +8,26 @@ import io.millrace.node.store.index.RocksDatabase;
 import io.millrace.node.store.log.EntryFiles;
 import io.millrace.node.store.reclaim.plan.PackRules;
 import io.millrace.node.store.reclaim.plan.Pressure;
+import io.millrace.node.store.reclaim.plan.WriteActivity;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 
 /**
  * What the surveys and jobs share for one open database.
  *
  * @param applied supplies the index of the last entry that was applied
- * @param sinceLastFile supplies the time since the log has closed a file
+ * @param writes the activity of all replica groups on this server
  */
 record ReclaimContext(
         DatabaseGuard database,
         RocksDatabase db,
         StoredShards shards,
         LongSupplier applied,
-        Supplier<Duration> sinceLastFile,
+        WriteActivity writes,
         PackRules rules,
         SpaceBudget space,
         IndexTrimmer index,

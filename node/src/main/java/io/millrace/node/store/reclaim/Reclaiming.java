@@ -2,19 +2,21 @@ package io.millrace.node.store.reclaim;
 
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.store.reclaim.plan.PackRules;
+import io.millrace.node.store.reclaim.plan.WriteActivity;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** What the stores of one server share for their background work: the rules, the free space and one thread. Close it after the stores. */
+/** What the stores of one server share for their background work: the rules, the free space, the activity of writers and one thread. Close it after the stores. */
 public final class Reclaiming implements AutoCloseable {
 
     private final PackRules rules;
     private final SpaceBudget space;
     private final Executor thread;
     private final Runnable stop;
+    private final WriteActivity writes = new WriteActivity();
     private volatile boolean closed;
 
     /** @param thread runs one task at a time, and never within the call that submits it */
@@ -55,6 +57,10 @@ public final class Reclaiming implements AutoCloseable {
 
     SpaceBudget space() {
         return space;
+    }
+
+    WriteActivity writes() {
+        return writes;
     }
 
     void submit(Runnable task) {

@@ -14,12 +14,9 @@ import io.millrace.node.store.reclaim.plan.Planner;
 import io.millrace.node.store.reclaim.plan.Pressure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +63,6 @@ public final class SpaceReclaimer implements AutoCloseable {
 
     private volatile Optional<String> stall = Optional.empty();
     private volatile long deadLogBytes;
-    private volatile OptionalLong lastFileNanos = OptionalLong.empty();
 
     /** The shards in which blocks were replaced since the last run. */
     private final Set<Long> replaced = ConcurrentHashMap.newKeySet();
@@ -114,22 +110,13 @@ public final class SpaceReclaimer implements AutoCloseable {
 
     /** Like {@link #filesAdded}, for a file that writers have just filled. */
     public void fileClosed() {
-        lastFileNanos = OptionalLong.of(nanos());
+        reclaiming.writes().fileClosed(database.shared().environment().time().monotonicNanos());
         filesAdded();
     }
 
     /** Begins a round without waiting for the interval. */
     public void beginNow() {
         reclaiming.submit(() -> inBackground(db -> stepsOf(db).begin()));
-    }
-
-    private Duration sinceLastFile() {
-        OptionalLong closed = lastFileNanos;
-        return closed.isPresent() ? Duration.ofNanos(nanos() - closed.getAsLong()) : ChronoUnit.FOREVER.getDuration();
-    }
-
-    private long nanos() {
-        return database.shared().environment().time().monotonicNanos();
     }
 
     /** See {@link StorePurge}. The future fails if the store is closed or replaced meanwhile. */
@@ -247,15 +234,7 @@ public final class SpaceReclaimer implements AutoCloseable {
             index = new IndexTrimmer(
                     db, space, shared.environment().time(), shared.config().memtableBytes() / 8);
             context = new ReclaimContext(
-                    database,
-                    db,
-                    shards,
-                    applied,
-                    SpaceReclaimer.this::sinceLastFile,
-                    reclaiming.rules(),
-                    space,
-                    index,
-                    counts);
+                    database, db, shards, applied, reclaiming.writes(), reclaiming.rules(), space, index, counts);
             worker = new ReclaimWorker(context);
         }
 

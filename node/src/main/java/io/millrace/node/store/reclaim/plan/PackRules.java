@@ -25,9 +25,6 @@ public record PackRules(long packBytes, Duration delay, BooleanSupplier allowed,
 
     private static final int MAX_LEVEL = 4;
 
-    /** Writers count as busy for this long after they have filled a log file. */
-    private static final Duration BUSY = Duration.ofSeconds(3);
-
     private static final int MAX_WAITING_PACKS = 4;
 
     /**
@@ -61,10 +58,8 @@ public record PackRules(long packBytes, Duration delay, BooleanSupplier allowed,
     }
 
     /** Returns whether a rewrite waits for the end of a burst of writes, with which it would compete for the CPU and the disk. */
-    public boolean yields(Duration sinceLastFile, long unpackedBytes, Pressure pressure) {
-        return sinceLastFile.compareTo(BUSY) < 0
-                && unpackedBytes < MAX_WAITING_PACKS * packBytes
-                && pressure.level() == 0;
+    public boolean yields(boolean writersAreBusy, long unpackedBytes, Pressure pressure) {
+        return writersAreBusy && unpackedBytes < MAX_WAITING_PACKS * packBytes && pressure.level() == 0;
     }
 
     /** Returns whether a stream's records stay long enough to be worth a second write. */

@@ -91,10 +91,10 @@ class PlannerTest {
     void aRewriteYieldsOnlyToBusyWritersAndOnlySoFar() {
         PackRules rules = new PackRules(100, Duration.ofHours(1), () -> true, stream -> Duration.ofDays(stream));
 
-        assertThat(rules.yields(Duration.ofSeconds(1), 399, at(50))).isTrue();
-        assertThat(rules.yields(Duration.ofSeconds(5), 399, at(50))).isFalse();
-        assertThat(rules.yields(Duration.ofSeconds(1), 400, at(50))).isFalse();
-        assertThat(rules.yields(Duration.ofSeconds(1), 399, at(70))).isFalse();
+        assertThat(rules.yields(true, 399, at(50))).isTrue();
+        assertThat(rules.yields(false, 399, at(50))).isFalse();
+        assertThat(rules.yields(true, 400, at(50))).isFalse();
+        assertThat(rules.yields(true, 399, at(70))).isFalse();
     }
 
     @Test
