@@ -10,11 +10,12 @@
 
   <artifactId>millrace-ratis</artifactId>
   <name>Millrace :: Patched Ratis</name>
-  <description>The server module of Apache Ratis, modified by Millrace. It replaces ratis-server.</description>
+  <description>The server and gRPC modules of Apache Ratis, modified by Millrace. It replaces ratis-server and ratis-grpc.</description>
 
   <properties>
     <!-- The patches address lines by number. docs/internals/ratis.md explains how to upgrade. -->
     <ratis.sources.sha256>81e013410aa646a9aafe8442d510dbc2ce83c84cdd9c7cbf0fd76af7a52e9b41</ratis.sources.sha256>
+    <ratis.grpc.sources.sha256>a4ce6ea249b5502276cf9591ea10f36e1efe975010f36e6d8c95fedd434df5ea</ratis.grpc.sources.sha256>
     <ratis.patched>${project.build.directory}/patched-sources</ratis.patched>
   </properties>
 
@@ -67,6 +68,16 @@
               <artifact>org.apache.ratis:ratis-server:${ratis.version}:jar:sources</artifact>
             </configuration>
           </execution>
+          <execution>
+            <id>ratis-grpc-sources</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifact>org.apache.ratis:ratis-grpc:${ratis.version}:jar:sources</artifact>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -86,6 +97,8 @@
                   <arg file="${project.build.sourceDirectory}/io/millrace/raft/ratis/build/SourcePatcher.java" />
                   <arg file="${project.build.directory}/dependency/ratis-server-${ratis.version}-sources.jar" />
                   <arg value="${ratis.sources.sha256}" />
+                  <arg file="${project.build.directory}/dependency/ratis-grpc-${ratis.version}-sources.jar" />
+                  <arg value="${ratis.grpc.sources.sha256}" />
                   <arg file="${project.basedir}/src/main/patches" />
                   <arg file="${ratis.patched}" />
                 </exec>

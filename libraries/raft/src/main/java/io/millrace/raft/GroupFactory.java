@@ -68,7 +68,7 @@ final class GroupFactory {
         RatisStateMachine<R> machine =
                 new RatisStateMachine<>(group, state, leadership, progress, source, fatal, membership);
         LeadershipCheck check = new LeadershipCheck(
-                group, self, handle::quorums, config.tuning().timeouts(), env.time());
+                group, self, handle::quorums, config.tuning().timeouts(), env.time(), threads.reading());
         machine.onMembersChanged(check::membersChanged);
         RatisErrors errors = new RatisErrors(group, node -> endpoint(node, membership.current()));
         RatisCommandLog<R> log = new RatisCommandLog<>(

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The host's own threads: {@code raft-events-…} for short things (leadership events, the watchdog), {@code raft-flush-…} for
  * what waits for disks and other servers, and {@code raft-connect-…} for what waits for a connection and must not wait for disks.
- * {@code raft-probe-…} only measures the disk, and {@code raft-disconnect-…} closes dead connections.
+ * {@code raft-probe-…} only measures the disk, {@code raft-disconnect-…} closes dead connections, and {@code raft-read-…} continues
+ * the reads that have waited for a majority.
  */
 final class HostThreads {
 
@@ -33,6 +34,7 @@ final class HostThreads {
     private final ExecutorService connect;
     private final ExecutorService probe;
     private final ExecutorService disconnect;
+    private final ExecutorService read;
     private final List<Timer> rounds = new ArrayList<>();
     private volatile boolean stopped;
 
@@ -43,6 +45,7 @@ final class HostThreads {
         connect = Executors.newSingleThreadExecutor(DaemonThreads.named("raft-connect-" + self));
         probe = Executors.newSingleThreadExecutor(DaemonThreads.named("raft-probe-" + self));
         disconnect = Executors.newCachedThreadPool(DaemonThreads.named("raft-disconnect-" + self));
+        read = Executors.newCachedThreadPool(DaemonThreads.named("raft-read-" + self));
     }
 
     /** For short tasks, in order. */
@@ -58,6 +61,11 @@ final class HostThreads {
     /** For closing dead connections. A peer has at most two such tasks, and they must not hold up those of another. */
     Executor disconnecting() {
         return task -> execute(disconnect, task);
+    }
+
+    /** For reads whose leadership was confirmed. They may block, and must not hold up those of another group. */
+    Executor reading() {
+        return task -> execute(read, task);
     }
 
     /** For the task that measures the disk. */
@@ -124,5 +132,6 @@ final class HostThreads {
         connect.shutdownNow();
         probe.shutdownNow();
         disconnect.shutdownNow();
+        read.shutdown();
     }
 }

@@ -21,4 +21,11 @@ public interface LogReader {
      * @return read-only; empty for an entry without a command; null when the log does not have the entry any more
      */
     @Nullable ByteBuffer command(long index);
+
+    /**
+     * Fills a buffer with a part of an applied entry's command, unless the command is too short. The caller must verify the bytes.
+     *
+     * @return the length of the whole command, or -1 if the log does not have the entry any more
+     */
+    int readCommand(long index, int from, ByteBuffer into);
 }

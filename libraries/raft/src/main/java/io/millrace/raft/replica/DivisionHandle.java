@@ -41,6 +41,7 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -267,11 +268,24 @@ public final class DivisionHandle implements LogReader {
             LogEntryProto entry = log().get(index);
             return entry == null ? null : Commands.of(entry).asReadOnlyBuffer();
         } catch (IOException | IllegalStateException closing) {
-            throw new MillraceException(
-                    ErrorCode.UNAVAILABLE,
-                    "entry " + index + " of " + id + " cannot be read now: " + closing.getMessage(),
-                    closing);
+            throw unreadable(index, closing);
         }
+    }
+
+    @Override
+    public int readCommand(long index, int from, ByteBuffer into) {
+        try {
+            return ((SegmentedRaftLog) log()).readCommand(index, from, into);
+        } catch (IOException | IllegalStateException closing) {
+            throw unreadable(index, closing);
+        }
+    }
+
+    private MillraceException unreadable(long index, Exception cause) {
+        return new MillraceException(
+                ErrorCode.UNAVAILABLE,
+                "entry " + index + " of " + id + " cannot be read now: " + cause.getMessage(),
+                cause);
     }
 
     /** Returns an entry, or empty if the log does not have it or cannot read it now. */

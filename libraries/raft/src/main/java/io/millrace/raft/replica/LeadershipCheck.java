@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -38,6 +39,7 @@ public final class LeadershipCheck {
     private final RaftPeerId self;
     private final Supplier<List<? extends Collection<RaftPeerId>>> voters;
     private final TimeSource time;
+    private final Executor readers;
     private final long leaseNanos;
     private final long electionNanos;
 
@@ -49,17 +51,22 @@ public final class LeadershipCheck {
     /** The requests to take over, in this time of leading, that no member has rejected. */
     private final Set<Object> handOvers = new HashSet<>();
 
-    /** @param voters sets of members, of each of which a majority must agree: two while the members change, else one */
+    /**
+     * @param voters sets of members, of each of which a majority must agree: two while the members change, else one
+     * @param readers completes the futures that a response confirms, because responses arrive on an event loop and readers may block
+     */
     public LeadershipCheck(
             GroupId group,
             RaftPeerId self,
             Supplier<List<? extends Collection<RaftPeerId>>> voters,
             RaftTuning.Timeouts timeouts,
-            TimeSource time) {
+            TimeSource time,
+            Executor readers) {
         this.group = group;
         this.self = self;
         this.voters = voters;
         this.time = time;
+        this.readers = readers;
         // Only the rates of two clocks may differ: a tenth is plenty.
         leaseNanos = timeouts.electionMin().toNanos() / 10 * 9;
         // Votes are waited for this long at most, first the pre-votes and then the real ones.
@@ -96,7 +103,7 @@ public final class LeadershipCheck {
             waiting.add(new Waiting(leadership, time.monotonicNanos(), done));
         }
         toAsk.forEach(member -> member.ask.run());
-        settle();
+        settle(Runnable::run);
         return done;
     }
 
@@ -127,7 +134,7 @@ public final class LeadershipCheck {
 
     /** The answers that a reader waits for may not be needed any more, and members that have left give none. */
     public void membersChanged() {
-        settle();
+        settle(Runnable::run);
     }
 
     /** This replica leads no more. */
@@ -146,7 +153,7 @@ public final class LeadershipCheck {
                         .withRetryAfter(RatisErrors.SOON)));
     }
 
-    private void settle() {
+    private void settle(Executor executor) {
         List<? extends Collection<RaftPeerId>> sets = voters.get();
         List<Waiting> lost = new ArrayList<>();
         List<Waiting> confirmed = new ArrayList<>();
@@ -158,8 +165,12 @@ public final class LeadershipCheck {
                 confirmed.add(waiting.remove());
             }
         }
-        fail(lost);
-        confirmed.forEach(reader -> reader.done.complete(null));
+        if (!lost.isEmpty() || !confirmed.isEmpty()) {
+            executor.execute(() -> {
+                fail(lost);
+                confirmed.forEach(reader -> reader.done.complete(null));
+            });
+        }
     }
 
     private boolean isConfirmed(List<? extends Collection<RaftPeerId>> sets, Waiting reader) {
@@ -219,7 +230,7 @@ public final class LeadershipCheck {
             }
         }
 
-        /** The member has accepted an append of this leader. */
+        /** The member has accepted an append of this leader. This never blocks. */
         public void accepted(long call) {
             synchronized (LeadershipCheck.this) {
                 Sent last = null;
@@ -233,7 +244,7 @@ public final class LeadershipCheck {
                     return;
                 }
             }
-            settle();
+            settle(readers);
             if (isToBeAskedAgain()) {
                 ask.run();
             }

@@ -116,7 +116,7 @@ public final class RatisSettings {
         Sizes sizes = tuning.sizes();
         int entry = sizes.maxCommandBytes() + Sizes.ENVELOPE;
         Log.setSegmentSizeMax(p, SizeInBytes.valueOf(sizes.segmentBytes()));
-        // Of heap per group. Followers that lag further read files.
+        // Of heap per group, for entries that are not applied yet.
         Log.setSegmentCacheNumMax(p, 2);
         Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(2 * sizes.segmentBytes()));
         // Preallocation writes zeros: twice the bytes, and torn tails that look like corruption.

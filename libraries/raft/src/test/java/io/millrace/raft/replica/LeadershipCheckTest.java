@@ -26,7 +26,8 @@ class LeadershipCheckTest {
 
     private final Clock clock = new Clock();
     private List<List<RaftPeerId>> voters = List.of(List.of(SELF, B, C));
-    private final LeadershipCheck check = new LeadershipCheck(new GroupId(1), SELF, () -> voters, TIMEOUTS, clock);
+    private final LeadershipCheck check =
+            new LeadershipCheck(new GroupId(1), SELF, () -> voters, TIMEOUTS, clock, Runnable::run);
     private final Object term = new Object();
     private final Follower b = new Follower(B, term);
     private final Follower c = new Follower(C, term);

@@ -20,9 +20,10 @@ public final class PatchCheck {
             }
             for (String name : new String(list.readAllBytes(), UTF_8).lines().toList()) {
                 if (!Class.forName(name, false, loader).isAnnotationPresent(Patched.class)) {
-                    throw new IOException(loader.getResource(name.replace('.', '/') + ".class")
-                            + " is an unpatched class of Ratis, which can lose acknowledged records."
-                            + " Remove ratis-server from the class path, because millrace-ratis replaces it.");
+                    throw new IOException(
+                            loader.getResource(name.replace('.', '/') + ".class")
+                                    + " is an unpatched class of Ratis, which can lose acknowledged records."
+                                    + " Remove ratis-server and ratis-grpc from the class path, because millrace-ratis replaces them.");
                 }
             }
         } catch (ClassNotFoundException e) {

@@ -63,21 +63,18 @@ public final class PlacedBlocks implements AutoCloseable {
         if (log == null) {
             return false;
         }
-        ByteBuffer command;
+        int from = place.offset() + BlockHeader.SIZE;
+        int end = from + body.remaining();
+        int length;
         try {
-            command = log.command(place.index());
+            length = log.readCommand(place.index(), from, body);
         } catch (MillraceException notNow) {
             throw new UnreadableStoreException(String.valueOf(notNow.getMessage()), notNow);
         }
-        if (command == null) {
-            return false;
-        }
-        int from = place.offset() + BlockHeader.SIZE;
-        if (from + body.remaining() > command.remaining()) {
+        if (length >= 0 && length < end) {
             throw new DamagedStoreException("log entry " + place.index() + " is too short");
         }
-        body.put(command.slice(command.position() + from, body.remaining()));
-        return true;
+        return length >= 0;
     }
 
     private void copy(EntryFile file, Place place, ByteBuffer body) {

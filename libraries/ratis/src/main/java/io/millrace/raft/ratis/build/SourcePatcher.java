@@ -33,12 +33,13 @@ import java.util.zip.ZipFile;
  * == impl/ServerState remove
  * </pre>
  *
- * <p>Classes are named relative to Ratis' server package. Numbers always refer to the original file, which the checksum pins, so a
+ * <p>Classes are named relative to Ratis' server package, or begin with {@code grpc/} for its transport. Numbers always refer to the original file, which the checksum pins, so a
  * patch needs no lines of context. A removed class must be supplied by this module.
  */
 public final class SourcePatcher {
 
-    private static final String PACKAGE = "org/apache/ratis/server/";
+    private static final String PACKAGE = "org/apache/ratis/";
+    private static final String NOTICE = "META-INF/NOTICE";
     private static final String MODIFIED =
             "Modified by the Millrace authors. Millrace's docs/internals/ratis.md lists the changes.";
     private static final Pattern HEADER = Pattern.compile("== (\\S+) (?:after (\\d+)|replace (\\d+)-(\\d+)|(remove))");
@@ -52,17 +53,20 @@ public final class SourcePatcher {
 
     private SourcePatcher() {}
 
-    /** Takes the sources jar, its SHA-256, the directory of the patches, and the output directory. */
+    /** Takes each sources jar with its SHA-256, then the directory of the patches, and the output directory. */
     public static void main(String... arguments) throws IOException, NoSuchAlgorithmException {
         SourcePatcher patcher = new SourcePatcher();
-        patcher.unpack(Path.of(arguments[0]), arguments[1]);
-        for (Path file : filesBelow(Path.of(arguments[2]))) {
+        int patches = arguments.length - 2;
+        for (int jar = 0; jar < patches; jar += 2) {
+            patcher.unpack(Path.of(arguments[jar]), arguments[jar + 1]);
+        }
+        for (Path file : filesBelow(Path.of(arguments[patches]))) {
             if (file.toString().endsWith(".edits")) {
                 patcher.read(file);
             }
         }
         patcher.edits.forEach((name, list) -> patcher.files.computeIfPresent(name, (key, text) -> apply(text, list)));
-        patcher.write(Path.of(arguments[3]));
+        patcher.write(Path.of(arguments[patches + 1]));
     }
 
     private void unpack(Path jar, String expected) throws IOException, NoSuchAlgorithmException {
@@ -75,9 +79,10 @@ public final class SourcePatcher {
         try (ZipFile zip = new ZipFile(jar.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 if (!entry.isDirectory()) {
-                    files.put(
+                    files.merge(
                             entry.getName(),
-                            new String(zip.getInputStream(entry).readAllBytes(), UTF_8));
+                            new String(zip.getInputStream(entry).readAllBytes(), UTF_8),
+                            (first, next) -> entry.getName().equals(NOTICE) ? first + next : first);
                 }
             }
         }
@@ -96,7 +101,8 @@ public final class SourcePatcher {
     }
 
     private void add(String origin, Matcher header, List<String> lines) {
-        String name = header.matches() ? PACKAGE + header.group(1) : "";
+        String relative = header.matches() ? header.group(1) : "";
+        String name = PACKAGE + (relative.startsWith("grpc/") ? "" : "server/") + relative;
         if (!files.containsKey(name + ".java")) {
             throw new IllegalArgumentException(
                     origin + " must name a class of Ratis, and then 'after N', 'replace N-M' or 'remove'.");
@@ -133,7 +139,7 @@ public final class SourcePatcher {
 
     /** Unchanged files are not touched, so that Maven does not compile this module and its dependents again. */
     private void write(Path output) throws IOException {
-        files.merge("META-INF/NOTICE", MODIFIED + "\n", String::concat);
+        files.merge(NOTICE, MODIFIED + "\n", String::concat);
         files.put("META-INF/patched-ratis-classes.txt", String.join("\n", patchedClasses));
         Set<Path> obsolete = new TreeSet<>(filesBelow(Files.createDirectories(output)));
         for (Map.Entry<String, String> file : files.entrySet()) {
