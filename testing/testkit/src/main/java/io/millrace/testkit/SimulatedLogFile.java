@@ -74,13 +74,4 @@ final class SimulatedLogFile implements LogReader {
         Written entry = entries.get(index);
         return entry == null ? null : SimulatedLogCluster.readOnly(entry.command);
     }
-
-    @Override
-    public int readCommand(long index, int from, ByteBuffer into) {
-        ByteBuffer command = command(index);
-        if (command != null && from + into.remaining() <= command.remaining()) {
-            into.put(command.slice(command.position() + from, into.remaining()));
-        }
-        return command == null ? -1 : command.remaining();
-    }
 }

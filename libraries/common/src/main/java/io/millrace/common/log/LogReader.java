@@ -23,9 +23,19 @@ public interface LogReader {
     @Nullable ByteBuffer command(long index);
 
     /**
-     * Fills a buffer with a part of an applied entry's command, unless the command is too short. The caller must verify the bytes.
+     * Fills a buffer with a part of an applied entry's command, unless the command is too short. The caller must verify the bytes, because a
+     * log may read only that part.
      *
      * @return the length of the whole command, or -1 if the log does not have the entry any more
      */
-    int readCommand(long index, int from, ByteBuffer into);
+    default int readCommand(long index, int from, ByteBuffer into) {
+        ByteBuffer command = command(index);
+        if (command == null) {
+            return -1;
+        }
+        if (from + into.remaining() <= command.remaining()) {
+            into.put(command.slice(command.position() + from, into.remaining()));
+        }
+        return command.remaining();
+    }
 }
