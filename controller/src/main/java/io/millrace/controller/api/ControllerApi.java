@@ -17,8 +17,8 @@ import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.command.BackupCommands;
-import io.millrace.controller.command.DropOrphansHandler;
-import io.millrace.controller.command.ForgetShardsHandler;
+import io.millrace.controller.command.ShardRemovalHandlers;
+import io.millrace.controller.command.ShardRemovalHandlers;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.TopicCommands;
 import io.millrace.controller.coordination.api.NodeTransactionCalls;
@@ -328,7 +328,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
         if (!forgettable.isEmpty()) {
             commands.add(MetadataCommands.forgetShards(forgettable));
         }
-        List<OrphanShardReport> orphans = DropOrphansHandler.orphans(backend.image(), orphans(request));
+        List<OrphanShardReport> orphans = ShardRemovalHandlers.orphans(backend.image(), orphans(request));
         if (!orphans.isEmpty()) {
             commands.add(MetadataCommands.dropOrphans(orphans));
         }
@@ -369,7 +369,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
         List<Long> uids = new ArrayList<>();
         for (StreamInfo stream : image.streams().values()) {
             for (ShardInfo shard : stream.allShards()) {
-                if (reported.contains(shard.uid()) && ForgetShardsHandler.mayForget(stream, shard, now)) {
+                if (reported.contains(shard.uid()) && ShardRemovalHandlers.mayForget(stream, shard, now)) {
                     uids.add(shard.uid());
                 }
             }

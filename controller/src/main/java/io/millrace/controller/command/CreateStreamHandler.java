@@ -13,6 +13,7 @@ import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamOptions;
+import io.millrace.common.metadata.StreamStatus;
 import io.millrace.controller.command.Outcome.Refused;
 import io.millrace.controller.placement.ShardPlacer;
 import io.millrace.proto.storage.v1.CreateStreamCommand;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Begins a stream: plans its shards (even ranges, emptiest groups first) and a process that opens them. */
-final class CreateStreamHandler {
+public final class CreateStreamHandler {
 
     private static final long MILLIS_PER_SECOND = 1000;
 
@@ -130,5 +131,21 @@ final class CreateStreamHandler {
                     -1));
         }
         return shards;
+    }
+
+    /** Shards enter the image all at once, and the stream is ACTIVE. */
+    public static Outcome opened(MetadataImage image, long processId) {
+        if (!(image.processes().get(processId) instanceof ProcessInfo.Creating creating)) {
+            return Outcome.UNCHANGED;
+        }
+        List<MetadataRecord> records = new ArrayList<>();
+        StreamInfo stream = image.stream(creating.streamUid()).orElse(null);
+        if (stream != null) {
+            records.add(StreamHeads.withStatus(stream, StreamStatus.ACTIVE));
+            creating.shards().forEach(shard -> records.add(MetadataRecords.shard(stream.uid(), shard)));
+            records.addAll(MirrorPartitions.planned(stream));
+        }
+        records.add(MetadataRecords.processGone(creating.id()));
+        return Outcome.done(records);
     }
 }

@@ -16,6 +16,8 @@ import java.util.List;
 /** Begins the end of an ACTIVE stream; on a stream that is going away already it changes nothing. */
 final class DeleteStreamHandler {
 
+
+
     private DeleteStreamHandler() {}
 
     static Outcome handle(MetadataImage image, Stamp stamp, DeleteStreamCommand command) {
@@ -76,5 +78,14 @@ final class DeleteStreamHandler {
         }
         records.add(0, uids.record());
         return Outcome.done(records);
+    }
+
+    /** The stream leaves the image. */
+    static Outcome dropped(MetadataImage image, long processId) {
+        if (!(image.processes().get(processId) instanceof ProcessInfo.Deleting deleting)) {
+            return Outcome.UNCHANGED;
+        }
+        return Outcome.done(
+                MetadataRecords.streamGone(deleting.streamUid()), MetadataRecords.processGone(deleting.id()));
     }
 }

@@ -32,8 +32,8 @@ public record LimitUsage(String limit, long used, long max) {
                 new LimitUsage("policies", image.access().policies().size(), AccessHandlers.MAX),
                 new LimitUsage("acls", image.access().acls().size(), AclCommands.MAX_ACLS),
                 new LimitUsage("quotas", image.access().quotas().size(), QuotaCommands.MAX_QUOTAS),
-                new LimitUsage("access-keys", image.accessKeys().size(), CreateAccessKeyHandler.MAX_KEYS),
-                new LimitUsage("ended-sessions", endedSessions, EndSessionHandler.MAX_SESSIONS));
+                new LimitUsage("access-keys", image.accessKeys().size(), AccountHandlers.MAX_KEYS),
+                new LimitUsage("ended-sessions", endedSessions, AccessHandlers.MAX_SESSIONS));
     }
 
     /** Returns how much of the limit is in use, rounded down. */

@@ -61,7 +61,7 @@ class AccessCommandsTest {
     @Test
     void endedSessionsAreLimitedPerOwnerAndForgottenWhenTheyExpire() {
         world.accept(endSession("expired", "ID", 1));
-        for (int i = 0; i < EndSessionHandler.MAX_PER_OWNER; i++) {
+        for (int i = 0; i < AccessHandlers.MAX_PER_OWNER; i++) {
             world.accept(endSession("s" + i, "ID", Long.MAX_VALUE));
         }
         world.refuse(endSession("one more", "ID", Long.MAX_VALUE), ErrorCode.LIMIT_EXCEEDED, "delete the access key");

@@ -100,14 +100,14 @@ class BalanceCommandsTest {
                 .setShardUid(world.shard("s", 0).uid())
                 .setGroup(1)
                 .build());
-        assertThat(DropOrphansHandler.orphans(world.image(), copy)).isEmpty();
+        assertThat(ShardRemovalHandlers.orphans(world.image(), copy)).isEmpty();
 
         world.accept(MetadataCommands.deleteStream("s", true));
         world.accept(MetadataCommands.streamDropped(world.process("s").id()));
 
         assertThat(world.image().balance().moves()).isEmpty();
         assertThat(world.image().balance().moved()).isEmpty();
-        assertThat(DropOrphansHandler.orphans(world.image(), copy)).isEqualTo(copy);
+        assertThat(ShardRemovalHandlers.orphans(world.image(), copy)).isEqualTo(copy);
     }
 
     @Test

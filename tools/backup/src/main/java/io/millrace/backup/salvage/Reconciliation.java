@@ -14,7 +14,7 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.record.BlockCipher;
 import io.millrace.controller.command.Outcome;
-import io.millrace.controller.command.StreamOpenedHandler;
+import io.millrace.controller.command.CreateStreamHandler;
 import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.replica.state.StoredBlock;
@@ -134,7 +134,7 @@ final class Reconciliation {
                         ProcessInfo.ReshardPhase.SEALING,
                         it.steps())));
             } else if (process instanceof ProcessInfo.Creating
-                    && StreamOpenedHandler.handle(image, process.id()) instanceof Outcome.Accepted opened) {
+                    && CreateStreamHandler.opened(image, process.id()) instanceof Outcome.Accepted opened) {
                 changes.addAll(opened.records());
             }
         }

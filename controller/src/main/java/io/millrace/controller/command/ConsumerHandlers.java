@@ -9,12 +9,15 @@ import io.millrace.proto.storage.v1.ConsumerCommand;
 import java.util.List;
 import java.util.Optional;
 
-/** Registers a consumer, which is usable at once. */
-final class RegisterConsumerHandler {
+/** Decides the commands about a stream's registered consumers. */
+final class ConsumerHandlers {
 
-    private RegisterConsumerHandler() {}
 
-    static Outcome handle(MetadataImage image, Stamp stamp, ConsumerCommand command) {
+
+    private ConsumerHandlers() {}
+
+    /** Registers a consumer, which is usable at once. */
+    static Outcome register(MetadataImage image, Stamp stamp, ConsumerCommand command) {
         Optional<Refused> malformed = Rules.name(command.getConsumerName(), "consumerName")
                 .or(() -> Rules.tags(command.getTagsMap()))
                 .or(() -> tooManyTags(command, stamp.quotas().tagsPerStream()));
@@ -51,5 +54,17 @@ final class RegisterConsumerHandler {
         ConsumerInfo consumer = new ConsumerInfo(name, stamp.nowMillis(), command.getTagsMap(), "");
         return new Outcome.Accepted(
                 List.of(MetadataRecords.consumer(stream.uid(), consumer)), new Response.ConsumerRegistered(consumer));
+    }
+
+    /** Removes a registered consumer at once. */
+    static Outcome deregister(MetadataImage image, ConsumerCommand command) {
+        StreamInfo stream = image.stream(command.getStreamName()).orElse(null);
+        if (stream == null) {
+            return CommandRefusals.streamNotFound(command.getStreamName());
+        }
+        if (!stream.consumers().containsKey(command.getConsumerName())) {
+            return CommandRefusals.consumerNotFound(stream.name(), command.getConsumerName());
+        }
+        return Outcome.done(MetadataRecords.consumerGone(stream.uid(), command.getConsumerName()));
     }
 }

@@ -3,10 +3,13 @@ package io.millrace.controller.command;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
-import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.ProcessInfo.DroppedShard;
+import io.millrace.common.metadata.ProcessInfo;
+import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.metadata.StreamStatus;
 import io.millrace.proto.storage.v1.DropOrphansCommand;
+import io.millrace.proto.storage.v1.ForgetShardsCommand;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.OrphanShardReport;
 import java.util.ArrayList;
@@ -16,13 +19,48 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/**
- * Drops shards that groups hold and the metadata does not know: a command to open them was carried out after they had been
- * dropped. Unique numbers are never used again, so what neither a stream nor a process names now is never named again.
- */
-public final class DropOrphansHandler {
+/** Decides the commands that remove expired and orphaned shards. */
+public final class ShardRemovalHandlers {
 
-    private DropOrphansHandler() {}
+
+
+    private ShardRemovalHandlers() {}
+
+    /** True when a shard that is empty may be forgotten at this time. */
+    public static boolean mayForget(StreamInfo stream, ShardInfo shard, long nowMillis) {
+        return !shard.isOpen()
+                && stream.status() != StreamStatus.DELETING
+                && shard.closedMillis() + stream.retention().toMillis() <= nowMillis;
+    }
+
+    /**
+     * Closed shards leave the image once they are empty and their retention is over; a process drops them in their groups.
+     * An empty shard that closed a moment ago stays listed, as in the real service.
+     */
+    static Outcome forget(MetadataImage image, Stamp stamp, ForgetShardsCommand command) {
+        Set<Long> reported = new HashSet<>(command.getShardUidsList());
+        Uids uids = new Uids(image);
+        List<MetadataRecord> records = new ArrayList<>();
+        for (StreamInfo stream : image.streams().values()) {
+            List<ShardInfo> gone = stream.allShards().stream()
+                    .filter(shard -> reported.contains(shard.uid()) && mayForget(stream, shard, stamp.nowMillis()))
+                    .filter(shard -> image.balance().moveOfShard(shard.uid()).isEmpty())
+                    .toList();
+            if (!gone.isEmpty()) {
+                gone.forEach(shard -> records.add(MetadataRecords.shardGone(stream.uid(), shard.id())));
+                List<DroppedShard> dropped = gone.stream()
+                        .map(shard -> new DroppedShard(shard.uid(), shard.group()))
+                        .toList();
+                records.add(MetadataRecords.process(
+                        new ProcessInfo.Dropping(uids.next(), stream.uid(), stamp.nowMillis(), dropped)));
+            }
+        }
+        if (records.isEmpty()) {
+            return Outcome.UNCHANGED;
+        }
+        records.add(uids.record());
+        return Outcome.done(records);
+    }
 
     /** Those of the reported shards that are orphans in this image. */
     public static List<OrphanShardReport> orphans(MetadataImage image, List<OrphanShardReport> reported) {
@@ -33,7 +71,11 @@ public final class DropOrphansHandler {
                 .toList();
     }
 
-    static Outcome handle(MetadataImage image, Stamp stamp, DropOrphansCommand command) {
+    /**
+     * Drops shards that groups hold and the metadata does not know: a command to open them was carried out after they had been
+     * dropped. Unique numbers are never used again, so what neither a stream nor a process names now is never named again.
+     */
+    static Outcome dropOrphans(MetadataImage image, Stamp stamp, DropOrphansCommand command) {
         Map<Long, List<DroppedShard>> byStream = new TreeMap<>();
         for (OrphanShardReport orphan : orphans(image, command.getOrphansList())) {
             byStream.computeIfAbsent(orphan.getStreamUid(), uid -> new ArrayList<>())
@@ -99,5 +141,12 @@ public final class DropOrphansHandler {
                 return List.of();
             }
         });
+    }
+
+    /** Forgotten shards are gone from their groups too. */
+    static Outcome dropped(MetadataImage image, long processId) {
+        return image.processes().get(processId) instanceof ProcessInfo.Dropping dropping
+                ? Outcome.done(MetadataRecords.processGone(dropping.id()))
+                : Outcome.UNCHANGED;
     }
 }
