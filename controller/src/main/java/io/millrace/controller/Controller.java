@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import io.prometheus.client.Collector;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -96,11 +97,9 @@ public final class Controller implements AutoCloseable {
     private final ImagePublisher publisher;
     private final MetadataStateMachine stateMachine;
     private final MetadataBudget budget;
-    private final ControllerMetrics metrics;
     private final ClusterReport report;
     private final MirrorReports mirrors;
     private final StreamPurger purger;
-    private final MirrorMetrics mirrorMetrics;
     private final AtomicBoolean tickQueued = new AtomicBoolean();
     private volatile Optional<Running> running = Optional.empty();
     private volatile SubjectAccess subjectAccess = SubjectAccess.WITHOUT_POLICIES;
@@ -118,7 +117,8 @@ public final class Controller implements AutoCloseable {
             ProcessRunner runner,
             Coordination coordination,
             Services services,
-            List<Timers.Timer> ticks) {}
+            List<Timers.Timer> ticks,
+List<Collector> metrics) {}
 
     /** Creates a controller that is idle until {@link #start} is called. */
     public Controller(ControllerConfig config, ClusterEnvironment env, Channels channels, CollectorRegistry registry) {
@@ -143,7 +143,6 @@ public final class Controller implements AutoCloseable {
         publisher = new ImagePublisher(threads.publisher(), config.settings().historyRecords());
         stateMachine = new MetadataStateMachine(config.directory(), this::imageChanged);
         budget = new MetadataBudget(stateMachine::snapshot, config.settings().memory());
-        metrics = new ControllerMetrics(this);
         report = new ClusterReport(
                 config.self(), config.members().keySet(), config.settings().placement());
         mirrors = new MirrorReports(env.time());
@@ -153,7 +152,6 @@ public final class Controller implements AutoCloseable {
                 command -> running().proposer().propose(command),
                 groups -> running().balancer().measure(groups),
                 env.time());
-        mirrorMetrics = new MirrorMetrics(() -> leads() ? mirrors.list(image()) : List.of());
     }
 
     /** Returns the state machine of the metadata group, for the Raft host. */
@@ -256,6 +254,7 @@ public final class Controller implements AutoCloseable {
                 env.timers().every(Coordination.TICK, coordination::lookSoon),
                 env.timers().every(ItemExpiry.INTERVAL, coordination::expireItemsSoon),
                 env.timers().every(Coordination.MEASURE, coordination::measureSoon));
+        List<Collector> metrics = List.of(new ControllerMetrics(this), new MirrorMetrics(() -> leads() ? mirrors.list(image()) : List.of()), coordination.metrics(), coordination.limitMetrics(), coordination.transactionMetrics(), new QuotaMetrics(stateMachine, coordination::leads));
         running = Optional.of(new Running(
                 face,
                 proposer,
@@ -268,13 +267,8 @@ public final class Controller implements AutoCloseable {
                 runner,
                 coordination,
                 services(face, coordination, encryption, keys),
-                ticks));
-        registry.register(metrics);
-        registry.register(mirrorMetrics);
-        registry.register(coordination.metrics());
-        registry.register(coordination.limitMetrics());
-        registry.register(coordination.transactionMetrics());
-        registry.register(coordination.quotaMetrics());
+                ticks, metrics));
+metrics.forEach(registry::register);
         log.onLeadershipChange(leadership -> {
             turn(turns, leadership);
             coordination.turn(leadership);
@@ -518,12 +512,7 @@ public final class Controller implements AutoCloseable {
         running.ifPresent(parts -> {
             parts.ticks().forEach(Timers.Timer::cancel);
             parts.runner().stopLeading();
-            registry.unregister(metrics);
-            registry.unregister(mirrorMetrics);
-            registry.unregister(parts.coordination().metrics());
-            registry.unregister(parts.coordination().limitMetrics());
-            registry.unregister(parts.coordination().transactionMetrics());
-            registry.unregister(parts.coordination().quotaMetrics());
+            parts.metrics().forEach(registry::unregister);
         });
         threads.close();
     }

@@ -84,7 +84,6 @@ final class Coordination implements GroupBackend, CoordinationLog {
     private final Supplier<Quotas> quotas;
     private final MetadataBudget budget;
     private final LimitMetrics limitMetrics;
-    private final QuotaMetrics quotaMetrics;
     private final DefinitionEnds ends;
     private final AtomicBoolean tickQueued = new AtomicBoolean();
     private final LeadingTerm leadingTerm = new LeadingTerm();
@@ -142,7 +141,6 @@ final class Coordination implements GroupBackend, CoordinationLog {
                 time::wallMillis);
         measurements = new GroupMeasurements(reports, lags, stalls, metrics, this::image, thread);
         idleGroups = new IdleGroupWatch(this, metrics, time, settings.idleGroupRetention());
-        quotaMetrics = new QuotaMetrics(machine, this::leads);
         limitMetrics = new LimitMetrics(() -> leads() ? usage(settings.quotas().get(), time.wallMillis()) : List.of());
     }
 
@@ -191,10 +189,6 @@ final class Coordination implements GroupBackend, CoordinationLog {
     /** Returns the gauges of the cluster-wide limits. */
     LimitMetrics limitMetrics() {
         return limitMetrics;
-    }
-
-    QuotaMetrics quotaMetrics() {
-        return quotaMetrics;
     }
 
     private List<LimitUsage> usage(Quotas quotas, long nowMillis) {
