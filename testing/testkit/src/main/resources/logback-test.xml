@@ -5,7 +5,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{24} %msg%n</pattern>
     </encoder>
   </appender>
-  <logger name="io.millrace.controller.TimeKeeper" level="ERROR" />
+  <logger name="io.millrace.controller.cluster.TimeKeeper" level="ERROR" />
   <!-- Chatty about members that are down, which tests do on purpose. -->
   <logger name="org.apache.ratis" level="ERROR" />
   <logger name="org.apache.ratis.grpc.server" level="OFF" />

@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -69,10 +70,9 @@ class ArchitectureTest {
         "io.millrace.node.tierstate..",
         "io.millrace.node.load.sketch..",
         "io.millrace.controller.autoscale..",
-        "io.millrace.controller.command..",
+        "io.millrace.controller..command..",
         "io.millrace.controller.coordination",
         "io.millrace.controller.coordination.assign..",
-        "io.millrace.controller.coordination.command..",
         "io.millrace.controller.coordination.kafka..",
         "io.millrace.controller.coordination.kafkastate..",
         "io.millrace.controller.coordination.lag..",
@@ -82,6 +82,9 @@ class ArchitectureTest {
         "io.millrace.controller.coordination.transactionstate..",
         "io.millrace.controller.registry.state..",
         "io.millrace.controller.placement.."
+    };
+
+    private static final String[] CORE_OF_THE_CONTROLLER = {"io.millrace.controller.log", "io.millrace.controller.codec"
     };
 
     /** It gives tests the real clients. */
@@ -228,8 +231,23 @@ class ArchitectureTest {
             slices().matching("io.millrace.node.(*)..").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule topLevelPackagesOfTheControllerFormLayers =
-            slices().matching("io.millrace.controller.(*)..").should().beFreeOfCycles();
+    static final ArchRule featuresOfTheControllerFormLayers =
+            slices().assignedFrom(featuresOfTheController()).should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule decisionsOfTheControllerKnowOnlyDecisions = noClasses()
+            .that(resideInAPackage("io.millrace.controller..").and(resideInAnyPackage(PURE)))
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.millrace.controller..").and(not(resideInAnyPackage(PURE))));
+
+    @ArchTest
+    static final ArchRule theMetadataLogKnowsOnlyTheDecisionsOfFeatures = noClasses()
+            .that()
+            .resideInAnyPackage(CORE_OF_THE_CONTROLLER)
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.millrace.controller..")
+                    .and(not(resideInAnyPackage(PURE)))
+                    .and(not(resideInAnyPackage(CORE_OF_THE_CONTROLLER))));
 
     @ArchTest
     static final ArchRule onePackageOwnsTheFilesOfAStore = noClasses()
@@ -486,6 +504,25 @@ class ArchitectureTest {
             .haveSimpleNameEndingWith("Manager")
             .orShould()
             .haveSimpleNameEndingWith("Helper");
+
+    /** The log lies between a feature's pure part and its other classes, so each of the two is a slice. */
+    private static SliceAssignment featuresOfTheController() {
+        DescribedPredicate<JavaClass> pure = resideInAnyPackage(PURE);
+        return new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return type.getPackageName().startsWith("io.millrace.controller.")
+                        ? SliceIdentifier.of(
+                                type.getPackageName().split("\\.", -1)[3], pure.test(type) ? "decisions" : "services")
+                        : SliceIdentifier.ignore();
+            }
+
+            @Override
+            public String getDescription() {
+                return "the features of the controller";
+            }
+        };
+    }
 
     private static SliceAssignment topLevelClassesBelow(String packageName) {
         return new SliceAssignment() {

@@ -1,6 +1,5 @@
 package io.millrace.controller;
 
-import io.prometheus.client.Collector;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -14,29 +13,23 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.controller.api.AccessApi;
-import io.millrace.controller.api.AccountApi;
-import io.millrace.controller.api.AdminApi;
-import io.millrace.controller.api.ClusterReport;
-import io.millrace.controller.api.ControllerApi;
-import io.millrace.controller.api.ControllerBackend;
-import io.millrace.controller.api.ControllerQuorum;
-import io.millrace.controller.api.DeliveryApi;
-import io.millrace.controller.api.EncryptionApi;
-import io.millrace.controller.api.FunctionApi;
-import io.millrace.controller.api.GrpcGroupCommander;
-import io.millrace.controller.api.GrpcShardEnds;
-import io.millrace.controller.api.MirrorReports;
-import io.millrace.controller.api.MirrorStreamApi;
-import io.millrace.controller.api.OperationsApi;
-import io.millrace.controller.api.QueueAdminApi;
-import io.millrace.controller.api.SchemaApi;
-import io.millrace.controller.api.TopicApi;
+import io.millrace.controller.access.AccessApi;
+import io.millrace.controller.access.AccessKeySealer;
+import io.millrace.controller.access.AccountApi;
+import io.millrace.controller.access.QuotaMetrics;
 import io.millrace.controller.balance.Balancer;
+import io.millrace.controller.balance.Balancing;
+import io.millrace.controller.balance.LoadStamps;
 import io.millrace.controller.balance.MovePorts;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.calls.GroupEndpoints;
+import io.millrace.controller.cluster.ClusterReport;
+import io.millrace.controller.cluster.ControllerApi;
+import io.millrace.controller.cluster.ControllerBackend;
+import io.millrace.controller.cluster.ControllerQuorum;
+import io.millrace.controller.cluster.OperationsApi;
+import io.millrace.controller.cluster.TimeKeeper;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.api.CheckpointImports;
@@ -48,24 +41,43 @@ import io.millrace.controller.coordination.api.NodeTransactionCalls;
 import io.millrace.controller.coordination.api.ShareGroupApi;
 import io.millrace.controller.coordination.api.TableApi;
 import io.millrace.controller.coordination.api.TransactionApi;
+import io.millrace.controller.coordination.job.Coordination;
 import io.millrace.controller.coordination.table.ItemExpiry;
+import io.millrace.controller.delivery.DeliveryApi;
+import io.millrace.controller.delivery.FunctionApi;
 import io.millrace.controller.encryption.DataKeyKeeper;
 import io.millrace.controller.encryption.EncryptingProposer;
+import io.millrace.controller.encryption.EncryptionApi;
 import io.millrace.controller.encryption.EncryptionSettings;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.liveness.NodeLiveness;
+import io.millrace.controller.log.MetadataProposer;
+import io.millrace.controller.log.MetadataResult;
+import io.millrace.controller.log.MetadataStateMachine;
 import io.millrace.controller.memory.MetadataBudget;
+import io.millrace.controller.mirror.MirrorMetrics;
+import io.millrace.controller.mirror.MirrorReports;
+import io.millrace.controller.mirror.MirrorStreamApi;
 import io.millrace.controller.process.GroupCommander;
+import io.millrace.controller.process.GrpcGroupCommander;
+import io.millrace.controller.process.GrpcShardEnds;
 import io.millrace.controller.process.ProcessRunner;
 import io.millrace.controller.process.ShardEnds;
 import io.millrace.controller.publish.ImagePublisher;
+import io.millrace.controller.queue.QueueAdminApi;
 import io.millrace.controller.registry.RegistryApi;
+import io.millrace.controller.registry.SchemaApi;
 import io.millrace.controller.registry.SubjectAccess;
 import io.millrace.controller.status.Finding;
 import io.millrace.controller.status.OverdueBackup;
+import io.millrace.controller.stream.AdminApi;
+import io.millrace.controller.stream.Autoscaler;
+import io.millrace.controller.topic.PartitionNumbering;
+import io.millrace.controller.topic.TopicApi;
 import io.millrace.controller.undelete.StreamPurger;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
+import io.prometheus.client.Collector;
 import io.prometheus.client.CollectorRegistry;
 import java.util.List;
 import java.util.Optional;
@@ -118,7 +130,7 @@ public final class Controller implements AutoCloseable {
             Coordination coordination,
             Services services,
             List<Timers.Timer> ticks,
-List<Collector> metrics) {}
+            List<Collector> metrics) {}
 
     /** Creates a controller that is idle until {@link #start} is called. */
     public Controller(ControllerConfig config, ClusterEnvironment env, Channels channels, CollectorRegistry registry) {
@@ -254,7 +266,13 @@ List<Collector> metrics) {}
                 env.timers().every(Coordination.TICK, coordination::lookSoon),
                 env.timers().every(ItemExpiry.INTERVAL, coordination::expireItemsSoon),
                 env.timers().every(Coordination.MEASURE, coordination::measureSoon));
-        List<Collector> metrics = List.of(new ControllerMetrics(this), new MirrorMetrics(() -> leads() ? mirrors.list(image()) : List.of()), coordination.metrics(), coordination.limitMetrics(), coordination.transactionMetrics(), new QuotaMetrics(stateMachine, coordination::leads));
+        List<Collector> metrics = List.of(
+                new ControllerMetrics(this),
+                new MirrorMetrics(() -> leads() ? mirrors.list(image()) : List.of()),
+                coordination.metrics(),
+                coordination.limitMetrics(),
+                coordination.transactionMetrics(),
+                new QuotaMetrics(stateMachine, coordination::leads));
         running = Optional.of(new Running(
                 face,
                 proposer,
@@ -267,8 +285,9 @@ List<Collector> metrics) {}
                 runner,
                 coordination,
                 services(face, coordination, encryption, keys),
-                ticks, metrics));
-metrics.forEach(registry::register);
+                ticks,
+                metrics));
+        metrics.forEach(registry::register);
         log.onLeadershipChange(leadership -> {
             turn(turns, leadership);
             coordination.turn(leadership);

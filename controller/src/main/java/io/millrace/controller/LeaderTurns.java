@@ -3,6 +3,7 @@ package io.millrace.controller;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Leadership;
 import io.millrace.controller.liveness.NodeLiveness;
+import io.millrace.controller.log.LeadingTerm;
 import io.millrace.controller.process.ProcessRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

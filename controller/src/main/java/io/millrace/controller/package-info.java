@@ -1,4 +1,4 @@
-/** The metadata plane: streams, placement, liveness, split and merge. */
+/** Assembles a controller from its log and its features, and runs the leader's duties. */
 @NullMarked
 package io.millrace.controller;
 

@@ -12,7 +12,7 @@ import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
-import io.millrace.controller.api.AdminProxy;
+import io.millrace.controller.calls.AdminProxy;
 import io.millrace.controller.calls.Forwarding;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.ClusterStatusRequest;

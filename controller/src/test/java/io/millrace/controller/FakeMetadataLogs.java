@@ -9,6 +9,8 @@ import io.millrace.common.log.Committed;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogStatus;
+import io.millrace.controller.log.MetadataResult;
+import io.millrace.controller.log.MetadataStateMachine;
 import io.millrace.testkit.SimulatedThread;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -10,6 +10,7 @@ import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.GroupSettings;
 import io.millrace.controller.coordination.command.Commands;
+import io.millrace.controller.coordination.job.Coordination;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;

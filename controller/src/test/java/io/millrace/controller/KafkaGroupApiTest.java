@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
+import io.millrace.controller.coordination.job.Coordination;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;

@@ -6,7 +6,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.ShardInfo;
-import io.millrace.controller.command.BalanceCommands;
+import io.millrace.controller.balance.command.BalanceCommands;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.controller.placement.ReplicaHealth;

@@ -18,6 +18,7 @@ import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
+import io.millrace.controller.log.MetadataStateMachine;
 import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.proto.api.v1.CheckSchemaRequest;

@@ -16,6 +16,8 @@ import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.controller.liveness.NodeReport;
 import io.millrace.controller.liveness.Reports;
+import io.millrace.controller.log.MetadataResult;
+import io.millrace.controller.log.MetadataStateMachine;
 import io.millrace.controller.process.FakeGroups;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.testkit.SimulatedEnvironment;

@@ -8,6 +8,7 @@ import io.millrace.common.env.ClusterClock;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.cluster.TimeKeeper;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.controller.liveness.NodeLiveness;

@@ -3,7 +3,7 @@ package io.millrace.server;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.controller.api.AdminProxy;
+import io.millrace.controller.calls.AdminProxy;
 import io.millrace.controller.calls.Forwarding;
 import io.millrace.node.cluster.ControllerCalls;
 import io.millrace.node.cluster.NodeCluster;

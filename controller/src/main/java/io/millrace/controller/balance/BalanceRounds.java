@@ -6,7 +6,7 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.NodeInfo;
 import io.millrace.controller.autoscale.ShardLoad;
-import io.millrace.controller.command.BalanceCommands;
+import io.millrace.controller.balance.command.BalanceCommands;
 import io.millrace.controller.liveness.HeardHealth;
 import io.millrace.controller.liveness.HeardUsage;
 import io.millrace.controller.liveness.Liveness;

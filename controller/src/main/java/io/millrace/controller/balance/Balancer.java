@@ -10,7 +10,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.controller.command.BalanceCommands;
+import io.millrace.controller.balance.command.BalanceCommands;
 import io.millrace.controller.liveness.HeardUsage;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.placement.MoveObstacles;

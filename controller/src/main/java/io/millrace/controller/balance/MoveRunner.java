@@ -10,7 +10,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.job.JobFailures;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.removal.Removal;
-import io.millrace.controller.command.BalanceCommands;
+import io.millrace.controller.balance.command.BalanceCommands;
 import io.millrace.proto.internal.v1.MoveStepRequest;
 import io.millrace.proto.internal.v1.MoveStepResponse;
 import io.millrace.proto.storage.v1.MetadataEntry;

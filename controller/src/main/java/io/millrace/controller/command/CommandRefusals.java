@@ -22,12 +22,12 @@ public final class CommandRefusals {
                 ErrorCode.RESOURCE_NOT_FOUND, "Stream " + name + " under account " + ACCOUNT + " not found.");
     }
 
-    static Refused streamExists(String name) {
+    public static Refused streamExists(String name) {
         return new Refused(
                 ErrorCode.RESOURCE_IN_USE, "Stream " + name + " under account " + ACCOUNT + " already exists.");
     }
 
-    static Refused notActive(StreamInfo stream) {
+    public static Refused notActive(StreamInfo stream) {
         return new Refused(
                 ErrorCode.RESOURCE_IN_USE,
                 "Stream " + stream.name() + " under account " + ACCOUNT + " not ACTIVE, instead in state "
@@ -47,11 +47,11 @@ public final class CommandRefusals {
                 "Consumer " + consumer + " of stream " + stream + ", account " + ACCOUNT + " not found.");
     }
 
-    static Refused validation(String message) {
+    public static Refused validation(String message) {
         return new Refused(ErrorCode.VALIDATION, message);
     }
 
-    static Refused shardClosed(String stream, ShardId shard) {
+    public static Refused shardClosed(String stream, ShardId shard) {
         return new Refused(
                 ErrorCode.INVALID_ARGUMENT,
                 "Shard " + shard + " in stream " + stream + " under account " + ACCOUNT
@@ -75,7 +75,7 @@ public final class CommandRefusals {
                         + " = + - % @.");
     }
 
-    static Refused notAdjacent(String stream, ShardId lower, ShardId upper) {
+    public static Refused notAdjacent(String stream, ShardId lower, ShardId upper) {
         return new Refused(
                 ErrorCode.INVALID_ARGUMENT,
                 "Shards " + lower + " and " + upper + " in stream " + stream + " under account " + ACCOUNT
@@ -128,15 +128,15 @@ public final class CommandRefusals {
                 ConstraintMessages.summary(ConstraintMessages.violation(path, value, constraint)));
     }
 
-    static Refused invalid(String message) {
+    public static Refused invalid(String message) {
         return new Refused(ErrorCode.INVALID_ARGUMENT, message);
     }
 
-    static Refused limit(String message) {
+    public static Refused limit(String message) {
         return new Refused(ErrorCode.LIMIT_EXCEEDED, message);
     }
 
-    static Refused inUse(String message) {
+    public static Refused inUse(String message) {
         return new Refused(ErrorCode.RESOURCE_IN_USE, message);
     }
 }

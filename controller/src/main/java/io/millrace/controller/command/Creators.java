@@ -50,7 +50,7 @@ public final class Creators {
     }
 
     /** Assigns the streams that an outcome creates to their creator, or rejects them if its quota is used up. */
-    static Outcome chargeNewStreams(MetadataImage image, Outcome outcome, String creator) {
+    public static Outcome chargeNewStreams(MetadataImage image, Outcome outcome, String creator) {
         if (creator.isEmpty() || !(outcome instanceof Outcome.Accepted accepted)) {
             return outcome;
         }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Rules that several handlers share. Empty means: nothing against it. */
-final class Rules {
+public final class Rules {
 
     private static final String NAME_PATTERN = "[a-zA-Z0-9_.-]+";
     private static final Pattern NAME = Pattern.compile(NAME_PATTERN);
@@ -24,7 +24,7 @@ final class Rules {
 
     private Rules() {}
 
-    static Optional<Refused> name(String value, String path) {
+    public static Optional<Refused> name(String value, String path) {
         if (value.isEmpty()) {
             return Optional.of(CommandRefusals.constraint(value, path, "have length greater than or equal to 1"));
         }
@@ -39,7 +39,7 @@ final class Rules {
         return Optional.empty();
     }
 
-    static Optional<Refused> retention(Duration retention, Quotas quotas) {
+    public static Optional<Refused> retention(Duration retention, Quotas quotas) {
         if (retention.compareTo(quotas.minRetention()) < 0) {
             return Optional.of(
                     CommandRefusals.invalid("Minimum allowed retention period is " + hours(quotas.minRetention())
@@ -53,7 +53,7 @@ final class Rules {
         return Optional.empty();
     }
 
-    static Optional<Refused> recordSize(int kib, Quotas quotas) {
+    public static Optional<Refused> recordSize(int kib, Quotas quotas) {
         if (kib < MIN_RECORD_KIB) {
             return Optional.of(CommandRefusals.constraint(
                     kib, "maxRecordSizeInKiB", "have value greater than or equal to " + MIN_RECORD_KIB));
@@ -66,7 +66,7 @@ final class Rules {
     }
 
     /** Checks new tags by themselves; their number is checked against the stream's. */
-    static Optional<Refused> tags(Map<String, String> tags) {
+    public static Optional<Refused> tags(Map<String, String> tags) {
         for (Map.Entry<String, String> tag : tags.entrySet()) {
             String key = tag.getKey();
             if (key.isEmpty() || length(key) > MAX_TAG_KEY) {
@@ -87,14 +87,14 @@ final class Rules {
     }
 
     /** @param resource for example {@code stream orders} */
-    static Refused tooManyTags(String resource, int limit) {
+    public static Refused tooManyTags(String resource, int limit) {
         return CommandRefusals.invalid("Failed to add tags to " + resource + " under account " + CommandRefusals.ACCOUNT
                 + " because a given " + resource.substring(0, resource.indexOf(' ')) + " cannot have more than " + limit
                 + " tags associated with it.");
     }
 
     /** Open shards of all streams, and those that are about to open. */
-    static long committedShards(MetadataImage image) {
+    public static long committedShards(MetadataImage image) {
         long planned = 0;
         for (ProcessInfo process : image.processes().values()) {
             if (process instanceof ProcessInfo.Creating creating) {
@@ -120,7 +120,8 @@ final class Rules {
     }
 
     /** Refuses when a stream that has {@code before} open shards gets {@code after} of them and that is too many. */
-    static Optional<Refused> shardLimits(MetadataImage image, String stream, Quotas quotas, ShardCountChange change) {
+    public static Optional<Refused> shardLimits(
+            MetadataImage image, String stream, Quotas quotas, ShardCountChange change) {
         if (change.after() > quotas.shardsPerStream()) {
             return Optional.of(CommandRefusals.streamShardLimit(stream, change.after(), quotas.shardsPerStream()));
         }
@@ -132,14 +133,14 @@ final class Rules {
         return Optional.empty();
     }
 
-    static long creatingCount(MetadataImage image) {
+    public static long creatingCount(MetadataImage image) {
         return image.processes().values().stream()
                 .filter(process -> process instanceof ProcessInfo.Creating)
                 .count();
     }
 
     /** Refuses when one more stream may not be CREATING. */
-    static Optional<Refused> streamsCreating(MetadataImage image, Quotas quotas) {
+    public static Optional<Refused> streamsCreating(MetadataImage image, Quotas quotas) {
         long creating = creatingCount(image);
         return creating < quotas.streamsCreating()
                 ? Optional.empty()
@@ -147,7 +148,7 @@ final class Rules {
     }
 
     /** Refuses when one more stream may not be in on-demand mode. */
-    static Optional<Refused> onDemandStreams(MetadataImage image, Quotas quotas) {
+    public static Optional<Refused> onDemandStreams(MetadataImage image, Quotas quotas) {
         long onDemand = image.onDemandStreamCount();
         return onDemand < quotas.onDemandStreams()
                 ? Optional.empty()
@@ -155,7 +156,7 @@ final class Rules {
     }
 
     /** Rejects what would change the shards of a stream that Kafka clients write to. */
-    static Optional<Refused> notFixed(StreamInfo stream) {
+    public static Optional<Refused> notFixed(StreamInfo stream) {
         return stream.topic().isFixed()
                 ? Optional.of(CommandRefusals.invalid("The shards of stream " + stream.name()
                         + " are fixed, because Kafka clients write to it. Add partitions with `millrace stream topic "
@@ -166,7 +167,7 @@ final class Rules {
     }
 
     /** Refuses a user's reshard of a stream that is fixed or in on-demand mode. */
-    static Optional<Refused> provisioned(StreamInfo stream) {
+    public static Optional<Refused> provisioned(StreamInfo stream) {
         return notMirror(stream)
                 .or(() -> stream.capacity().mode() == StreamMode.PROVISIONED
                         ? notFixed(stream)
@@ -174,14 +175,14 @@ final class Rules {
     }
 
     /** Rejects what would change the shards of a mirror stream, which follow its source. */
-    static Optional<Refused> notMirror(StreamInfo stream) {
+    public static Optional<Refused> notMirror(StreamInfo stream) {
         return stream.isMirror()
                 ? Optional.of(CommandRefusals.invalid(MirrorStreams.rejection(stream)))
                 : Optional.empty();
     }
 
     /** The refusal for a stream that must be ACTIVE. */
-    static Optional<Refused> active(StreamInfo stream) {
+    public static Optional<Refused> active(StreamInfo stream) {
         return switch (stream.status()) {
             case ACTIVE -> Optional.empty();
             case CREATING, DELETING, UPDATING -> Optional.of(CommandRefusals.notActive(stream));
@@ -189,7 +190,7 @@ final class Rules {
     }
 
     /** "36 hours"; what is not a whole number of hours is said in seconds. */
-    static String hours(Duration duration) {
+    public static String hours(Duration duration) {
         return duration.toSeconds() % 3600 == 0 ? duration.toHours() + " hours" : duration.toSeconds() + " seconds";
     }
 
@@ -203,5 +204,5 @@ final class Rules {
      * @param before number now; 0 for a new stream
      * @param after number wanted
      */
-    record ShardCountChange(int before, int after) {}
+    public record ShardCountChange(int before, int after) {}
 }

@@ -6,22 +6,22 @@ import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.proto.storage.v1.MetadataRecord;
 
 /** Draws unique numbers from the image's counter during one command. */
-final class Uids {
+public final class Uids {
 
     private final ClusterInfo base;
     private long next;
 
-    Uids(MetadataImage image) {
+    public Uids(MetadataImage image) {
         base = image.cluster();
         next = base.nextUid();
     }
 
-    long next() {
+    public long next() {
         return next++;
     }
 
     /** The counter after all draws; belongs among the command's records. */
-    MetadataRecord record() {
+    public MetadataRecord record() {
         return MetadataRecords.cluster(base.withNextUid(next));
     }
 }

@@ -1,4 +1,4 @@
-/** Pure decisions on metadata: (image, stamp, command) to records and a response, or a refusal. No I/O, clock or lock. */
+/** What the decisions of all features share. A decision maps an image, a stamp and a command to records and a response, or a refusal. */
 @NullMarked
 package io.millrace.controller.command;
 

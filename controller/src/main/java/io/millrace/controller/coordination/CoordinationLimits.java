@@ -3,7 +3,7 @@ package io.millrace.controller.coordination;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.controller.command.LimitUsage;
+import io.millrace.controller.cluster.command.LimitUsage;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
 import io.millrace.controller.coordination.table.LeaseTables;

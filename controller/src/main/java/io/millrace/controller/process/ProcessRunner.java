@@ -5,7 +5,7 @@ import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.SafeText;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ProcessInfo;
-import io.millrace.controller.command.TopicCommands;
+import io.millrace.controller.topic.command.TopicCommands;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.util.HashMap;
 import java.util.Map;

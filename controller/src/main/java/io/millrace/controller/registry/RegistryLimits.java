@@ -2,7 +2,7 @@ package io.millrace.controller.registry;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.controller.command.LimitUsage;
+import io.millrace.controller.cluster.command.LimitUsage;
 import io.millrace.controller.registry.state.RegistryState;
 import java.util.List;
 

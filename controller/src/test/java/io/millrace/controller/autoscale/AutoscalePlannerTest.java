@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.metadata.ShardInfo;
-import io.millrace.controller.command.LoadedStream;
-import io.millrace.controller.command.LoadedStream.Event;
+import io.millrace.controller.stream.command.LoadedStream;
+import io.millrace.controller.stream.command.LoadedStream.Event;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

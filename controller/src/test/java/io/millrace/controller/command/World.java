@@ -19,6 +19,7 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamMode;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.metadata.StreamStatus;
+import io.millrace.controller.log.command.CommandHandlers;
 import io.millrace.controller.placement.Loads;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public final class World {
         return nowMillis;
     }
 
-    World limits(Limits other) {
+    public World limits(Limits other) {
         limits = other;
         return this;
     }
@@ -100,12 +101,12 @@ public final class World {
     }
 
     /** Applies a command that must change nothing. */
-    void ignore(MetadataEntry command) {
+    public void ignore(MetadataEntry command) {
         assertThat(apply(command)).as("%s", command).isEqualTo(Outcome.UNCHANGED);
     }
 
     /** Applies a command that must be refused. */
-    void refuse(MetadataEntry command, ErrorCode code, String words) {
+    public void refuse(MetadataEntry command, ErrorCode code, String words) {
         MetadataImage before = image;
         Outcome outcome = apply(command);
         assertThat(outcome).as("%s", command).isInstanceOf(Outcome.Refused.class);
@@ -115,7 +116,7 @@ public final class World {
         assertThat(image).isSameAs(before);
     }
 
-    static MetadataEntry create(String name, int shards) {
+    public static MetadataEntry create(String name, int shards) {
         return MetadataCommands.createStream(
                 name, shards, DAY, 1024, Map.of(), StreamMode.PROVISIONED, StreamOptions.NONE);
     }
@@ -131,7 +132,7 @@ public final class World {
         return image.stream(name).orElseThrow();
     }
 
-    ShardInfo shard(String stream, int number) {
+    public ShardInfo shard(String stream, int number) {
         return stream(stream).shard(new ShardId(number)).orElseThrow();
     }
 
@@ -145,7 +146,7 @@ public final class World {
     }
 
     /** Ends all rounds of a reshard. */
-    World finishReshard(String stream) {
+    public World finishReshard(String stream) {
         while (stream(stream).status() == StreamStatus.UPDATING) {
             ProcessInfo.Resharding process = (ProcessInfo.Resharding) process(stream);
             accept(MetadataCommands.childrenOpened(process.id(), process.round()));

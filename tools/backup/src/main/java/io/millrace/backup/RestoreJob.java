@@ -17,7 +17,7 @@ import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.queue.Queues;
-import io.millrace.controller.MetadataStateMachine;
+import io.millrace.controller.log.MetadataStateMachine;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.queue.leader.QueueDefinition;
 import io.millrace.node.replica.NodeStorage;

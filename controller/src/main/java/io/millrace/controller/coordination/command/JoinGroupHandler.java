@@ -2,7 +2,7 @@ package io.millrace.controller.coordination.command;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.controller.command.LimitUsage;
+import io.millrace.controller.cluster.command.LimitUsage;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.ConsumerGroup;
 import io.millrace.controller.coordination.CoordinationCodec;

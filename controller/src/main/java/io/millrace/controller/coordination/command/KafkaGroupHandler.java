@@ -5,7 +5,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.controller.command.LimitUsage;
+import io.millrace.controller.cluster.command.LimitUsage;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.CoordinationLimits;

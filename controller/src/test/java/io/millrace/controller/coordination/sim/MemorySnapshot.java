@@ -1,7 +1,7 @@
 package io.millrace.controller.coordination.sim;
 
-import io.millrace.controller.SnapshotStore;
 import io.millrace.controller.codec.MetadataSnapshot;
+import io.millrace.controller.log.SnapshotStore;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 

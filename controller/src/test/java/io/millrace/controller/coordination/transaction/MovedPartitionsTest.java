@@ -2,7 +2,7 @@ package io.millrace.controller.coordination.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.controller.command.BalanceCommands;
+import io.millrace.controller.balance.command.BalanceCommands;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.proto.storage.v1.TransactionCommand;
 import io.millrace.proto.storage.v1.TransactionState;

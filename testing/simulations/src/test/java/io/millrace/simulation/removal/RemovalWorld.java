@@ -14,7 +14,7 @@ import io.millrace.common.record.BlockHeader;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.controller.balance.MovePorts;
 import io.millrace.controller.balance.MoveRunner;
-import io.millrace.controller.command.BalanceCommands;
+import io.millrace.controller.balance.command.BalanceCommands;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.replica.state.Replacement;
 import io.millrace.node.replica.state.ShardView;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.removal.RemovalRules;
-import io.millrace.controller.command.BalanceCommands;
+import io.millrace.controller.balance.command.BalanceCommands;
 import io.millrace.controller.command.MetadataCommands;
-import io.millrace.controller.command.UndeleteCommands;
+import io.millrace.controller.undelete.command.UndeleteCommands;
 import io.millrace.node.rig.StorageEvent;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.testkit.Seeds;

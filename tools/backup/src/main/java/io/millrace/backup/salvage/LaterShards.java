@@ -10,7 +10,7 @@ import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.controller.command.PartitionChains;
+import io.millrace.controller.stream.command.PartitionChains;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.StreamStage;

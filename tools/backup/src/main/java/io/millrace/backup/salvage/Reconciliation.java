@@ -14,7 +14,7 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.record.BlockCipher;
 import io.millrace.controller.command.Outcome;
-import io.millrace.controller.command.CreateStreamHandler;
+import io.millrace.controller.stream.command.CreateStreamHandler;
 import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.replica.state.StoredBlock;

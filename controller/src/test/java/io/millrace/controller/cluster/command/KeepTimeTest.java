@@ -1,0 +1,65 @@
+package io.millrace.controller.cluster.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.metadata.ShardInfo;
+import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.command.World;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class KeepTimeTest {
+
+    private static final Duration AHEAD = Duration.ofDays(400);
+
+    private final World world = World.withGroups();
+
+    @Test
+    void whatAClockThatWasAheadHasStampedIsOfNow() {
+        world.stream("right", 1);
+        world.wait(AHEAD).stream("s", 2);
+        world.accept(MetadataCommands.updateShardCount("s", 1));
+        world.finishReshard("s");
+        world.wait(AHEAD.negated());
+        keep(ClusterTime.of(world.nowMillis()));
+        long now = world.nowMillis();
+        assertThat(world.image().cluster().time()).isEqualTo(ClusterTime.of(now));
+        assertThat(world.stream("s").createdMillis()).isEqualTo(now);
+        assertThat(world.stream("s").capacity().shardCountUpdates()).isEqualTo(List.of(now));
+        assertThat(world.shard("s", 0).closedMillis()).isEqualTo(now);
+        assertThat(world.shard("s", 2).createdMillis()).isEqualTo(now);
+        assertThat(world.shard("s", 2).isOpen()).isTrue();
+        world.wait(World.DAY);
+        List<Long> closed =
+                List.of(world.shard("s", 0).uid(), world.shard("s", 1).uid());
+        world.accept(MetadataCommands.forgetShards(closed));
+        assertThat(world.stream("s").allShards().stream().map(ShardInfo::isOpen))
+                .as("it does not take 400 days")
+                .containsExactly(true);
+    }
+
+    @Test
+    void rightTimesStay() {
+        world.stream("s", 2).wait(Duration.ofHours(1));
+        var before = world.stream("s");
+        keep(ClusterTime.of(world.nowMillis()));
+        assertThat(world.stream("s")).isEqualTo(before);
+    }
+
+    /** The clocks may be wrong now, and may have been right before. */
+    @Test
+    void nothingIsCorrectedByATimeThatWentBackLately() {
+        world.stream("s", 2);
+        var before = world.stream("s");
+        long now = world.nowMillis() - AHEAD.toMillis();
+        keep(new ClusterTime(
+                now, ClusterTime.Doubt.NONE, new ClusterTime.Followed(-AHEAD.toMillis(), now + World.DAY.toMillis())));
+        assertThat(world.stream("s")).isEqualTo(before);
+    }
+
+    private void keep(ClusterTime time) {
+        world.accept(MetadataCommands.keepTime(time));
+    }
+}
