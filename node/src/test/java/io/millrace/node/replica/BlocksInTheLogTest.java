@@ -99,6 +99,22 @@ class BlocksInTheLogTest {
         }
     }
 
+    /** Its links would keep deleted and erased records on the disk until the next start. */
+    @Test
+    void aCheckpointThatCannotReadTheLogLeavesNothingBehind() throws IOException {
+        try (ReplicaRig rig = new ReplicaRig(directory, 0)) {
+            rig.apply(Commands.open(1));
+            rig.append(1, Commands.block(1, Commands.records("unreadable")));
+            Path entry = directory.resolve("log").resolve("1");
+            Files.delete(entry);
+            Files.createDirectory(entry);
+
+            assertThatThrownBy(rig.replica::checkpoint).isInstanceOf(UncheckedIOException.class);
+
+            assertThat(directory.resolve("checkpoints")).isEmptyDirectory();
+        }
+    }
+
     /** The store gets a file when it is applied, so after a crash its link may reach beyond the state at which the log is cut. */
     @Test
     void cuttingTheLogInsideAFileLeavesTheStoresLinkWhole() throws IOException {

@@ -59,8 +59,8 @@ public final class CheckpointFiles {
         return database.withFiles("creating a checkpoint", db -> {
             // The flush that RocksDB does for a checkpoint may miss the latest writes.
             db.flush();
+            Path path = database.directories().newCheckpoint();
             try (org.rocksdb.Checkpoint checkpoint = org.rocksdb.Checkpoint.create(db.rocks())) {
-                Path path = database.directories().newCheckpoint();
                 checkpoint.createCheckpoint(path.toString());
                 log.addTo(db, path);
                 try (RocksDatabase image = RocksDatabase.openIndex(path, database.shared(), database.disk())) {
@@ -69,8 +69,20 @@ public final class CheckpointFiles {
                     }
                 }
                 return path;
+            } catch (IOException | RocksDBException | RuntimeException failure) {
+                abandon(path, failure);
+                throw failure;
             }
         });
+    }
+
+    /** The links of an unfinished checkpoint would keep deleted records on the disk until the next start. */
+    private void abandon(Path checkpoint, Exception failure) {
+        try {
+            delete(checkpoint);
+        } catch (IOException undeleted) {
+            failure.addSuppressed(undeleted);
+        }
     }
 
     /** Deletes a directory that {@link #create} has returned. */
