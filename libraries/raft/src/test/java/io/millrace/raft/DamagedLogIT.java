@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.log.CommandLog;
 import io.millrace.raft.log.LogFiles;
 import io.millrace.testkit.BackgroundFailures;
 import java.io.IOException;
@@ -95,6 +96,44 @@ class DamagedLogIT {
         cluster.restart(victim);
         awaitAll(victim);
         BackgroundFailures.assertNone();
+    }
+
+    /** A read closes the corrupt file, so the purge leaves no file at all. */
+    @Test
+    void aLeaderGoesOnAfterItsCorruptOpenFileWasPurged() throws IOException {
+        NodeId leader = cluster.nodes().stream()
+                .filter(node -> !followers().contains(node))
+                .findFirst()
+                .orElseThrow();
+        cluster.crash(victim);
+        emptyLog(leader);
+        cluster.restart(victim);
+        awaitAll(victim);
+        write(DAMAGED, "after");
+        cluster.nodes().forEach(this::awaitAll);
+        BackgroundFailures.assertNone();
+    }
+
+    @Test
+    void aReplicaStartsAfterItsCorruptOpenFileWasPurged() throws IOException {
+        emptyLog(victim);
+        cluster.crash(victim);
+        restartAndCheck();
+        assertThat(quarantined()).isEmpty();
+    }
+
+    private void emptyLog(NodeId node) throws IOException {
+        write(DAMAGED, "large " + "x".repeat(60 << 10));
+        write(DAMAGED, "small");
+        awaitAll(node);
+        Path directory = cluster.log(node, DAMAGED, "");
+        LogFiles files = LogFiles.list(directory);
+        flipByteInTheMiddle(files.segments().get(files.segments().size() - 1).in(directory));
+        CommandLog<String> log = cluster.log(node, DAMAGED);
+        assertThatThrownBy(() -> log.reader().orElseThrow().command(files.newestStart()))
+                .hasMessageContaining("its checksum is wrong");
+        log.discardThrough(files.newestStart());
+        cluster.await("the log is empty", () -> log.status().firstLogIndex() < 0);
     }
 
     @Test

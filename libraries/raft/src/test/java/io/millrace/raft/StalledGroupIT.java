@@ -8,15 +8,25 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
 import io.millrace.raft.ratis.LogDisk;
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
 import org.apache.ratis.util.AutoCloseableLock;
+import org.apache.ratis.util.Timestamp;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,7 +56,7 @@ class StalledGroupIT {
 
     private final CompletableFuture<Void> resumed = new CompletableFuture<>();
     private final CompletableFuture<Void> held = new CompletableFuture<>();
-    private final List<CompletableFuture<?>> stalledWrites = new ArrayList<>();
+    private final List<CompletableFuture<?>> stalledWrites = new CopyOnWriteArrayList<>();
     private final List<FaultyDisk> disks = new ArrayList<>();
 
     @BeforeAll
@@ -71,11 +81,7 @@ class StalledGroupIT {
     @BeforeEach
     void awaitReplicas() {
         long committed = stalled().status().commitIndex();
-        cluster.await(
-                "all replicas have the log",
-                () -> cluster.nodes().stream()
-                        .allMatch(node ->
-                                cluster.host(node).division(GROUP).getRaftLog().getFlushIndex() >= committed));
+        cluster.await("all replicas have the log", () -> haveAcknowledged(committed));
     }
 
     @AfterEach
@@ -127,13 +133,110 @@ class StalledGroupIT {
     /** The log's lock is held while its queue is full. The commit must then be made up for. */
     @Test
     void theLogsLockIsHeldWhenResponsesArrive() {
-        respondWhile(() -> {
-            try (AutoCloseableLock locked = ((RaftLogBase) division().getRaftLog()).writeLock()) {
-                assertThat(locked).isNotNull();
+        respondWhile(() -> keepLogLocks(List.of(leader)));
+
+        assertThat(stalledWrites.get(0)).succeedsWithin(TIMEOUT);
+    }
+
+    /** Ratis waits a second for this lock in each heartbeat, and on the log's worker after each sync. */
+    @Test
+    void theLogsOfTheFollowersAreLocked() {
+        hold(() -> keepLogLocks(followers()));
+
+        repeat(100, () -> stalled().readBarrier().join());
+    }
+
+    @Test
+    void aLargeEntryDoesNotWaitForAHeartbeat() {
+        repeat(30, () -> {
+            stalled().propose(ByteBuffer.allocate(260 << 10)).join();
+            // A late response would wake its sender for the next entry.
+            awaitReplicas();
+        });
+    }
+
+    /** A sender has at most eight requests under way, so the ninth entry waits for a response. */
+    @Test
+    void anEntryThatWasHeldBackDoesNotWaitForAHeartbeat() {
+        List<FaultyDisk> slow = followers().stream().map(this::disk).toList();
+
+        repeat(30, () -> {
+            CompletableFuture<Void> written = new CompletableFuture<>();
+            slow.forEach(disk -> disk.beforeEachStep((step, path) -> written.join()));
+            write(9);
+            written.complete(null);
+            stalledWrites.forEach(CompletableFuture::join);
+        });
+    }
+
+    @Test
+    void anEntryIsNotCommittedBeforeItsRequestIsRegistered() {
+        long index = division().getRaftLog().getNextIndex();
+        Object requests = field(leaderState(), "pendingRequests.pendingRequests", Object.class);
+        CompletableFuture<CompletableFuture<?>> write = new CompletableFuture<>();
+        Thread proposer = new Thread(() -> write.complete(stalled().propose(UTF_8.encode("late"))), "proposer");
+        stalledWrites.add(write.thenCompose(CompletableFuture::allOf));
+
+        // The proposer locks the requests twice: before it takes the server's lock, and after it has appended.
+        synchronized (division()) {
+            proposer.start();
+            cluster.await("the proposer waits for the server", () -> proposer.getState() == Thread.State.BLOCKED);
+            hold(() -> {
+                synchronized (requests) {
+                    keepLock();
+                }
+            });
+        }
+        cluster.await("all replicas have synced the entry", () -> {
+            assertThat(stalled().readBarrier()).succeedsWithin(TIMEOUT);
+            return division().getRaftLog().getFlushIndex() == index && haveAcknowledged(index);
+        });
+        assertThatTheRestGoesOn();
+
+        assertThat(division().getRaftLog().getLastCommittedIndex()).isLessThan(index);
+    }
+
+    @Test
+    void aRequestWithoutAResponseExpires() {
+        NodeId follower = followers().get(0);
+        CompletableFuture<Void> hung = hang(follower);
+        write(1);
+        assertThat(hung).succeedsWithin(TIMEOUT);
+        GrpcLogAppender sender = sender(follower);
+        Object stream = stream(sender);
+        assertThat(sender.hasPendingDataRequests()).isTrue();
+
+        // Moving the requests into the past saves waiting for their timeout.
+        Map<?, ?> requests = field(sender, "pendingRequests.logRequests", Map.class);
+        requests.values().forEach(StalledGroupIT::backdate);
+        sender.triggerHeartbeat();
+
+        cluster.await("the request expires", () -> !sender.hasPendingDataRequests());
+        assertThat(stream(sender)).as("A new connection would drop it too.").isSameAs(stream);
+    }
+
+    @Test
+    void aProposerDoesNotWaitForAFollowerWhoseStreamIsFull() {
+        NodeId follower = followers().get(0);
+        GrpcLogAppender sender = sender(follower);
+        CallStreamObserver<?> stream = stream(sender);
+        hold(() -> {
+            synchronized (cluster.host(follower).division(GROUP)) {
                 keepLock();
             }
         });
-        assertThat(stalledWrites).noneMatch(CompletableFuture::isDone);
+
+        // Between 2 and 4 MiB of the window are free. The next small entry finds the stream full and its sender idle.
+        int large = 900 << 10;
+        for (int size : List.of(large, large, large, 1, large, 1, large, 1, 1, 1)) {
+            assertThat(CompletableFuture.supplyAsync(() -> stalled().propose(ByteBuffer.allocate(size)))
+                            .thenCompose(write -> write))
+                    .succeedsWithin(TIMEOUT);
+        }
+
+        assertThat(stream(sender)).as("A new connection would end the wait.").isSameAs(stream);
+        assertThat(stream.isReady()).isFalse();
+        assertThat(sender.hasAppendEntries()).as("entries are held back").isTrue();
     }
 
     @Test
@@ -164,8 +267,7 @@ class StalledGroupIT {
     /** Lets both followers acknowledge an entry while a thread holds a lock of the leader. */
     private void respondWhile(Runnable holder) {
         CompletableFuture<Void> locked = new CompletableFuture<>();
-        List<CompletableFuture<Void>> syncing = cluster.nodes().stream()
-                .filter(node -> !node.equals(leader))
+        List<CompletableFuture<Void>> syncing = followers().stream()
                 .map(node -> disk(node).stall(LogDisk.Step.SYNC, locked))
                 .toList();
         write(1);
@@ -174,10 +276,7 @@ class StalledGroupIT {
         hold(holder);
         locked.complete(null);
 
-        cluster.await(
-                "both responses arrive",
-                () -> LongStream.of(division().getInfo().getFollowerMatchIndices())
-                        .allMatch(matched -> matched >= index));
+        cluster.await("both responses arrive", () -> haveAcknowledged(index));
         assertThatTheRestGoesOn();
     }
 
@@ -188,6 +287,12 @@ class StalledGroupIT {
             assertThat(cluster.log(leader, OTHER).readBarrier()).succeedsWithin(TIMEOUT);
             assertThat(stalled().readBarrier()).as("a round of heartbeats").succeedsWithin(TIMEOUT);
         }
+    }
+
+    /** The rounds exceed the timeout if each waits for a timer of Ratis. */
+    private static void repeat(int rounds, Runnable round) {
+        assertThat(CompletableFuture.runAsync(() -> IntStream.range(0, rounds).forEach(i -> round.run())))
+                .succeedsWithin(TIMEOUT);
     }
 
     private void write(int count) {
@@ -215,6 +320,53 @@ class StalledGroupIT {
     private void keepLock() {
         held.complete(null);
         resumed.join();
+    }
+
+    private void keepLogLocks(List<NodeId> nodes) {
+        List<AutoCloseableLock> locks = nodes.stream()
+                .map(node -> ((RaftLogBase) cluster.host(node).division(GROUP).getRaftLog()).writeLock())
+                .toList();
+        keepLock();
+        locks.forEach(AutoCloseableLock::close);
+    }
+
+    private static boolean haveAcknowledged(long index) {
+        return LongStream.of(division().getInfo().getFollowerMatchIndices()).allMatch(matched -> matched >= index);
+    }
+
+    private static List<NodeId> followers() {
+        return cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
+    }
+
+    private static Object leaderState() {
+        return field(division(), "role.leaderState", AtomicReference.class).get();
+    }
+
+    private static GrpcLogAppender sender(NodeId follower) {
+        List<?> senders = field(leaderState(), "senders.senders", List.class);
+        return senders.stream()
+                .map(GrpcLogAppender.class::cast)
+                .filter(sender -> sender.getFollowerId().toString().equals(follower.value()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static CallStreamObserver<?> stream(GrpcLogAppender sender) {
+        return field(sender, "appendLogRequestObserver.appendLog", CallStreamObserver.class);
+    }
+
+    private static void backdate(Object request) {
+        try {
+            Field sendTime = request.getClass().getDeclaredField("sendTime");
+            sendTime.setAccessible(true);
+            sendTime.set(request, Timestamp.currentTime().addTimeMs(-TIMEOUT.toMillis()));
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Ratis has changed its requests.", e);
+        }
+    }
+
+    private static <T> T field(Object owner, String path, Class<T> type) {
+        return FieldSupport.extraction().fieldValue(path, type, owner);
     }
 
     private static CommandLog<String> stalled() {
