@@ -8,6 +8,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
 import io.millrace.raft.ratis.LogDisk;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -21,6 +22,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
@@ -194,6 +198,44 @@ class StalledGroupIT {
         assertThatTheRestGoesOn();
 
         assertThat(division().getRaftLog().getLastCommittedIndex()).isLessThan(index);
+    }
+
+    /** Whoever commits a change must act on it, which needs the server's lock and may wait. A new priority counts as a change. */
+    @Test
+    void aChangeOfMembersIsNotCommittedOnAnEventLoop() throws IOException {
+        long jointEntry = division().getRaftLog().getNextIndex();
+        CompletableFuture<Void> locked = new CompletableFuture<>();
+        followers()
+                .forEach(node -> disk(node).beforeEachStep((step, path) -> {
+                    if (cluster.host(node).division(GROUP).getRaftLog().getFlushIndex() >= jointEntry) {
+                        locked.join();
+                    }
+                }));
+        List<RaftPeer> members = division().getRaftConf().getCurrentPeers().stream()
+                .map(peer -> RaftPeer.newBuilder(peer)
+                        .setPriority(peer.getPriority() + 1)
+                        .build())
+                .toList();
+        stalledWrites.add(division()
+                .getRaftServer()
+                .setConfigurationAsync(new SetConfigurationRequest(
+                        ClientId.randomId(),
+                        division().getId(),
+                        division().getGroup().getGroupId(),
+                        1,
+                        members)));
+        cluster.await(
+                "the final entry is appended", () -> division().getRaftLog().getNextIndex() > jointEntry + 1);
+        hold(() -> {
+            synchronized (division()) {
+                keepLock();
+            }
+        });
+        locked.complete(null);
+
+        cluster.await("both responses arrive", () -> haveAcknowledged(jointEntry + 1));
+        assertThatTheRestGoesOn();
+        assertThat(division().getRaftLog().getLastCommittedIndex()).isEqualTo(jointEntry);
     }
 
     @Test
