@@ -20,36 +20,40 @@ public final class BytesInFlight {
         return held.get();
     }
 
-    /** One exchange's part. */
+    /** One exchange's part. Changes after its release are ignored, because a response may be made after its client has left. */
     public final class Reservation {
 
-        private final AtomicLong mine = new AtomicLong();
+        // Guarded by this.
+        private long mine;
+        private boolean released;
 
         /** Takes more, unless that is beyond the budget. */
         public boolean tryAdd(long bytes) {
-            if (held.addAndGet(bytes) > max) {
-                held.addAndGet(-bytes);
+            add(bytes);
+            if (held.get() > max) {
+                remove(bytes);
                 return false;
             }
-            mine.addAndGet(bytes);
             return true;
         }
 
         /** Takes more for something that exists already; requests to come are refused for it. */
-        public void add(long bytes) {
-            held.addAndGet(bytes);
-            mine.addAndGet(bytes);
+        public synchronized void add(long bytes) {
+            if (!released) {
+                held.addAndGet(bytes);
+                mine += bytes;
+            }
         }
 
         /** Gives a part back. */
         public void remove(long bytes) {
-            held.addAndGet(-bytes);
-            mine.addAndGet(-bytes);
+            add(-bytes);
         }
 
         /** Gives everything back. */
-        public void release() {
-            held.addAndGet(-mine.getAndSet(0));
+        public synchronized void release() {
+            remove(mine);
+            released = true;
         }
     }
 }

@@ -35,8 +35,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The budgets of {@link ResponseMemory} and {@link PutMemory}, over real connections. */
+@Timeout(180)
 class CallMemoryTest {
 
     private static final int MIB = 1 << 20;

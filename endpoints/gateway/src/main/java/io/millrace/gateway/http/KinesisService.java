@@ -376,10 +376,9 @@ final class KinesisService implements HttpService {
             Reservation reservation,
             long startNanos,
             Optional<OperationModel> operation) {
-        /** Charges a response until the exchange ends. It has already ended if the client has left or timed out. */
+        /** Charges a response until the exchange ends. */
         void hold(Answer answer) {
             reservation.add(answer.body().length());
-            var unused = context.log().whenComplete().thenRun(reservation::release);
         }
 
         /** Returns the same exchange once its body has shown the operation. */
