@@ -8,7 +8,6 @@ import io.millrace.node.store.index.RocksDatabase;
 import io.millrace.node.store.log.EntryFiles;
 import io.millrace.node.store.reclaim.plan.PackRules;
 import io.millrace.node.store.reclaim.plan.Pressure;
-import io.millrace.node.store.reclaim.plan.WriteActivity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

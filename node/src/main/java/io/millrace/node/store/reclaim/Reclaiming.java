@@ -2,7 +2,6 @@ package io.millrace.node.store.reclaim;
 
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.node.store.reclaim.plan.PackRules;
-import io.millrace.node.store.reclaim.plan.WriteActivity;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -1,4 +1,4 @@
-package io.millrace.node.store.reclaim.plan;
+package io.millrace.node.store.reclaim;
 
 import java.time.Duration;
 
@@ -6,7 +6,7 @@ import java.time.Duration;
  * Tells whether the writers of a whole server are busy, from the log files that its replica groups fill. Each file counts for some seconds.
  * The seconds add up, because groups with equal loads fill their files at about the same moment. Thread-safe.
  */
-public final class WriteActivity {
+final class WriteActivity {
 
     /** With log files of 16 MiB, a server is busy above 5.6 MB/s. */
     private static final long BUSY_NANOS_PER_FILE = Duration.ofSeconds(3).toNanos();
@@ -18,12 +18,12 @@ public final class WriteActivity {
     private long busyNanos;
 
     /** Notes that writers have filled a log file. */
-    public synchronized void fileClosed(long nowNanos) {
+    synchronized void fileClosed(long nowNanos) {
         busyNanos = Math.min(remainingNanos(nowNanos) + BUSY_NANOS_PER_FILE, MAX_BUSY_NANOS);
         lastFileNanos = nowNanos;
     }
 
-    public synchronized boolean isBusy(long nowNanos) {
+    synchronized boolean isBusy(long nowNanos) {
         return remainingNanos(nowNanos) > 0;
     }
 

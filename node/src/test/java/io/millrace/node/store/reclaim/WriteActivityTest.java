@@ -1,4 +1,4 @@
-package io.millrace.node.store.reclaim.plan;
+package io.millrace.node.store.reclaim;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
