@@ -9,6 +9,7 @@ import io.millrace.testkit.Await;
 import io.millrace.testkit.BackgroundFailures;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +65,43 @@ class DiskFullIT {
                             .put(CrampedServers.STREAM, "again", new byte[] {1})
                             .shardId())
                     .startsWith("shardId-");
+        }
+    }
+
+    /** An idle server first meets its full disk when it stores a term or a vote. */
+    @Test
+    void anElectionOnFullDisksCostsNoLog() throws IOException {
+        LocalCluster local = SmallDisk.cluster("disk-full-election").prepare();
+        try (SmallDisk first = SmallDisk.mount(local.server(0).dataDir(), 64);
+                SmallDisk second = SmallDisk.mount(local.server(1).dataDir(), 64);
+                SmallDisk third = SmallDisk.mount(local.server(2).dataDir(), 64);
+                ClusterUnderTest cluster = ClusterUnderTest.of(local)) {
+            NumberedWriter writer = CrampedServers.start(local, cluster).write(100);
+            cluster.awaitEqualReplicas(CrampedServers.STREAM);
+            List<SmallDisk> disks = List.of(first, second, third);
+            int leader = cluster.leadingController();
+            List<Integer> voters = List.of((leader + 1) % 3, (leader + 2) % 3);
+
+            for (int voter : voters) {
+                disks.get(voter).fillUp();
+            }
+            cluster.server(leader).kill();
+            cluster.server(leader).launch();
+            voters.forEach(voter -> awaitFatal(cluster, voter));
+
+            for (int voter : voters) {
+                disks.get(voter).grow(1024);
+                cluster.server(voter).launch();
+            }
+            local.servers().forEach(LocalServer::awaitReady);
+            cluster.awaitEqualReplicas(CrampedServers.STREAM);
+            for (int i = 0; i < ClusterUnderTest.SERVERS; i++) {
+                assertThat(cluster.server(i).dataDir().resolve("raft/quarantine"))
+                        .doesNotExist();
+                new StreamCheck(writer)
+                        .ownReplicas(CrampedServers.STREAM, cluster.probe(i))
+                        .everythingAcknowledgedIsThere();
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.chaos;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.local.LocalClusterBuilder;
@@ -41,6 +42,16 @@ public final class SmallDisk implements AutoCloseable {
     void fill(int mebibytes) throws IOException {
         Path file = Files.createDirectories(mountPoint.resolve("others")).resolve("file");
         Files.write(file, new byte[mebibytes << 20]);
+    }
+
+    /** Takes all free space, as another program could. */
+    void fillUp() throws IOException {
+        Path file = Files.createDirectories(mountPoint.resolve("others")).resolve("rest");
+        try {
+            Files.write(file, new byte[Math.toIntExact(mountPoint.toFile().getTotalSpace())]);
+        } catch (IOException expected) {
+            assertThat(expected).hasMessageContaining("No space left");
+        }
     }
 
     /** Makes the file system that large; what is on it stays. */

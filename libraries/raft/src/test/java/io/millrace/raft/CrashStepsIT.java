@@ -261,6 +261,19 @@ class CrashStepsIT {
         awaitFatalError();
     }
 
+    @Test
+    void aVoteThatCannotBeWrittenLeavesTheEarlierOne() throws IOException {
+        assertThat(group.vote("n1", 4, at(3, 8))).isTrue();
+        fail(Step.WRITE);
+
+        assertThatThrownBy(() -> group.vote("n2", 5, at(3, 8))).hasRootCauseMessage("Input/output error");
+
+        awaitFatalError();
+        group.restartOn(group.disk.afterKill());
+        assertThat(group.vote("n2", 4, at(3, 8))).isFalse();
+        assertThat(group.vote("n1", 4, at(3, 8))).isTrue();
+    }
+
     private void recordSteps() {
         group.disk.beforeEachStep((step, path) -> {
             steps.add(step + " " + FaultyDisk.name(path));

@@ -65,6 +65,16 @@ public final class LogDisk {
         DurableFiles.replace(file, bytes);
     }
 
+    /** Like {@link #replace(Path, byte[])}, for a file whose unfinished copy Ratis knows by another name. */
+    public static void replace(Path file, Path copy, byte[] bytes) throws IOException {
+        DurableFiles.write(copy, out -> {
+            announce(Step.WRITE, copy);
+            out.write(bytes);
+        });
+        Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
+        syncName(file);
+    }
+
     /** Durably renames a file within its directory. */
     public static void rename(Path from, Path to) throws IOException {
         announce(Step.RENAME, from);
