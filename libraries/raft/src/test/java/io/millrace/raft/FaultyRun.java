@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
+import io.millrace.common.log.LogPosition;
 import io.millrace.raft.FaultyNetwork.Weather;
 import io.millrace.raft.ratis.LogDisk.Step;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.RecordingStateMachine.Applied;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +48,7 @@ final class FaultyRun implements AutoCloseable {
     private final Random stalls;
     private final RaftRules rules;
     private final FaultyNetwork network;
+    private final FailingSends sends;
     private final RaftCluster cluster;
     private final Map<NodeId, FaultyDisk> disks = new ConcurrentHashMap<>();
     private final Set<NodeId> dead = ConcurrentHashMap.newKeySet();
@@ -69,6 +72,7 @@ final class FaultyRun implements AutoCloseable {
         stalls = new Random(random.nextLong());
         rules = new RaftRules(disks::get, this::replica, () -> stall(pauseChance, "pauses"));
         network = new FaultyNetwork(new Random(random.nextLong()), rules);
+        sends = new FailingSends(receiver -> failsToSend());
         cluster = RaftCluster.stopped(directory, TUNING, network::listenPort);
         members = List.copyOf(cluster.members());
         spare = cluster.addHost();
@@ -131,9 +135,25 @@ final class FaultyRun implements AutoCloseable {
 
     private void check() {
         for (RaftMember member : members) {
-            cluster.machine(member.id()).applied().forEach(this::isCommitted);
+            for (Applied entry : cluster.machine(member.id()).applied()) {
+                isCommitted(entry);
+                readBack(member.id(), entry.position());
+            }
         }
         assertThat(rules.violations()).isEmpty();
+    }
+
+    /** An applied entry is read from its file, which a truncation may have renamed and shortened. */
+    private void readBack(NodeId node, LogPosition position) {
+        CommandLog<String> log = cluster.log(node);
+        // During an installation, the state is ahead of a log that may have other entries.
+        ByteBuffer command = position.index() <= log.status().commitIndex()
+                ? log.reader().orElseThrow().command(position.index())
+                : null;
+        if (command != null) {
+            isCommitted(new Applied(position, UTF_8.decode(command).toString()));
+            rules.count("reads of the log");
+        }
     }
 
     private void isCommitted(Applied entry) {
@@ -167,6 +187,14 @@ final class FaultyRun implements AutoCloseable {
         }
         // The rare steps would otherwise hardly ever be slow.
         stall(step == Step.WRITE || step == Step.SYNC ? stallChance : 0.5, "stalls");
+    }
+
+    private boolean failsToSend() {
+        boolean fails = stalls.nextDouble() < stallChance / 10;
+        if (fails) {
+            rules.count("failed sends");
+        }
+        return fails;
     }
 
     private void stall(double chance, String kind) {
@@ -249,6 +277,7 @@ final class FaultyRun implements AutoCloseable {
         disks.values().forEach(FaultyDisk::close);
         cluster.close();
         network.close();
+        sends.close();
         rules.close();
     }
 }

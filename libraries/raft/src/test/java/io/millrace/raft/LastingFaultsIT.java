@@ -114,6 +114,22 @@ class LastingFaultsIT {
         }
     }
 
+    /** A later leader may have changed them. */
+    @Test
+    void aLeaderWithoutAMajorityDoesNotConfirmItsMembers() throws IOException {
+        try (ScriptedGroup group = new ScriptedGroup(directory, Duration.ofSeconds(1))) {
+            group.acknowledging = true;
+            group.votes.complete(null);
+            Await.until("it leads", () -> group.cluster.log(SELF).leadership().ready());
+
+            group.responding = false;
+
+            assertThat(group.cluster.host(SELF).setMembers(GROUP, group.cluster.members()))
+                    .failsWithin(Await.LIMIT)
+                    .withThrowableOfType(ExecutionException.class);
+        }
+    }
+
     @Test
     void aFailedChangeOfMembersKeepsARestartedSender() throws Exception {
         try (RaftCluster cluster = RaftCluster.start(directory)) {

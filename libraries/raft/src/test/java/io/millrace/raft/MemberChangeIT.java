@@ -4,19 +4,28 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Server;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.NodeId;
+import io.millrace.proto.internal.v1.CheckpointServiceGrpc;
+import io.millrace.proto.internal.v1.DescribeReplicaRequest;
+import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.BackgroundFailures;
+import io.millrace.testkit.TestPorts;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -150,6 +159,81 @@ class MemberChangeIT {
                         .join())
                 .hasMessageContaining(spare.id() + " is not running its replica of group-1 yet");
         assertThat(write("on")).isEqualTo("on");
+    }
+
+    @Test
+    void aNewMemberGetsTheLogAlthoughItsSenderHasFailed() {
+        List<String> written = new ArrayList<>(List.of(write("before")));
+        try (FailingSends sends = new FailingSends(spare.id())) {
+            move(members.get(followerIndex()), spare);
+            assertThat(sends.failures()).isOne();
+        }
+        written.add(write("after"));
+        holdsAll(spare.id(), written);
+    }
+
+    @Test
+    void aDeadMemberIsReplacedAlthoughItsSenderHasFailed() {
+        List<String> written = new ArrayList<>(List.of(write("before")));
+        RaftMember dead = members.get(followerIndex());
+        cluster.crash(dead.id());
+        try (FailingSends sends = new FailingSends(dead.id())) {
+            cluster.await("a send has failed", () -> sends.failures() == 1);
+        }
+        move(dead, spare);
+        written.add(write("after"));
+        holdsAll(spare.id(), written);
+    }
+
+    /** The controllers give a move up because its target is silent, and then the target answers. */
+    @Test
+    void aChangeThatWasGivenUpDoesNotTakeEffectLater() throws IOException {
+        write("before");
+        cluster.join(spare.id(), members);
+        CompletableFuture<StreamObserver<DescribeReplicaResponse>> asked = new CompletableFuture<>();
+        Server silent = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", TestPorts.next()))
+                .addService(new CheckpointServiceGrpc.CheckpointServiceImplBase() {
+                    @Override
+                    public void describeReplica(
+                            DescribeReplicaRequest request, StreamObserver<DescribeReplicaResponse> response) {
+                        asked.complete(response);
+                    }
+                })
+                .build()
+                .start();
+        try {
+            RaftHost host = cluster.host(leader());
+            RaftMember target = new RaftMember(spare.id(), spare.raftAddress(), "127.0.0.1:" + silent.getPort());
+            CompletableFuture<Void> move =
+                    host.setMembers(RaftCluster.GROUP, replaced(members.get(followerIndex()), target));
+            assertThat(asked).succeedsWithin(Await.LIMIT);
+
+            boolean isUndone = succeeds(host.setMembers(RaftCluster.GROUP, members));
+            asked.join()
+                    .onNext(DescribeReplicaResponse.newBuilder()
+                            .setRunning(true)
+                            .build());
+            asked.join().onCompleted();
+            assertThat(succeeds(move)).isTrue();
+            if (!isUndone) {
+                set(members);
+            }
+        } finally {
+            silent.shutdownNow();
+        }
+
+        assertThat(cluster.host(leader())
+                        .division(RaftCluster.GROUP)
+                        .getRaftConf()
+                        .getCurrentPeers())
+                .map(peer -> new NodeId(peer.getId().toString()))
+                .containsExactlyInAnyOrderElementsOf(ids(members));
+    }
+
+    private static boolean succeeds(CompletableFuture<Void> change) {
+        return change.orTimeout(60, TimeUnit.SECONDS)
+                .handle((done, failure) -> failure == null)
+                .join();
     }
 
     @Test

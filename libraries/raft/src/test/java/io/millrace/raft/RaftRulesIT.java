@@ -25,6 +25,8 @@ class RaftRulesIT {
             "repeats",
             "losses",
             "stalls",
+            "failed sends",
+            "reads of the log",
             "crashes",
             "truncations",
             "installations",

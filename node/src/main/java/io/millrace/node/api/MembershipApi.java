@@ -19,6 +19,7 @@ import io.millrace.proto.internal.v1.MembershipServiceGrpc;
 import io.millrace.proto.internal.v1.SetMembersRequest;
 import io.millrace.proto.internal.v1.SetMembersResponse;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -59,14 +60,13 @@ public final class MembershipApi extends MembershipServiceGrpc.MembershipService
         Set<NodeId> asked = request.getMembersList().stream()
                 .map(member -> new NodeId(member.getNodeId()))
                 .collect(Collectors.toSet());
-        boolean now = image.group(group)
-                .map(GroupInfo::replicas)
-                .filter(replicas -> Set.copyOf(replicas).equals(asked))
-                .isPresent();
-        boolean soon = image.relocations()
+        // During a move, only a late call of an abandoned one asks for the present members.
+        Optional<List<NodeId>> intended = image.relocations()
                 .filter(move -> move.group().equals(group) && move.phase() == MovePhase.JOINING)
-                .anyMatch(move -> Set.copyOf(image.membersAfter(move)).equals(asked));
-        if (!now && !soon) {
+                .map(image::membersAfter)
+                .findAny()
+                .or(() -> image.group(group).map(GroupInfo::replicas));
+        if (!intended.map(Set::copyOf).equals(Optional.of(asked))) {
             throw new MillraceException(
                     ErrorCode.INVALID_ARGUMENT,
                     "the metadata does not list " + asked + " as the intended members of " + group);

@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.log.CommandLog;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.raft.RaftMember;
 import io.millrace.raft.replica.HostedGroup;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -37,6 +39,7 @@ public final class MemberChange {
     private final PeerProbe probe;
     private final GracefulStop leadership;
     private final Executor executor;
+    private final Set<GroupId> changing = ConcurrentHashMap.newKeySet();
 
     /**
      * @param executor continues after Ratis has changed a configuration; Ratis reports that while holding the group's lock, which the
@@ -50,12 +53,25 @@ public final class MemberChange {
     }
 
     /**
-     * Makes {@code target} the voters.
+     * Makes {@code target} the voters. Callers delete replicas when this succeeds, so no earlier call may take effect afterward.
      *
      * @return a future that fails with NOT_LEADER if another member leads, including when this one has just transferred leadership
-     *     because it is not in the target, or with the retryable UNAVAILABLE if a new member is not running or does not catch up
+     *     because it is not in the target, or with the retryable UNAVAILABLE if a new member is not running or does not catch up,
+     *     or if an earlier call has not ended
      */
     public CompletableFuture<Void> to(HostedGroup<?> group, List<RaftMember> target) {
+        if (!changing.add(group.group())) {
+            return refused(
+                    ErrorCode.UNAVAILABLE, "an earlier change of the members of " + group.group() + " has not ended");
+        }
+        // Ratis confirms unchanged members without asking anybody, even if a later leader has changed them.
+        return CompletableFuture.completedFuture(group.log())
+                .thenCompose(CommandLog::readBarrier)
+                .thenCompose(leads -> step(group, target))
+                .whenComplete((done, failure) -> changing.remove(group.group()));
+    }
+
+    private CompletableFuture<Void> step(HostedGroup<?> group, List<RaftMember> target) {
         if (!group.log().leadership().ready()) {
             return refused(ErrorCode.NOT_LEADER, "this server does not lead " + group.group());
         }
@@ -100,7 +116,7 @@ public final class MemberChange {
                             return null;
                         },
                         executor);
-        return inOneStep ? changed : changed.thenCompose(done -> to(group, target));
+        return inOneStep ? changed : changed.thenCompose(done -> step(group, target));
     }
 
     /** A leader that is not in the new configuration would step down, and writers would wait for an election. */
