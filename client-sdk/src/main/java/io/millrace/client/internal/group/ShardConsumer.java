@@ -413,7 +413,10 @@ final class ShardConsumer implements ShardFeed.Listener {
             if (piece != null) {
                 resumed = distribute(piece, piece.records());
             }
-        } catch (RuntimeException | OutOfMemoryError e) { // a block that is malformed, or too large to decode
+        } catch (RuntimeException | Error e) { // a block is malformed or too large, or its codec cannot be loaded
+            synchronized (lock) {
+                intake.cut(); // if this was the last piece, nothing else shows that records are missing
+            }
             stop(FailedStep.STEP_DECODE, List.of(), e);
         }
         synchronized (lock) {

@@ -76,7 +76,9 @@ final class FailingShard {
             if (this == BATCHES || this == CHECKPOINTS_AT_HAND_OVER) {
                 all.remove(EntryPoint.AFTER_CHECKPOINT);
             }
-            return this == RECORDS ? EnumSet.of(EntryPoint.PROCESS, EntryPoint.PARK, EntryPoint.SHARD_STOPPED) : all;
+            return this == RECORDS
+                    ? EnumSet.of(EntryPoint.DECODE, EntryPoint.PROCESS, EntryPoint.PARK, EntryPoint.SHARD_STOPPED)
+                    : all;
         }
     }
 
@@ -127,6 +129,8 @@ final class FailingShard {
     enum EntryPoint {
         CREATE,
         STARTED,
+        /** The decoding of a block, which is no callback, but fails when the application has used up the heap. */
+        DECODE,
         PROCESS,
         AFTER_CHECKPOINT,
         SHARD_ENDED,
@@ -592,6 +596,7 @@ final class FailingShard {
 
         @Override
         public Optional<HashKeyRange> range(Lease lease) {
+            enter(EntryPoint.DECODE, List.of());
             return Optional.empty();
         }
     }
