@@ -211,7 +211,8 @@ public interface ConsumerGroup extends AutoCloseable {
 
         /**
          * Sets how long a worker may go without a heartbeat before its shards are reassigned. The default is 10
-         * seconds. One value applies to the whole group: that of the worker that joined most recently.
+         * seconds. The value of the worker that joined most recently applies to the whole group, except to workers
+         * that have joined with a longer one.
          *
          * @param time the failover time, from 1 to 300 seconds, in whole milliseconds
          * @return this builder

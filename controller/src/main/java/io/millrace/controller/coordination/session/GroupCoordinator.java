@@ -75,7 +75,8 @@ public final class GroupCoordinator {
                 .groups()
                 .values()
                 .forEach(group -> LiveGroup.owners(group)
-                        .forEach(owner -> live(group.name()).expect(owner, nowNanos + OVERLAP_NANOS)));
+                        .forEach(owner -> live(group.name())
+                                .expect(owner, group.settings().failover(), nowNanos + OVERLAP_NANOS)));
     }
 
     /** Stops leading and ends all sessions with the given reason. */
@@ -146,6 +147,7 @@ public final class GroupCoordinator {
                                 "another process has joined group " + join.group() + " as worker " + join.worker()
                                         + "; every process needs its own worker ID")));
         worker.attach(session, join, nowNanos);
+        worker.promise(group.settings().failover());
         memberships.put(session, new Membership(live, worker));
         List<LeaseEpoch> kept = claim(worker, group, join.held());
         session.joined(group.settings(), kept);

@@ -12,6 +12,7 @@ import io.millrace.controller.coordination.command.LeaseMoves;
 import io.millrace.proto.storage.v1.LeasePositionState;
 import io.millrace.proto.storage.v1.LeaseRelease;
 import io.millrace.proto.storage.v1.MoveLeasesCommand;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -70,9 +71,9 @@ final class LiveGroup {
     }
 
     /** A worker that the log names as a holder, of which nothing was heard yet. */
-    void expect(String id, long nowNanos) {
+    void expect(String id, Duration failover, long nowNanos) {
         stale = true;
-        workers.computeIfAbsent(id, worker -> new Worker(worker, nowNanos));
+        workers.computeIfAbsent(id, worker -> new Worker(worker, nowNanos)).promise(failover);
     }
 
     /** A worker comes, for the first time or again. */

@@ -5,6 +5,7 @@ import io.millrace.controller.coordination.Lease;
 import io.millrace.controller.coordination.LeasePosition;
 import io.millrace.controller.coordination.assign.Candidate;
 import io.millrace.proto.storage.v1.LeaseRelease;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,6 +24,8 @@ final class Worker {
     private int maxLeases;
     private boolean closing;
     private long heardNanos;
+    /** The failover time by which it acts on its leases. A later join may have shortened that of the group. */
+    private long promisedNanos;
     /** Leases it knows to have, with their epochs. */
     private final Map<Long, Long> told = new TreeMap<>();
     /** Leases that the log says it has and that it does not work on. */
@@ -62,13 +65,17 @@ final class Worker {
         heardNanos = nowNanos;
     }
 
+    void promise(Duration failover) {
+        promisedNanos = failover.toNanos();
+    }
+
     /** Time that passed while nobody could be heard does not count. */
     void excuse(long nanos) {
         heardNanos += nanos;
     }
 
     boolean isSilent(long nowNanos, long failoverNanos) {
-        return nowNanos - heardNanos > failoverNanos;
+        return nowNanos - heardNanos > Math.max(failoverNanos, promisedNanos);
     }
 
     void progress(Progress said) {

@@ -8,7 +8,9 @@ import io.millrace.common.group.ReportedFailure;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.coordination.GroupSettings;
 import io.millrace.controller.coordination.LeasePosition;
+import io.millrace.controller.coordination.ReadMode;
 import io.millrace.controller.coordination.command.Commands;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Refused;
 import io.millrace.controller.coordination.session.ShardExplanation.State;
@@ -19,6 +21,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupCoordinatorTest extends CoordinatorRig {
 
@@ -117,6 +121,34 @@ class GroupCoordinatorTest extends CoordinatorRig {
         pass(Duration.ofSeconds(2), bob);
         assertThat(ann.end).contains(ErrorCode.SESSION_EXPIRED);
         assertThat(bob.held).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aShorterFailoverTimeTakesNothingFromAWorkerThatCountsOnTheLongerOne(boolean afterElection) {
+        join("ann");
+        if (afterElection) {
+            coordinator.lead();
+        }
+        GroupSettings hasty =
+                new GroupSettings(Duration.ofSeconds(1), GroupSettings.DEFAULT.drain(), ReadMode.NOT_SAID);
+        FakeSession bob = new FakeSession();
+        coordinator.join(
+                bob,
+                new JoinRequest(
+                        Commands.join("g", hasty, Commands.trimHorizon("s")).getJoinGroup(),
+                        "bob",
+                        "host",
+                        0,
+                        List.of()));
+        log.settle();
+
+        pass(Duration.ofSeconds(9), bob);
+        assertThat(bob.held).isEmpty();
+        pass(Duration.ofSeconds(3), bob);
+        assertThat(bob.held).hasSize(4);
+        pass(Duration.ofSeconds(2));
+        assertThat(bob.end).contains(ErrorCode.SESSION_EXPIRED);
     }
 
     @Test
