@@ -1,6 +1,7 @@
 package io.millrace.kafka.api;
 
 import io.grpc.MethodDescriptor;
+import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import java.time.Duration;
@@ -25,7 +26,7 @@ public final class ControllerCalls {
 
     private ControllerCalls() {}
 
-    /** Calls a method, and repeats the call while the controllers have no leader. */
+    /** Calls a method, and repeats the call while the controllers have no leader and the connection is open. */
     public static <Q, A> CompletableFuture<A> retrying(
             RequestContext context, MethodDescriptor<Q, A> method, Q request) {
         return attempt(context, method, request, MAX_RETRIES);
@@ -33,6 +34,11 @@ public final class ControllerCalls {
 
     private static <Q, A> CompletableFuture<A> attempt(
             RequestContext context, MethodDescriptor<Q, A> method, Q request, int retries) {
+        if (context.isCanceled()) {
+            // The client has moved on, so an offset commit would overwrite a later one from its new connection.
+            return CompletableFuture.failedFuture(
+                    new MillraceException(ErrorCode.TIMEOUT, "The connection was closed."));
+        }
         return context.call(method, request).exceptionallyCompose(failure -> {
             if (retries == 0
                     || !(GrpcErrors.unwrap(failure) instanceof MillraceException known)
