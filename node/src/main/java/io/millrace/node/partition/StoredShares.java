@@ -30,9 +30,14 @@ final class StoredShares {
                 return row;
             }
         }
-        // A row may have expired with its shard. All shards are then newer than the start, so the group must skip
-        // nothing.
-        boolean allNewer = !links.isEmpty() && links.get(0).shard().number() >= start.getNextShardNumber();
+        // A row may have expired with its shard, which late metadata still lists. All other shards are then newer
+        // than the start, so the group must skip nothing.
+        boolean allNewer = links.stream()
+                .filter(link ->
+                        partition.replica().shard(partition.shard(link).uid()).isPresent())
+                .findFirst()
+                .filter(oldest -> oldest.shard().number() >= start.getNextShardNumber())
+                .isPresent();
         return start.getOffset() >= 0 || allNewer
                 ? Optional.of(startingAt(group, start, Math.max(start.getOffset(), partition.startOffset())))
                 : Optional.empty();
