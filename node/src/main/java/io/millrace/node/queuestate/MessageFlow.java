@@ -12,6 +12,7 @@ import io.millrace.node.queuestate.MessageTable.Message;
 import io.millrace.proto.storage.v1.MessageGroupRow;
 import io.millrace.proto.storage.v1.MessageRow;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -79,6 +80,13 @@ final class MessageFlow {
     boolean hasGroup(long hash) {
         MessageGroupRow.Builder group = edited.get(hash);
         return group == null ? rows.get(QueueKeys.key(prefix, hash)) != null : group.getHead() != 0;
+    }
+
+    /** Returns the hashes of the groups after one, in unsigned order, as of the last flush. */
+    List<Long> groupsAfter(long hash, int limit) {
+        return rows.scan(QueueKeys.after(QueueKeys.key(prefix, hash)), QueueKeys.end(prefix), limit).stream()
+                .map(row -> QueueKeys.lastNumber(row.key()))
+                .toList();
     }
 
     /** Hides a message, or changes how long it stays hidden. */

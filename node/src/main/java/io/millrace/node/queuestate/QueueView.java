@@ -105,6 +105,11 @@ public final class QueueView {
         return flow.hasGroup(hash);
     }
 
+    /** Returns the hashes of such groups after one, in unsigned order. No group has the hash 0. */
+    public List<Long> groupsAfter(long hash, int limit) {
+        return flow.groupsAfter(hash, limit);
+    }
+
     public Optional<HashSecretRow> hashSecret() {
         return counters.hasHashSecret() ? Optional.of(counters.getHashSecret()) : Optional.empty();
     }

@@ -3,9 +3,9 @@ package io.millrace.node.queue.leader;
 import com.google.protobuf.ByteString;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HmacSha256;
-import io.millrace.node.queuestate.QueueView;
 import io.millrace.proto.storage.v1.Arrival;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +17,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Hashes {
 
+    private static final int PAGE = 256;
+
     private final QueueHost host;
     private final HashSecret secret;
+
+    private volatile boolean lackedSecret;
+
+    /** No group up to this hash is keyed. That stays so while the secret is unavailable. Guarded by this. */
+    private long plainThrough;
 
     /** The steps that are proposed but not applied. Guarded by this. */
     private int pendingKeyed;
@@ -37,10 +44,10 @@ final class Hashes {
             return step.apply(new Hasher(queue, null, false, false));
         }
         boolean keyed = queue.stream().options().isEncrypted() && host.allows(FeatureLevels.KEYED_QUEUE_HASHES);
-        if (!keyed && (queue.stream().options().encryption().getKeysCount() == 0 || !secret.exists())) {
+        if (!keyed && !hasSecret(queue)) {
             return run(queue, null, false, step);
         }
-        // A queue that is no longer encrypted needs its key only while it has messages from that time.
+        // A queue that is no longer encrypted needs its key only while it has groups from that time.
         return secret.get()
                 .exceptionallyCompose(failure -> keyed || hasKeyedGroup()
                         ? CompletableFuture.failedFuture(failure)
@@ -48,11 +55,29 @@ final class Hashes {
                 .thenCompose(hmac -> run(queue, hmac, keyed, step));
     }
 
-    private boolean hasKeyedGroup() {
-        return host.ask(QueueView::oldestLive)
-                .map(message -> message.row().getGroup())
-                .filter(group -> group != 0 && (group & 1) == 0)
-                .isPresent();
+    /** The state is asked once even if the queue has no keys, because an earlier leader may have had newer metadata. */
+    private boolean hasSecret(QueueDefinition queue) {
+        if (lackedSecret && queue.stream().options().encryption().getKeysCount() == 0) {
+            return false;
+        }
+        boolean exists = secret.exists();
+        lackedSecret = !exists;
+        return exists;
+    }
+
+    private synchronized boolean hasKeyedGroup() {
+        List<Long> page;
+        do {
+            long after = plainThrough;
+            page = host.ask(view -> view.groupsAfter(after, PAGE));
+            for (long group : page) {
+                if ((group & 1) == 0) {
+                    return true;
+                }
+                plainThrough = group;
+            }
+        } while (page.size() == PAGE);
+        return false;
     }
 
     /** The lock keeps the steps in the order in which their hashes were chosen. */

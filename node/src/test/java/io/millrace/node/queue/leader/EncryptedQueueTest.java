@@ -12,6 +12,7 @@ import io.millrace.proto.api.v1.QueueMessage;
 import io.millrace.proto.api.v1.StartMoveTaskRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,6 +79,36 @@ class EncryptedQueueTest {
         assertThatThrownBy(() -> calls.sendOrdered(queue, "a2")).hasMessageContaining("the key service is down");
         calls.delete(queue, held);
         assertThat(calls.sendOrdered(queue, "a2").getMessageId()).isNotEmpty();
+    }
+
+    @Test
+    void aGroupFromTheTimeOfEncryptionNeedsTheKeyEvenBehindPlainGroups() {
+        SimulatedQueue queue = calls.create("fifo", standard().setOrdered(true));
+        IntStream.range(0, 1000).forEach(group -> calls.sendOrdered(queue, Character.toString(0x100 + group)));
+        queue.setEncrypted(true);
+        calls.sendOrdered(queue, "a1");
+        queue.setEncrypted(false);
+        queue.setKeysAvailable(false);
+        queue.failOver();
+
+        assertThatThrownBy(() -> calls.sendOrdered(queue, "a2")).hasMessageContaining("the key service is down");
+    }
+
+    @Test
+    void aLeaderThatHasNotHeardOfTheEncryptionDoesNotSplitAGroup() {
+        SimulatedQueue queue = calls.create("fifo", standard().setOrdered(true));
+        queue.setEncrypted(true);
+        calls.sendOrdered(queue, "a1");
+        List<QueueMessage> held = calls.receive(queue, upTo(1));
+        Runnable catchUp = queue.missEncryption();
+        queue.failOver();
+
+        assertThatThrownBy(() -> calls.sendOrdered(queue, "a2")).hasMessageContaining("the key service is down");
+        catchUp.run();
+        calls.sendOrdered(queue, "a2");
+        assertThat(calls.receive(queue, upTo(10))).isEmpty();
+        calls.delete(queue, held);
+        assertThat(bodies(calls.receive(queue, upTo(10)))).containsExactly("a2");
     }
 
     @Test

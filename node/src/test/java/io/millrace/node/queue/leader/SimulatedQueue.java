@@ -163,6 +163,19 @@ final class SimulatedQueue {
         definition = define();
     }
 
+    /** Gives the next leader metadata from before the start of the encryption, and returns the step that updates it. */
+    Runnable missEncryption() {
+        StreamOptions current = options;
+        options = StreamOptions.NONE;
+        keysAvailable = false;
+        definition = define();
+        return () -> {
+            options = current;
+            keysAvailable = true;
+            definition = define();
+        };
+    }
+
     /** Without keys, no record can be read and no key can be derived. */
     void setKeysAvailable(boolean available) {
         keysAvailable = available;
