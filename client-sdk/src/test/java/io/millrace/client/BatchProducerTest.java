@@ -186,6 +186,38 @@ class BatchProducerTest {
     }
 
     @Test
+    void aReplayStoresNothingTwiceAfterAClosedShardHasForgottenItsProducer() throws Exception {
+        try (ReplayProducer replaying = client.replayProducer("orders")) {
+            replaying.commit(replaying.prepare(records(0, 100)).bytes(), false);
+            byte[] second = replaying.prepare(records(100, 200)).bytes();
+            cluster.split(0);
+            assertThat(replaying.commit(second, false)).isEmpty();
+            cluster.forgetProducers(0, Duration.ofMinutes(5));
+
+            List<UserRecord> unknown = replaying.commit(second, true);
+
+            assertThat(stored()).isEqualTo(numbers(200));
+            assertThat(unknown).isNotEmpty();
+        }
+    }
+
+    @Test
+    void aReplayPassesAClosedShardThatHasForgottenOnlyEarlierProducers() throws Exception {
+        try (ReplayProducer replaying = client.replayProducer("orders")) {
+            byte[] first = replaying.prepare(records(0, 100)).bytes();
+            byte[] second = replaying.prepare(records(100, 200)).bytes();
+            cluster.forgetProducers(0, Duration.ofHours(1));
+            cluster.split(0);
+
+            for (boolean replayed : List.of(false, true)) {
+                assertThat(replaying.commit(first, replayed)).isEmpty();
+                assertThat(replaying.commit(second, replayed)).isEmpty();
+            }
+        }
+        assertThat(stored()).isEqualTo(numbers(200));
+    }
+
+    @Test
     void storesEachRecordOnceWhateverGoesWrong() throws Exception {
         Random random = new Random(7);
         cluster.failAtRandom(() -> switch (random.nextInt(5)) {

@@ -39,6 +39,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -391,7 +392,12 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     public synchronized void forgetProducers() {
-        shards.values().forEach(FakeShard::forgetProducers);
+        shards.values().forEach(shard -> shard.forgetProducers(Duration.ZERO));
+    }
+
+    /** A shard forgets its producers as if they had last written some time ago. */
+    public synchronized void forgetProducers(int number, Duration idle) {
+        shard(number).forgetProducers(idle);
     }
 
     /** Retention removes whole blocks before the offset. */

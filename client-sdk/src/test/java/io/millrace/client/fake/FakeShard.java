@@ -12,6 +12,7 @@ import io.millrace.proto.api.v1.OffsetRange;
 import io.millrace.proto.api.v1.ShardBlock;
 import io.millrace.proto.api.v1.ShardBlockResult;
 import io.millrace.proto.api.v1.ShardIdentity;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -38,6 +39,7 @@ final class FakeShard {
     final List<OffsetRange> gaps = new ArrayList<>();
     private final Map<Producer, Memory> producers = new HashMap<>();
     private boolean hasForgotten;
+    private long forgottenIdleMillis;
 
     record Stored(long base, int count, byte[] bytes, long arrivalMillis) {}
 
@@ -76,7 +78,8 @@ final class FakeShard {
                 .build();
     }
 
-    void forgetProducers() {
+    void forgetProducers(Duration idle) {
+        forgottenIdleMillis = idle.toMillis();
         producers.clear();
         hasForgotten = true;
     }
@@ -94,12 +97,15 @@ final class FakeShard {
             }
             return refused(ErrorCode.OUT_OF_ORDER_SEQUENCE);
         }
-        if (closed) {
+        if (closed && !hasForgotten) {
             return refused(ErrorCode.SHARD_CLOSED);
         }
-        boolean mayBeStored = hasForgotten && block.getRetryAgeMillis() > 0;
+        boolean mayBeStored = hasForgotten && block.getRetryAgeMillis() > forgottenIdleMillis;
         if (idempotent && memory == null && (block.getProducerSequence() != 0 || mayBeStored)) {
             return refused(ErrorCode.UNKNOWN_PRODUCER);
+        }
+        if (closed) {
+            return refused(ErrorCode.SHARD_CLOSED);
         }
         if (idempotent && memory != null && block.getProducerSequence() != memory.last + 1) {
             return refused(ErrorCode.OUT_OF_ORDER_SEQUENCE);

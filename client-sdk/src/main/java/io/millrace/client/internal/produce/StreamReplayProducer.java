@@ -21,6 +21,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ import java.util.concurrent.ExecutionException;
 /** Implements {@link ReplayProducer}. A batch is the time at which it was prepared, followed by its request. */
 public final class StreamReplayProducer implements ReplayProducer {
     /** A shard may have evicted an ID, after which each batch needs an ID of its own. A new ID ends that. */
-    private static final long ID_LIFETIME_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final Duration ID_LIFETIME = Duration.ofMinutes(10);
 
     private static final Duration RESHARD_PAUSE = Duration.ofMillis(50);
 
@@ -72,15 +73,10 @@ public final class StreamReplayProducer implements ReplayProducer {
         if (records.isEmpty()) {
             throw new IllegalArgumentException("a batch needs at least one record");
         }
-        long now = environment.time().monotonicNanos();
-        if (now - cutterNanos > ID_LIFETIME_NANOS) {
-            cutter = new BatchCutter(stream, this::newId);
-            cutterNanos = now;
-        }
-        PreparedBatch cut = cutter.cut(map(), records, isKeyed);
+        PreparedBatch cut = cutter().cut(map(), records, isKeyed);
         while (cut.records() == 0) {
             awaitNextMap();
-            cut = cutter.cut(map(), records, isKeyed);
+            cut = cutter().cut(map(), records, isKeyed);
         }
         return new PreparedBatch(
                 cut.records(),
@@ -88,6 +84,15 @@ public final class StreamReplayProducer implements ReplayProducer {
                         .putLong(environment.time().wallMillis())
                         .put(cut.bytes())
                         .array());
+    }
+
+    private BatchCutter cutter() {
+        long now = environment.time().monotonicNanos();
+        if (now - cutterNanos > ID_LIFETIME.toNanos()) {
+            cutter = new BatchCutter(stream, this::newId);
+            cutterNanos = now;
+        }
+        return cutter;
     }
 
     @Override
@@ -106,25 +111,13 @@ public final class StreamReplayProducer implements ReplayProducer {
     /** All blocks of one shard have the same producer ID. */
     private void store(List<ShardBlock> blocks, long preparedMillis, boolean replayed, List<UserRecord> unknown)
             throws InterruptedException {
-        long age = Math.max(1, environment.time().wallMillis() - preparedMillis);
-        List<ShardBlock> marked = replayed
-                ? blocks.stream()
-                        .map(block -> block.toBuilder().setRetryAgeMillis(age).build())
-                        .toList()
-                : blocks;
-        Map<Long, List<BatchDelivery.Part>> rejected = new LinkedHashMap<>();
-        for (BatchDelivery delivery : await(sender.deliver(marked, block -> replayed))) {
-            delivery.notStored()
-                    .forEach(part -> rejected.computeIfAbsent(part.block.getShardUid(), uid -> new ArrayList<>())
-                            .add(part));
-        }
-        for (List<BatchDelivery.Part> parts : rejected.values()) {
+        for (List<BatchDelivery.Part> parts : send(blocks, preparedMillis, replayed)) {
             BatchDelivery.Part first = parts.get(0);
             List<ShardBlock> rest = parts.stream().map(part -> part.block).toList();
             List<MapShard> children = first.isShardClosed ? children(first.block.getShardUid()) : List.of();
             if (!children.isEmpty()) {
                 store(Rerouting.toChildren(rest, children), preparedMillis, replayed, unknown);
-            } else if (first.block.getProducerSequence() > 0) {
+            } else if (first.block.getProducerSequence() > 0 && !(replayed && mayBeInChildren(rest, preparedMillis))) {
                 // The shard has evicted the producer. It accepts a repeated first block only if it has evicted nobody
                 // who wrote after the batch was prepared, which proves that the original blocks were not stored.
                 store(Rerouting.renumbered(rest), preparedMillis, replayed || first.doubtful, unknown);
@@ -137,6 +130,39 @@ public final class StreamReplayProducer implements ReplayProducer {
                 }
             }
         }
+    }
+
+    /**
+     * Returns whether a shard that does not know the producer is closed, and may have forgotten it since an earlier attempt. That
+     * attempt would have sent the records to the children without renumbering them first, and so under other IDs.
+     */
+    private boolean mayBeInChildren(List<ShardBlock> blocks, long preparedMillis) throws InterruptedException {
+        ShardBlock first = Rerouting.renumbered(blocks).get(0);
+        return isClosedWithout(first, preparedMillis)
+                && !isClosedWithout(first, preparedMillis - ID_LIFETIME.toMillis());
+    }
+
+    /** Sends a first block, and returns whether its shard is closed, lacks it, and has forgotten nobody who wrote after a time. */
+    private boolean isClosedWithout(ShardBlock first, long sinceMillis) throws InterruptedException {
+        return send(List.of(first), sinceMillis, true).stream().anyMatch(parts -> parts.get(0).isShardClosed);
+    }
+
+    /** Returns, for each shard, the blocks that are not known to be stored. */
+    private Collection<List<BatchDelivery.Part>> send(List<ShardBlock> blocks, long preparedMillis, boolean replayed)
+            throws InterruptedException {
+        long age = Math.max(1, environment.time().wallMillis() - preparedMillis);
+        List<ShardBlock> marked = replayed
+                ? blocks.stream()
+                        .map(block -> block.toBuilder().setRetryAgeMillis(age).build())
+                        .toList()
+                : blocks;
+        Map<Long, List<BatchDelivery.Part>> rejected = new LinkedHashMap<>();
+        for (BatchDelivery delivery : await(sender.deliver(marked, block -> replayed))) {
+            delivery.notStored()
+                    .forEach(part -> rejected.computeIfAbsent(part.block.getShardUid(), uid -> new ArrayList<>())
+                            .add(part));
+        }
+        return rejected.values();
     }
 
     /** Waits until the map has all children of a closed shard. Returns none if the shard has expired. */
