@@ -116,7 +116,7 @@ final class ReplicaBlocks {
         if (end == from) {
             throw incomplete(shard, from);
         }
-        List<OffsetRange> hidden = replica.records().hidden(shard.uid(), new OffsetRange(from, end), Integer.MAX_VALUE);
+        List<OffsetRange> hidden = replica.records().allHidden(shard.uid(), new OffsetRange(from, end));
         return new StoredRun(
                 blocks,
                 shard.generation(),

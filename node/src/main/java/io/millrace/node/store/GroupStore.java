@@ -224,6 +224,17 @@ public final class GroupStore implements AutoCloseable {
         });
     }
 
+    /** Returns the row of a shard, unless it was dropped. */
+    public Optional<byte[]> shardRow(long shardUid) {
+        return database.read(db -> {
+            try {
+                return StateRows.shard(db, shardUid);
+            } catch (RocksDBException e) {
+                throw new MillraceException(ErrorCode.CORRUPT, "The row of shard " + shardUid + " cannot be read.", e);
+            }
+        });
+    }
+
     /** Returns the rows of the group's queues. */
     public Rows queueRows() {
         return new QueueRows(database);

@@ -384,6 +384,11 @@ public final class MemoryReplica implements GroupReplica, ReplicaQueues, Replica
     }
 
     @Override
+    public List<OffsetRange> allHidden(long shardUid, OffsetRange range) {
+        return List.of();
+    }
+
+    @Override
     public long timeIndexedFrom(long shardUid) {
         return Long.MAX_VALUE;
     }

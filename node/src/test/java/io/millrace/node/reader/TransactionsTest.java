@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.node.replica.Commands;
 import io.millrace.node.replica.ReplicaRig;
 import io.millrace.node.replica.offline.DecidedTransactions;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,6 +118,30 @@ class TransactionsTest {
         assertThat(visible(false)).isEmpty();
         end(5, true);
         assertThat(visible(false)).containsExactly(1L);
+    }
+
+    @Test
+    void aReaderThatRacesWithTrimsGetsNoAbortedRecord() {
+        int transactions = 500;
+        for (int number = 1; number <= transactions; number++) {
+            append(number);
+            end(number, false);
+        }
+        CompletableFuture<Void> trims = CompletableFuture.runAsync(() ->
+                LongStream.rangeClosed(1, transactions).forEach(number -> rig.apply(Commands.trim(SHARD, 2 * number))));
+
+        List<BlockSlice> shown = new ArrayList<>();
+        while (!trims.isDone()) {
+            try {
+                StoredRun run = rig.replica.records().peek(SHARD, 0);
+                shown.addAll(Visibility.of(run, 0, 2, block -> block).slices());
+            } catch (MillraceException e) {
+                assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE);
+            }
+        }
+
+        trims.join();
+        assertThat(shown.size()).as("aborted blocks that were read").isZero();
     }
 
     @Test

@@ -54,15 +54,15 @@ final class ShardDocuments {
         image.stream(object.getStreamUid())
                 .ifPresent(stream ->
                         entry.setDataKeys(stream.options().encryption().getKeysCount()));
-        List<OffsetRange> hidden = replica.records()
-                .hidden(
-                        object.getShardUid(),
-                        new OffsetRange(object.getFromOffset(), object.getToOffset()),
-                        Integer.MAX_VALUE);
         // A trim deletes hidden ranges, so the entry must say from where it knows them.
         entry.setFirstOffset(replica.shard(object.getShardUid())
                 .map(shard -> shard.offsets().first())
                 .orElseThrow(() -> new MillraceException(ErrorCode.RESOURCE_IN_USE, "The shard has left the group.")));
+        List<OffsetRange> hidden = replica.records()
+                .allHidden(
+                        object.getShardUid(),
+                        new OffsetRange(
+                                Math.max(entry.getFirstOffset(), object.getFromOffset()), object.getToOffset()));
         hidden.forEach(range -> entry.addHiddenBuilder()
                 .setFromOffset(Math.max(range.from(), object.getFromOffset()))
                 .setToOffset(Math.min(range.to(), object.getToOffset())));

@@ -140,8 +140,13 @@ final class Uploader {
             bucket.write(object, upload.draft());
             verifier.verify(replica.group(), verification.build());
             addToCatalog(replica, upload.plan());
-            // From here on the object may become stored although the commit fails, so it must never be written again.
-            unfinished.remove(object.getShardUid(), upload);
+        } catch (MillraceException e) {
+            deleteIfAbandoned(replica, object);
+            throw e;
+        }
+        // From here on the object may become stored although the commit fails, so it must never be written again.
+        unfinished.remove(object.getShardUid(), upload);
+        try {
             log.commit(
                     replica,
                     TierCommand.newBuilder()
@@ -149,7 +154,10 @@ final class Uploader {
                                     .setShardUid(object.getShardUid())
                                     .setId(object.getId())));
         } catch (MillraceException e) {
-            deleteIfAbandoned(replica, object);
+            // A stored object can lack a row here, because a move takes the rows to another group.
+            if (e.code() == ErrorCode.RESOURCE_IN_USE || e.code().deniesLeadership()) {
+                deleteIfAbandoned(replica, object);
+            }
             throw e;
         }
     }
@@ -171,7 +179,7 @@ final class Uploader {
     /**
      * The plan may have been retired and its object deleted before this write arrived, for example by an erasure. This
      * replica has applied the plan, and states only move forward, so an object that is neither planned nor stored here
-     * will never be needed. The order of the two lookups matters.
+     * will never be needed. The order of the two lookups matters. No entry that stores the object may be in the log.
      */
     private void deleteIfAbandoned(GroupReplica replica, ObjectRow object) {
         try {

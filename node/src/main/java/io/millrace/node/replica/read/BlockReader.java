@@ -66,7 +66,7 @@ public final class BlockReader {
         ShardOffsets offsets = source.view().offsets();
         long start = offsets.startOfRead(fromOffset);
         if (start < offsets.local()) {
-            throw moved(source);
+            throw moved(source.uid());
         }
         return start;
     }
@@ -275,17 +275,17 @@ public final class BlockReader {
 
     private static MillraceException missing(Source source, long offset) {
         if (source.shard().isRetired() || offset < source.view().offsets().local()) {
-            return moved(source);
+            return moved(source.uid());
         }
         source.damaged().accept(offset);
         return new MillraceException(
                 ErrorCode.CORRUPT, "shard " + source.uid() + ": no block holds offset " + offset + " on this replica");
     }
 
-    private static MillraceException moved(Source source) {
+    static MillraceException moved(long uid) {
         return new MillraceException(
                 ErrorCode.UNAVAILABLE,
-                "Records of shard " + source.uid() + " were just removed from this replica. Retry the read.");
+                "Records of shard " + uid + " were just removed from this replica. Retry the read.");
     }
 
     private static MillraceException corrupt(long uid, long base, Throwable cause) {

@@ -39,6 +39,12 @@ public interface ReplicaRecords {
     /** Returns the first hidden ranges that overlap a range, in order. They are known for evicted offsets too. */
     List<OffsetRange> hidden(long shardUid, OffsetRange range, int maxRanges);
 
+    /**
+     * Returns all hidden ranges that overlap a range, for a caller that will pass on its other records. A trim or a move deletes
+     * hidden ranges, so this throws UNAVAILABLE if one has reached the range since the caller looked at the shard.
+     */
+    List<OffsetRange> allHidden(long shardUid, OffsetRange range);
+
     /** Returns the latest time at which a block can have arrived: its own, unless a later entry has corrected that. */
     long arrivedBy(long shardUid, StoredBlock block);
 

@@ -3,6 +3,7 @@ package io.millrace.node.replica.read;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.fetch.FetchBuffer;
+import io.millrace.node.replica.state.RowCodec;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.Shard;
@@ -57,12 +58,11 @@ public final class RocksRecords implements ReplicaRecords {
         ShardOffsets offsets = source.view().offsets();
         List<OffsetRange> hidden = blocks.isEmpty()
                 ? List.of()
-                : hidden(
+                : allHidden(
                         source.shard(),
                         new OffsetRange(
-                                blocks.get(0).baseOffset(),
-                                blocks.get(blocks.size() - 1).endOffset()),
-                        Integer.MAX_VALUE);
+                                offsets.startOfRead(blocks.get(0).baseOffset()),
+                                blocks.get(blocks.size() - 1).endOffset()));
         return new StoredRun(blocks, source.generation(), hidden, offsets.first(), offsets.stable());
     }
 
@@ -75,6 +75,30 @@ public final class RocksRecords implements ReplicaRecords {
         return range.from() < shard.layout().hiddenBelow()
                 ? store.hiddenRanges(shard.view().uid(), range, maxRanges)
                 : List.of();
+    }
+
+    @Override
+    public List<OffsetRange> allHidden(long shardUid, OffsetRange range) {
+        return allHidden(published.get(shardUid), range);
+    }
+
+    /** The shard's row changes in the same write as its hidden ranges, whereas its view follows later. */
+    private List<OffsetRange> allHidden(PublishedShard shard, OffsetRange range) {
+        if (range.length() <= 0 || range.from() >= shard.layout().hiddenBelow()) {
+            return List.of();
+        }
+        long uid = shard.view().uid();
+        List<OffsetRange> hidden = store.hiddenRanges(uid, range, Integer.MAX_VALUE);
+        long knownFrom = store.shardRow(uid)
+                .map(RowCodec::shard)
+                .map(stored -> stored.move().needsSource()
+                        ? stored.offsets().local()
+                        : stored.offsets().first())
+                .orElse(Long.MAX_VALUE);
+        if (range.from() < knownFrom) {
+            throw BlockReader.moved(uid);
+        }
+        return hidden;
     }
 
     @Override

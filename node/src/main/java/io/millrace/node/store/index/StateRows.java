@@ -22,6 +22,11 @@ public final class StateRows {
         return Optional.ofNullable(db.rocks().get(db.state(), db.verified(), Keys.applied()));
     }
 
+    /** Returns the row of a shard. */
+    public static Optional<byte[]> shard(RocksDatabase db, long shardUid) throws RocksDBException {
+        return Optional.ofNullable(db.rocks().get(db.state(), db.verified(), Keys.shard(shardUid)));
+    }
+
     public static void visitShards(RocksDatabase db, BiConsumer<Long, byte[]> visitor) throws RocksDBException {
         try (RocksIterator rows = db.rocks().newIterator(db.state(), db.verified())) {
             for (rows.seek(new byte[] {Keys.SHARD}); rows.isValid() && rows.key()[0] == Keys.SHARD; rows.next()) {

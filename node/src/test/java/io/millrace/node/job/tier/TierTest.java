@@ -18,7 +18,11 @@ import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ShardPositions;
 import io.millrace.node.replica.Commands;
 import io.millrace.node.replica.ReplicaRig;
+import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.replica.state.ReplicaHolds;
+import io.millrace.node.replica.state.RowCodec;
+import io.millrace.node.shard.MoveState;
+import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.TimeIndex;
 import io.millrace.node.tier.ObjectDownloads;
 import io.millrace.node.tier.ObjectNames;
@@ -34,6 +38,7 @@ import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.MoveShards;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.PartitionMove;
+import io.millrace.proto.storage.v1.ShardHandover;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -177,6 +182,69 @@ class TierTest {
 
         stalled.remove().run();
         assertThat(world.leader().page(300, 1000)).isCompleted();
+    }
+
+    @Test
+    void abortedRecordsThatExpireDuringTheirDownloadStayHidden() {
+        world = new TieredWorld(directory, 1, 10_000);
+        world.appendAborted(1, "key=aborted");
+        world.append(1, "key=committed");
+        world.tierAll();
+        Deque<Runnable> stalled = new ArrayDeque<>();
+        world.downloads = stalled::add;
+        CompletableFuture<Page> read = world.leader().page(0, 1000);
+        assertThat(read).isNotDone();
+
+        world.expire(Duration.ZERO);
+        while (!stalled.isEmpty()) {
+            stalled.remove().run();
+        }
+
+        assertThat(read.handle((page, failure) -> page == null ? List.<Seen>of() : TieredWorld.records(page))
+                        .join())
+                .extracting(Seen::value)
+                .doesNotContain("aborted");
+        assertFails(read, ErrorCode.UNAVAILABLE);
+        assertAllReadable();
+    }
+
+    /** The rows of the objects are in the other group until the shard's second move ends. */
+    @Test
+    void aLeaderThatWakesUpAfterTwoMovesDeletesNoStoredObject() {
+        world = new TieredWorld(directory, 1, 10_000);
+        write(1, 10, 100);
+        List<ObjectRow> stored = new ArrayList<>();
+        world.afterLog = () -> {
+            if (stored.isEmpty() && stored.addAll(world.leader().replica.tier().storedAfter(UID, 0, 1))) {
+                GroupResult.Frozen frozen = (GroupResult.Frozen) commit(move(7, MoveShards.Step.FREEZE));
+                commit(move(7, MoveShards.Step.RELEASE));
+                for (ShardHandover handover : frozen.shards()) {
+                    Shard returning = RowCodec.shard(handover.getRow().toByteArray());
+                    returning.setMove(MoveState.leaving(8, ReplicaRig.GROUP.value() + 1, false));
+                    commit(move(8, MoveShards.Step.ADOPT)
+                            .addHandovers(handover.toBuilder().setRow(ByteString.copyFrom(RowCodec.shard(returning)))));
+                }
+                throw new MillraceException(ErrorCode.OUTCOME_UNKNOWN, "The leader was frozen.");
+            }
+        };
+
+        world.run(TieredWorld.LOCAL_RETENTION);
+
+        assertThat(world.leader().replica.shard(UID).orElseThrow().move().role())
+                .isEqualTo(MoveState.Role.ADOPTED);
+        assertThat(world.objectKeys()).containsExactly(ObjectNames.key(stored.get(0)));
+    }
+
+    private static MoveShards.Builder move(long id, MoveShards.Step step) {
+        return MoveShards.newBuilder()
+                .setMoveId(id)
+                .setSourceGroup(ReplicaRig.GROUP.value())
+                .setStep(step)
+                .addShardUids(UID);
+    }
+
+    private GroupResult commit(MoveShards.Builder step) {
+        return world.commit(GroupCommand.newBuilder().setMoveShards(step).build());
     }
 
     @Test
@@ -352,14 +420,7 @@ class TierTest {
                         .setFromGroup(source)
                         .setToGroup(source + 1)
                         .setPhase(PartitionMove.Phase.COPYING))));
-        world.commit(GroupCommand.newBuilder()
-                .setMoveShards(MoveShards.newBuilder()
-                        .setMoveId(7)
-                        .setSourceGroup(source)
-                        .setStep(MoveShards.Step.FREEZE)
-                        .setKeepTiering(true)
-                        .addShardUids(UID))
-                .build());
+        commit(move(7, MoveShards.Step.FREEZE).setKeepTiering(true));
         world.tierAll();
         assertThat(world.rows()).isEmpty();
 
