@@ -101,7 +101,9 @@
     <!-- The Kafka port uses its generated message classes, which are not a supported API. Update it by hand. -->
     <kafka.version>4.4.0</kafka.version>
     <logback.version>1.6.10</logback.version>
-    <micrometer.version>1.15.12</micrometer.version>
+    <micrometer.version>1.17.4</micrometer.version>
+    <!-- The SDK is compiled against the version of Spring Boot 3.5, and does not bundle it. -->
+    <micrometer-oldest.version>1.15.12</micrometer-oldest.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <pcollections.version>5.0.0</pcollections.version>
     <re2j.version>1.9</re2j.version>
@@ -128,6 +130,8 @@
          what an application has. It is the oldest without known holes. -->
     <protobuf-codegen.version>4.27.5</protobuf-codegen.version>
     <ratis.version>3.3.0</ratis.version>
+    <!-- Azure's clients ask for 3.7, which no longer gets public security fixes. -->
+    <reactor.version>3.8.10</reactor.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- That of jackson-dataformat-yaml, which tests use. -->
@@ -614,6 +618,11 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
         <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.projectreactor</groupId>
+        <artifactId>reactor-core</artifactId>
+        <version>${reactor.version}</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

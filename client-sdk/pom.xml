@@ -57,6 +57,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
+      <version>${micrometer-oldest.version}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
