@@ -122,18 +122,34 @@ class DamagedLogIT {
         assertThat(quarantined()).isEmpty();
     }
 
+    /** Each follower asks for an empty entry once after its start, and that entry can begin a new file. */
     private void emptyLog(NodeId node) throws IOException {
-        write(DAMAGED, "large " + "x".repeat(60 << 10));
-        write(DAMAGED, "small");
+        CommandLog<String> log = cluster.log(node, DAMAGED);
+        for (int files = 0; log.status().firstLogIndex() >= 0; files++) {
+            assertThat(files).as("purged files").isLessThan(cluster.nodes().size());
+            purgeCorruptOpenFile(node, log);
+        }
+    }
+
+    private void purgeCorruptOpenFile(NodeId node, CommandLog<String> log) throws IOException {
+        write(DAMAGED, "large " + commands.size() + "x".repeat(60 << 10));
+        write(DAMAGED, "small " + commands.size());
         awaitAll(node);
+        long large = cluster.machine(node, DAMAGED)
+                .applied()
+                .get(commands.size() - 2)
+                .position()
+                .index();
         Path directory = cluster.log(node, DAMAGED, "");
         LogFiles files = LogFiles.list(directory);
         flipByteInTheMiddle(files.segments().get(files.segments().size() - 1).in(directory));
-        CommandLog<String> log = cluster.log(node, DAMAGED);
-        assertThatThrownBy(() -> log.reader().orElseThrow().command(files.newestStart()))
+        assertThatThrownBy(() -> log.reader().orElseThrow().command(large))
                 .hasMessageContaining("its checksum is wrong");
-        log.discardThrough(files.newestStart());
-        cluster.await("the log is empty", () -> log.status().firstLogIndex() < 0);
+        log.discardThrough(large);
+        cluster.await("the file is purged", () -> {
+            long first = log.status().firstLogIndex();
+            return first < 0 || first > large;
+        });
     }
 
     @Test
