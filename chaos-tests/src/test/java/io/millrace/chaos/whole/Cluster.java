@@ -92,7 +92,6 @@ final class Cluster implements AutoCloseable {
         if (!controllers.contains(server)) {
             settings.put("roles", "[node, gateway, delivery]");
         }
-        settings.put("data.shared-disk", String.valueOf(services.disks().isEmpty()));
         server.configure(settings);
         if (services.disks().isPresent()) {
             services.disks().get().equip(server);

@@ -25,6 +25,7 @@ final class MirrorSite implements AutoCloseable {
         server = new Server("mirror", 1, services.directory());
         Map<String, String> settings = services.commonSettings();
         settings.putAll(Map.of("cluster.replication-factor", "1", "roles", "[controller, node]"));
+        settings.put("data.shared-disk", "true");
         server.configure(settings);
         client =
                 MillraceClient.builder().endpoint(server.endpoint()).plaintext().build();

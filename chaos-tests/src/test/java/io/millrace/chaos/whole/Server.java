@@ -80,7 +80,6 @@ final class Server implements AutoCloseable {
         settings.put("gateway", "{port: %s, authentication: none}".formatted(gatewayPort));
         settings.put("kafka.port", kafkaPort);
         settings.put("data.dir", data());
-        settings.putIfAbsent("data.shared-disk", true);
         settings.put("limits.profile", "unlimited");
         settings.put("cluster.secret", "secret of the chaos tests");
         Files.write(

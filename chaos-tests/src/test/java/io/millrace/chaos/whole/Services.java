@@ -55,6 +55,7 @@ record Services(Path directory, FakeVault vault, S3Proxy bucket, LocalPostgres p
     Map<String, String> settings() throws IOException {
         Map<String, String> settings = releasedSettings();
         settings.put("raft.catch-up-log", "4MiB");
+        settings.put("data.shared-disk", String.valueOf(disks.isEmpty()));
         if (disks.isPresent()) {
             settings.put("storage.pack-size", "32MiB");
             settings.put("storage.pack-delay", "30s");
