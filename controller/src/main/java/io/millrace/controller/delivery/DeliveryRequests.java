@@ -316,7 +316,8 @@ final class DeliveryRequests {
             throw invalid(
                     "envelope",
                     spec.getEnvelope(),
-                    "not be set for " + spec.getFormat() + " to " + destination.description());
+                    "be set only for FORMAT_PARQUET, FORMAT_ORC and tables, not for " + spec.getFormat() + " to "
+                            + destination.description());
         }
     }
 
