@@ -92,7 +92,7 @@ final class ForgedStore {
                         .setShardUid(shards.get(i % shards.size()))
                         .setBlock(block);
                 byte[] bytes = command.build().toByteArray();
-                position = new LogPosition(position.term(), position.index() + 1);
+                position = new LogPosition(LogPosition.RESTORED_TERM, position.index() + 1);
                 assertThat(replica.apply(position, ByteBuffer.wrap(bytes))).isInstanceOf(GroupResult.Appended.class);
                 try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
                     EntryFile.contents(position.index(), position.index(), index -> ByteBuffer.wrap(bytes))
