@@ -1,10 +1,12 @@
 package io.millrace.server.grpc;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptor;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.error.ErrorCode;
@@ -20,8 +22,12 @@ import io.millrace.proto.internal.v1.ProposeRequest;
 import io.millrace.proto.internal.v1.ProposeResponse;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
+import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +39,13 @@ import org.junit.jupiter.api.Test;
 class GrpcEndpointTest {
 
     private static final List<ServerInterceptor> NOBODY = List.of();
+
+    // The types of HTTP/2 frames, and their flags.
+    private static final int DATA = 0;
+    private static final int HEADERS = 1;
+    private static final int SETTINGS = 4;
+    private static final int END_STREAM = 1;
+    private static final int END_HEADERS = 4;
 
     private final ExecutorService executor = GrpcExecutor.create();
     private final int port = TestPorts.next();
@@ -87,6 +100,61 @@ class GrpcEndpointTest {
             MillraceException known = GrpcErrors.fromStatus(failure);
             assertThat(known.code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
             assertThat(known).hasMessage("too many");
+        }
+    }
+
+    /** An error that the server had put into its table of headers would be only an index in the second response. */
+    @Test
+    void remembersNoErrorsHoweverLargeAClientMakesTheTableOfHeaders() throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", endpoint.port())) {
+            socket.setSoTimeout((int) Await.LIMIT.toMillis());
+            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+            byte[] largestTable = {0, 1, 127, -1, -1, -1};
+            writeFrame(out, SETTINGS, 0, 0, largestTable);
+
+            for (int stream : List.of(1, 3)) {
+                writeFrame(out, HEADERS, END_HEADERS, stream, headersOf(AdminServiceGrpc.getDescribeLimitsMethod()));
+                writeFrame(out, DATA, END_STREAM, stream, new byte[5]);
+                assertThat(nextHeaders(in)).contains("too many", GrpcErrors.DETAIL.name());
+            }
+        }
+    }
+
+    private static byte[] headersOf(MethodDescriptor<?, ?> method) {
+        StringBuilder literals = new StringBuilder();
+        for (String header : List.of(
+                ":method POST",
+                ":scheme http",
+                ":authority localhost",
+                ":path /" + method.getFullMethodName(),
+                "content-type application/grpc",
+                "te trailers")) {
+            literals.append('\0');
+            for (String part : header.split(" ", 2)) {
+                literals.append((char) part.length()).append(part);
+            }
+        }
+        return literals.toString().getBytes(ISO_8859_1);
+    }
+
+    private static void writeFrame(DataOutputStream out, int type, int flags, int stream, byte[] payload)
+            throws IOException {
+        out.writeInt(payload.length << 8 | type);
+        out.writeByte(flags);
+        out.writeInt(stream);
+        out.write(payload);
+    }
+
+    private static String nextHeaders(DataInputStream in) throws IOException {
+        while (true) {
+            int lengthAndType = in.readInt();
+            in.skipNBytes(5);
+            byte[] payload = in.readNBytes(lengthAndType >>> 8);
+            if ((lengthAndType & 0xff) == HEADERS) {
+                return new String(payload, ISO_8859_1);
+            }
         }
     }
 
