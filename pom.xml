@@ -990,6 +990,9 @@
                     <arg pathref="maven.runtime.classpath" />
                     <arg value="${third-party.extra-jar}" />
                   </exec>
+                  <!-- .ci/release lists the distributed libraries from these files. -->
+                  <echo file="${project.build.directory}/distributed-jars.txt" message="${toString:maven.runtime.classpath}" />
+                  <echo file="${project.build.directory}/maven-repository.txt" message="${settings.localRepository}" />
                 </target>
               </configuration>
             </execution>

@@ -83,6 +83,13 @@ jobs:
           java-version: 17
       - name: Build the archives and the images
         run: IMAGE=$REPOSITORY:$VERSION SOURCE_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME .ci/release "$VERSION"
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - name: Scan the libraries for advisories
+        run: |
+          micromamba create --yes --prefix "$RUNNER_TEMP/osv" --override-channels --channel conda-forge osv-scanner=2
+          PATH=$RUNNER_TEMP/osv/bin:$PATH .ci/advisories
       - uses: actions/download-artifact@v8
         with:
           name: arm64
