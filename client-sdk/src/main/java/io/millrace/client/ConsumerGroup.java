@@ -211,8 +211,8 @@ public interface ConsumerGroup extends AutoCloseable {
 
         /**
          * Sets how long a worker may go without a heartbeat before its shards are reassigned. The default is 10
-         * seconds. The value of the worker that joined most recently applies to the whole group, except to workers
-         * that have joined with a longer one.
+         * seconds. Each worker has its own value, but after the controllers have elected a leader, a worker that does
+         * not reconnect gets the longest one in the group.
          *
          * @param time the failover time, from 1 to 300 seconds, in whole milliseconds
          * @return this builder
@@ -224,7 +224,7 @@ public interface ConsumerGroup extends AutoCloseable {
 
         /**
          * Sets how long a worker may take to hand over a shard. The default is 30 seconds. One value applies to the
-         * whole group: that of the worker that joined most recently.
+         * whole group: that of the worker that joined most recently. A worker has at least its failover time.
          *
          * @param time the handover time, from 1 to 600 seconds, in whole milliseconds
          * @return this builder

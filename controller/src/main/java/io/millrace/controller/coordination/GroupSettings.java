@@ -3,7 +3,7 @@ package io.millrace.controller.coordination;
 import java.time.Duration;
 
 /**
- * Settings of a group; those of the latest join count.
+ * Settings of a group; those of the latest join count, except that the failover time is the longest among the workers at that join.
  *
  * @param failover after how long without a heartbeat a worker is dead
  * @param drain how long a worker may take to give back a revoked lease
@@ -14,4 +14,8 @@ public record GroupSettings(Duration failover, Duration drain, ReadMode readMode
     /** As the Kinesis Client Library has it: 10 s; 30 s to drain. */
     public static final GroupSettings DEFAULT =
             new GroupSettings(Duration.ofSeconds(10), Duration.ofSeconds(30), ReadMode.NOT_SAID);
+
+    public GroupSettings withFailover(Duration time) {
+        return new GroupSettings(time, drain, readMode);
+    }
 }

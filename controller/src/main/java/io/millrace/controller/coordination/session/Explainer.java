@@ -90,7 +90,7 @@ final class Explainer {
                     lease.owner(),
                     lease.owner() + " has no session; the lease expires in "
                             + millis(worker.get().heardNanos()
-                                    + group.settings().failover().toNanos())
+                                    + worker.get().failover().toNanos())
                             + " ms unless the worker reconnects");
         }
         if (revocation.isPresent()) {

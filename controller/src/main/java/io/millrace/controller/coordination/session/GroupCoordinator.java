@@ -23,8 +23,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Coordinates consumer groups on the leading controller. It tracks the workers' sessions, declares workers dead,
@@ -38,12 +40,16 @@ public final class GroupCoordinator {
     private static final long LOOK_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long OVERLAP_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final BinaryOperator<Duration> LONGER = BinaryOperator.maxBy(Duration::compareTo);
 
     private final CoordinationLog log;
     private final LongSupplier nanos;
     private final IntSupplier workersPerGroup;
     private final TreeMap<String, LiveGroup> groups = new TreeMap<>();
     private final Map<WorkerSession, Membership> memberships = new LinkedHashMap<>();
+    /** The joins that wait for the log. */
+    private final List<JoinRequest> joining = new ArrayList<>();
+
     private boolean leading;
     private long ranNanos;
 
@@ -63,7 +69,7 @@ public final class GroupCoordinator {
 
     /**
      * Takes over as leader. Lease holders get the failover time from now, plus a margin, because the previous leader
-     * may have acknowledged heartbeats until it learned that it was replaced.
+     * may have acknowledged heartbeats until its leader lease ended.
      */
     public void lead() {
         leading = true;
@@ -109,22 +115,46 @@ public final class GroupCoordinator {
                     .exception());
             return;
         }
-        if (isNews(join)) {
-            log.propose(
-                    CoordinationEntry.newBuilder().setJoinGroup(join.command()).build(),
-                    new DecisionCallbacks(outcome -> admit(session, join), session::ended));
-        } else {
+        List<JoinRequest> ahead = joining.stream()
+                .filter(other -> other.group().equals(join.group()))
+                .toList();
+        GroupSettings settings = join.settings().withFailover(longestFailover(join, ahead));
+        if (ahead.isEmpty() && !isNews(join, settings)) {
             admit(session, join);
+            return;
         }
+        joining.add(join);
+        log.propose(
+                CoordinationEntry.newBuilder()
+                        .setJoinGroup(join.command().toBuilder().setSettings(CoordinationCodec.encode(settings)))
+                        .build(),
+                new DecisionCallbacks(
+                        outcome -> {
+                            joining.remove(join);
+                            admit(session, join);
+                        },
+                        failure -> {
+                            joining.remove(join);
+                            session.ended(failure);
+                        }));
+    }
+
+    /** A new leader has only the failover time in the log, which must therefore be as long as that of every worker. */
+    private Duration longestFailover(JoinRequest join, List<JoinRequest> ahead) {
+        Stream<Duration> joined = find(join.group()).stream()
+                .flatMap(live -> live.workers().stream())
+                .filter(worker -> !worker.id().equals(join.worker()))
+                .map(Worker::failover);
+        return Stream.concat(joined, ahead.stream().map(other -> other.settings().failover()))
+                .reduce(join.settings().failover(), LONGER);
     }
 
     /** Returns whether the join changes the state in the log. */
-    private boolean isNews(JoinRequest join) {
+    private boolean isNews(JoinRequest join, GroupSettings settings) {
         return log.state()
                 .group(join.group())
                 .filter(group -> group.streams().keySet().containsAll(join.streams())
-                        && group.settings()
-                                .equals(CoordinationCodec.decode(join.command().getSettings())))
+                        && group.settings().equals(settings))
                 .isEmpty();
     }
 
@@ -147,10 +177,10 @@ public final class GroupCoordinator {
                                 "another process has joined group " + join.group() + " as worker " + join.worker()
                                         + "; every process needs its own worker ID")));
         worker.attach(session, join, nowNanos);
-        worker.promise(group.settings().failover());
+        worker.promise(join.settings().failover());
         memberships.put(session, new Membership(live, worker));
         List<LeaseEpoch> kept = claim(worker, group, join.held());
-        session.joined(group.settings(), kept);
+        session.joined(group.settings().withFailover(worker.failover()), kept);
         remindOfRevocations(live, worker, session, nowNanos);
         look(live);
     }
@@ -292,7 +322,7 @@ public final class GroupCoordinator {
         noticePause(nowNanos);
         for (LiveGroup live : List.copyOf(groups.values())) {
             Optional<ConsumerGroup> group = log.state().group(live.name());
-            removeSilentWorkers(live, group.map(ConsumerGroup::settings).orElse(GroupSettings.DEFAULT), nowNanos);
+            removeSilentWorkers(live, nowNanos);
             if (live.needsLook(group, log.image(), nowNanos, LOOK_AGAIN_NANOS)) {
                 look(live);
             }
@@ -308,16 +338,16 @@ public final class GroupCoordinator {
         }
     }
 
-    private void removeSilentWorkers(LiveGroup live, GroupSettings settings, long nowNanos) {
+    private void removeSilentWorkers(LiveGroup live, long nowNanos) {
         for (Worker worker : List.copyOf(live.workers())) {
-            if (worker.isSilent(nowNanos, settings.failover().toNanos())) {
+            if (worker.isSilent(nowNanos)) {
                 worker.session()
                         .ifPresent(session -> end(
                                 session,
                                 new MillraceException(
                                         ErrorCode.SESSION_EXPIRED,
                                         "no heartbeat was received from worker " + worker.id() + " for "
-                                                + settings.failover().toMillis()
+                                                + worker.failover().toMillis()
                                                 + " ms; its leases are reassigned to other workers")));
                 live.remove(worker);
             }
@@ -369,7 +399,9 @@ public final class GroupCoordinator {
     private void revoke(LiveGroup live, ConsumerGroup group, List<Lease> leases, long nowNanos) {
         Map<String, List<LeaseEpoch>> byOwner = new TreeMap<>();
         for (Lease lease : leases) {
-            live.revoke(lease, nowNanos + group.settings().drain().toNanos());
+            // A worker that is cut off misses the revocation, and goes on until its failover time is over.
+            Duration failover = live.worker(lease.owner()).map(Worker::failover).orElse(Duration.ZERO);
+            live.revoke(lease, nowNanos + LONGER.apply(group.settings().drain(), failover).toNanos());
             byOwner.computeIfAbsent(lease.owner(), owner -> new ArrayList<>())
                     .add(new LeaseEpoch(lease.shardUid(), lease.epoch()));
         }

@@ -1,6 +1,8 @@
 package io.millrace.controller.coordination.session;
 
 import io.millrace.common.metadata.Definitions;
+import io.millrace.controller.coordination.CoordinationCodec;
+import io.millrace.controller.coordination.GroupSettings;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.GroupStreamStart;
 import io.millrace.proto.storage.v1.JoinGroupCommand;
@@ -51,6 +53,10 @@ public record JoinRequest(
 
     String group() {
         return command.getGroup();
+    }
+
+    GroupSettings settings() {
+        return CoordinationCodec.decode(command.getSettings());
     }
 
     Set<String> streams() {

@@ -24,8 +24,8 @@ final class Worker {
     private int maxLeases;
     private boolean closing;
     private long heardNanos;
-    /** The failover time by which it acts on its leases. A later join may have shortened that of the group. */
-    private long promisedNanos;
+    /** For how long after a heartbeat it may act on its leases. */
+    private Duration failover = Duration.ZERO;
     /** Leases it knows to have, with their epochs. */
     private final Map<Long, Long> told = new TreeMap<>();
     /** Leases that the log says it has and that it does not work on. */
@@ -65,8 +65,12 @@ final class Worker {
         heardNanos = nowNanos;
     }
 
-    void promise(Duration failover) {
-        promisedNanos = failover.toNanos();
+    void promise(Duration time) {
+        failover = time;
+    }
+
+    Duration failover() {
+        return failover;
     }
 
     /** Time that passed while nobody could be heard does not count. */
@@ -74,8 +78,8 @@ final class Worker {
         heardNanos += nanos;
     }
 
-    boolean isSilent(long nowNanos, long failoverNanos) {
-        return nowNanos - heardNanos > Math.max(failoverNanos, promisedNanos);
+    boolean isSilent(long nowNanos) {
+        return nowNanos - heardNanos > failover.toNanos();
     }
 
     void progress(Progress said) {

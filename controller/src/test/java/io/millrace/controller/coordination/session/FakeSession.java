@@ -19,6 +19,7 @@ final class FakeSession implements WorkerSession {
     final List<Long> acknowledged = new ArrayList<>();
     Optional<List<LeaseEpoch>> kept = Optional.empty();
     Optional<ErrorCode> end = Optional.empty();
+    Duration failover = Duration.ZERO;
     boolean completed;
 
     @Override
@@ -28,6 +29,7 @@ final class FakeSession implements WorkerSession {
 
     @Override
     public void joined(GroupSettings settings, List<LeaseEpoch> tokens) {
+        failover = settings.failover();
         kept = Optional.of(tokens);
         tokens.forEach(token -> held.put(token.shardUid(), token));
     }

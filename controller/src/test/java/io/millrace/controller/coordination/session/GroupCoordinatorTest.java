@@ -124,24 +124,19 @@ class GroupCoordinatorTest extends CoordinatorRig {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aShorterFailoverTimeTakesNothingFromAWorkerThatCountsOnTheLongerOne(boolean afterElection) {
+    @ValueSource(strings = {"no election", "election before", "election after"})
+    void aShorterFailoverTimeTakesNothingFromAWorkerThatCountsOnTheLongerOne(String schedule) {
         join("ann");
-        if (afterElection) {
+        if (schedule.equals("election before")) {
             coordinator.lead();
         }
-        GroupSettings hasty =
-                new GroupSettings(Duration.ofSeconds(1), GroupSettings.DEFAULT.drain(), ReadMode.NOT_SAID);
-        FakeSession bob = new FakeSession();
-        coordinator.join(
-                bob,
-                new JoinRequest(
-                        Commands.join("g", hasty, Commands.trimHorizon("s")).getJoinGroup(),
-                        "bob",
-                        "host",
-                        0,
-                        List.of()));
+        FakeSession bob = beginJoin("bob", 1);
         log.settle();
+        if (schedule.equals("election after")) {
+            coordinator.lead();
+            bob = beginJoin("bob", 1);
+            log.settle();
+        }
 
         pass(Duration.ofSeconds(9), bob);
         assertThat(bob.held).isEmpty();
@@ -149,6 +144,67 @@ class GroupCoordinatorTest extends CoordinatorRig {
         assertThat(bob.held).hasSize(4);
         pass(Duration.ofSeconds(2));
         assertThat(bob.end).contains(ErrorCode.SESSION_EXPIRED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLogHasTheLongestFailoverTimeOfWorkersThatJoinTogether(boolean longerFirst) {
+        coordinator.leave(join("ann"), List.of());
+        log.settle();
+
+        FakeSession first = beginJoin("bob", longerFirst ? 60 : 1);
+        FakeSession second = beginJoin("cid", longerFirst ? 1 : 10);
+        log.settle();
+
+        assertThat(first.failover).hasSeconds(longerFirst ? 60 : 1);
+        assertThat(second.failover).hasSeconds(longerFirst ? 1 : 10);
+        assertThat(storedFailover()).hasSeconds(longerFirst ? 60 : 10);
+    }
+
+    @Test
+    void theLogForgetsAFailoverTimeOnWhichNobodyCounts() {
+        log.failing(true);
+        beginJoin("bob", 60);
+        log.failing(false);
+        log.settle();
+        join("ann");
+        assertThat(storedFailover()).hasSeconds(10);
+
+        beginJoin("ann", 2);
+        log.settle();
+        assertThat(storedFailover()).hasSeconds(2);
+    }
+
+    @Test
+    void aWorkerThatMayHaveMissedARevocationKeepsItsFailoverTime() {
+        FakeSession ann = beginJoin("ann", 60);
+        log.settle();
+        FakeSession bob = joinAndWait("bob", ann);
+        assertThat(ann.revoked).hasSize(2);
+
+        pass(Duration.ofSeconds(59), bob);
+        assertThat(bob.held).isEmpty();
+        pass(Duration.ofSeconds(2), bob);
+        assertThat(bob.held).hasSize(4);
+    }
+
+    private FakeSession beginJoin(String worker, int failoverSeconds) {
+        GroupSettings settings = new GroupSettings(
+                Duration.ofSeconds(failoverSeconds), GroupSettings.DEFAULT.drain(), ReadMode.NOT_SAID);
+        FakeSession session = new FakeSession();
+        coordinator.join(
+                session,
+                new JoinRequest(
+                        Commands.join("g", settings, Commands.trimHorizon("s")).getJoinGroup(),
+                        worker,
+                        "host",
+                        0,
+                        List.of()));
+        return session;
+    }
+
+    private Duration storedFailover() {
+        return log.state().group("g").orElseThrow().settings().failover();
     }
 
     @Test
