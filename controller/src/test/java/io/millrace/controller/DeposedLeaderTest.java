@@ -3,17 +3,26 @@ package io.millrace.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.stub.StreamObserver;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
+import io.millrace.proto.api.v1.CoordinatorMessage;
+import io.millrace.proto.api.v1.CoordinatorMessage.MessageCase;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.DescribeStreamSummaryRequest;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.ListGroupsRequest;
 import io.millrace.proto.api.v1.ListTagsRequest;
+import io.millrace.proto.api.v1.StartType;
+import io.millrace.proto.api.v1.WorkerHeartbeat;
+import io.millrace.proto.api.v1.WorkerMessage;
 import io.millrace.proto.internal.v1.MetadataVersionRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,6 +60,64 @@ class DeposedLeaderTest {
         refused(() -> GroupServiceGrpc.newBlockingStub(cluster.channel(cluster.endpoint("c1")))
                 .listGroups(ListGroupsRequest.getDefaultInstance()));
         refused(() -> cluster.internal(1).metadataVersion(MetadataVersionRequest.getDefaultInstance()));
+    }
+
+    /** A response lets a worker go on for its failover time, which the new leader has begun to count. */
+    @Test
+    void itRenewsNoLeases() {
+        Session connected = new Session();
+        connected.heartbeat();
+        assertThat(connected.received).contains(MessageCase.JOINED, MessageCase.HEARTBEAT_ACK);
+        connected.received.clear();
+
+        cluster.logs.deposeInSilence();
+        connected.heartbeat();
+        Session again = new Session();
+
+        for (Session session : List.of(connected, again)) {
+            assertThat(session.received).isEmpty();
+            assertThat(session.end).contains(ErrorCode.NO_LEADER);
+        }
+    }
+
+    /** The session of a worker that has asked to join. */
+    private final class Session implements StreamObserver<CoordinatorMessage> {
+        final List<MessageCase> received = new ArrayList<>();
+        final StreamObserver<WorkerMessage> call;
+        Optional<ErrorCode> end = Optional.empty();
+
+        Session() {
+            call = GroupServiceGrpc.newStub(cluster.channel(cluster.endpoint("c1")))
+                    .work(this);
+            WorkerMessage.Builder message = WorkerMessage.newBuilder();
+            message.getJoinBuilder()
+                    .setGroupName("g")
+                    .setWorkerId("ann")
+                    .addStreamsBuilder()
+                    .setStreamName("s")
+                    .getStartBuilder()
+                    .setType(StartType.TRIM_HORIZON);
+            call.onNext(message.build());
+        }
+
+        void heartbeat() {
+            call.onNext(WorkerMessage.newBuilder()
+                    .setHeartbeat(WorkerHeartbeat.getDefaultInstance())
+                    .build());
+        }
+
+        @Override
+        public void onNext(CoordinatorMessage message) {
+            received.add(message.getMessageCase());
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            end = Optional.of(GrpcErrors.fromStatus(failure).code());
+        }
+
+        @Override
+        public void onCompleted() {}
     }
 
     private Object describe() {

@@ -87,6 +87,11 @@ public final class MetadataProposer {
         return leads() ? log.readBarrier() : CompletableFuture.failedFuture(notLeader());
     }
 
+    /** Is like {@link #upToDate}, but asks nobody while this controller has the leader lease. */
+    public CompletableFuture<Void> leaseBarrier() {
+        return leads() ? log.leaseBarrier() : CompletableFuture.failedFuture(notLeader());
+    }
+
     /** The log's present term. */
     public long term() {
         return log.leadership().term();

@@ -31,6 +31,9 @@ public interface GroupBackend {
     /** The refusal of a controller that does not lead; names the one that does. */
     MillraceException notLeader();
 
+    /** Completes if no other controller can have been elected before the call, and fails otherwise. */
+    CompletableFuture<Void> leaseBarrier();
+
     /** Latest metadata. */
     MetadataImage image();
 

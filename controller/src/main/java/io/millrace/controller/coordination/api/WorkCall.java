@@ -11,6 +11,7 @@ import io.millrace.controller.coordination.session.GroupCoordinator;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.CoordinatorMessage;
 import io.millrace.proto.api.v1.WorkerMessage;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,9 +45,17 @@ public final class WorkCall implements StreamObserver<WorkerMessage> {
 
     @Override
     public void onNext(WorkerMessage message) {
+        // The response to these messages renews the worker's leases, whose time a new leader may already be counting.
+        CompletableFuture<Void> led = message.hasJoin() || message.hasHeartbeat()
+                ? backend.leaseBarrier()
+                : CompletableFuture.completedFuture(null);
+        var unused = led.whenComplete((confirmed, failure) -> serve(message, failure == null));
+    }
+
+    private void serve(WorkerMessage message, boolean led) {
         backend.execute(() -> {
             try {
-                handle(message);
+                handle(message, led);
             } catch (RuntimeException e) {
                 if (!(e instanceof MillraceException)) {
                     LOG.error("A message from a worker could not be processed", e);
@@ -58,14 +67,13 @@ public final class WorkCall implements StreamObserver<WorkerMessage> {
         });
     }
 
-    private void handle(WorkerMessage message) {
+    private void handle(WorkerMessage message, boolean led) {
         if (!session.isOpen()) {
             return;
         }
         GroupCoordinator coordinator = backend.coordinator();
-        if (!backend.leads() || !coordinator.leads()) {
-            session.ended(backend.notLeader());
-            return;
+        if (!led || !backend.leads() || !coordinator.leads()) {
+            throw backend.notLeader();
         }
         if (joined == message.hasJoin()) {
             throw new MillraceException(

@@ -290,6 +290,11 @@ public final class Coordination implements GroupBackend, CoordinationLog {
     }
 
     @Override
+    public CompletableFuture<Void> leaseBarrier() {
+        return proposer.leaseBarrier();
+    }
+
+    @Override
     public void execute(Runnable task) {
         thread.execute(task);
     }
