@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
@@ -38,6 +39,10 @@ import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.InvalidGroupIdException;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.apache.kafka.common.errors.OffsetMetadataTooLarge;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.SyncGroupResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -268,6 +273,32 @@ class ConsumerGroupsIT {
             assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(30)))
                     .isInstanceOf(InvalidRegularExpression.class)
                     .hasMessageContaining("logs-[a");
+        }
+    }
+
+    /** A broker that was frozen passes on a commit long after the member has sought back and committed through another. */
+    @Test
+    void aLateCommitDoesNotOverwriteOneFromALaterConnection() throws Exception {
+        String name = topic("overtaken", 1);
+        try (RawClient old = new RawClient(cluster.config(0).kafka().port());
+                RawClient current = new RawClient(cluster.config(1).kafka().port())) {
+            JoinGroupResponseData joined = old.call(Requests.join(name, ""), 3, JoinGroupResponseData.class);
+            old.call(Requests.sync(name, joined.memberId(), joined.generationId()), 3, SyncGroupResponseData.class);
+            LongFunction<OffsetCommitRequestData> commit = offset -> Requests.commit(name, name, 0, offset, "")
+                    .setMemberId(joined.memberId())
+                    .setGenerationIdOrMemberEpoch(joined.generationId());
+            assertThat(current.send(commit.apply(10), 8)).isPresent();
+
+            Optional<ApiMessage> late = old.send(commit.apply(100), 8);
+
+            assertThat(offsets(name).values())
+                    .extracting(OffsetAndMetadata::offset)
+                    .containsExactly(10L);
+            assertThat(late).as("the response on a closed connection").isEmpty();
+            assertThat(old.send(commit.apply(11), 8))
+                    .as("the response on a new connection")
+                    .isPresent();
+            awaitCommitted(name, 11);
         }
     }
 

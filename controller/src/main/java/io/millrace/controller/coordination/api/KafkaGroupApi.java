@@ -43,6 +43,7 @@ import io.millrace.proto.api.v1.UpdateMatchedTopicsRequest;
 import io.millrace.proto.storage.v1.KafkaConfigChange;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaMemberState;
+import io.millrace.proto.storage.v1.RequestPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -93,9 +94,7 @@ public final class KafkaGroupApi implements BindableService {
                 .later(KafkaGroupServiceGrpc.getConfigureKafkaGroupMethod(), rejecting(this::configure))
                 .read(KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod(), this::describeGroupConfigs)
                 .later(KafkaGroupServiceGrpc.getUpdateMatchedTopicsMethod(), rejecting(this::match))
-                .later(
-                        KafkaGroupServiceGrpc.getCommitOffsetsMethod(),
-                        rejecting(request -> write(KafkaGroupRequests.commit(withKind(request), backend.image()))))
+                .later(KafkaGroupServiceGrpc.getCommitOffsetsMethod(), rejecting(this::commit))
                 .later(
                         KafkaGroupServiceGrpc.getDeleteOffsetsMethod(),
                         rejecting(request -> write(KafkaGroupRequests.deletion(request, backend.image()))))
@@ -225,6 +224,15 @@ public final class KafkaGroupApi implements BindableService {
                 .thenApply(stored -> KafkaGroupResponse.getDefaultInstance()));
     }
 
+    private CompletableFuture<KafkaGroupResponse> commit(CommitOffsetsRequest request) {
+        return write(
+                KafkaGroupRequests.commit(withKind(request), backend.image()),
+                RequestPosition.newBuilder()
+                        .setConnectionMicros(request.getConnectionMicros())
+                        .setSequence(request.getSequence())
+                        .build());
+    }
+
     private CommitOffsetsRequest withKind(CommitOffsetsRequest request) {
         return !request.hasShare()
                         && groups().shareGroup(request.getGroupName()).isPresent()
@@ -242,6 +250,10 @@ public final class KafkaGroupApi implements BindableService {
     }
 
     private CompletableFuture<KafkaGroupResponse> write(KafkaGroupCommand command) {
+        return write(command, RequestPosition.getDefaultInstance());
+    }
+
+    private CompletableFuture<KafkaGroupResponse> write(KafkaGroupCommand command, RequestPosition position) {
         if (command.getCommit().getShare() || command.getDeleteOffsets().getShare()) {
             requireShareGroups();
         }
@@ -249,7 +261,8 @@ public final class KafkaGroupApi implements BindableService {
         return backend.askKafka(coordinator -> coordinator.write(
                         groups().group(command.getGroup()).isPresent()
                                 ? command
-                                : command.toBuilder().setCreator(creator).build()))
+                                : command.toBuilder().setCreator(creator).build(),
+                        position))
                 .thenApply(KafkaGroupResponses::results);
     }
 

@@ -45,7 +45,8 @@ import java.util.TreeSet;
  * command that is rejected has changed nothing, apart from the completion that it carries.
  */
 public final class TransactionHandler {
-    private static final Comparator<RequestPosition> REQUEST_ORDER = Comparator.comparingLong(
+    /** The order in which one client has sent its requests. */
+    public static final Comparator<RequestPosition> REQUEST_ORDER = Comparator.comparingLong(
                     RequestPosition::getConnectionMicros)
             .thenComparingLong(RequestPosition::getSequence);
 

@@ -18,6 +18,7 @@ import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaGroupRecord;
 import io.millrace.proto.storage.v1.KafkaMemberState;
+import io.millrace.proto.storage.v1.RequestPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -295,6 +296,11 @@ public final class KafkaCoordinator {
 
     /** Writes a command other than a change of membership, and returns the result for each of its offsets. */
     public CompletableFuture<List<GroupError>> write(KafkaGroupCommand command) {
+        return write(command, RequestPosition.getDefaultInstance());
+    }
+
+    /** Is like {@link #write(KafkaGroupCommand)}, and rejects a member's commit that a later one has overtaken. */
+    public CompletableFuture<List<GroupError>> write(KafkaGroupCommand command, RequestPosition position) {
         requireLeading();
         if (command.hasCommit()) {
             log.requireRoomForKafkaGroup(command.getGroup(), GroupError.INVALID_COMMIT_OFFSET_SIZE);
@@ -309,6 +315,9 @@ public final class KafkaCoordinator {
         group.settle(now());
         KafkaMemberState member =
                 group.membership().members().get(command.getCommit().getMemberId());
+        if (member != null && position.getConnectionMicros() != 0) {
+            group.admitCommit(member.getId(), position, settings.time().get().millis());
+        }
         if (member != null
                 && group.membership() instanceof ClassicGroup classic
                 && classic.header.getGeneration() == command.getCommit().getGeneration()) {

@@ -2,6 +2,7 @@ package io.millrace.controller.coordination.kafka;
 
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.coordination.command.TransactionHandler;
 import io.millrace.controller.coordination.kafkastate.CommandResult;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
@@ -12,11 +13,15 @@ import io.millrace.proto.storage.v1.KafkaGroupHeader;
 import io.millrace.proto.storage.v1.KafkaGroupPhase;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaMembershipChange;
+import io.millrace.proto.storage.v1.RequestPosition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,11 +35,15 @@ final class LiveKafkaGroup {
 
     private static final int MAX_WAITING_PER_MEMBER = 4;
 
+    /** How far a broker's clock may be ahead of this controller's. */
+    private static final long CLOCK_MARGIN_MILLIS = 10_000;
+
     private final String name;
     private final String creator;
     private final WriteQueue<KafkaGroupCommand, CommandResult> queue;
     private final Consumer<String> events;
     private final List<Waiter<?>> waiters = new ArrayList<>();
+    private final Map<String, RequestPosition> lastCommits = new HashMap<>();
     private Membership membership;
     private KafkaGroupHeader writtenHeader;
     private TreePMap<String, KafkaMemberState> writtenMembers;
@@ -131,6 +140,7 @@ final class LiveKafkaGroup {
     /** Applies the timeouts that have passed, and gives the group back to its classic members if no others are left. */
     void tick(MetadataImage image, long now) {
         membership.tick(image, now);
+        lastCommits.keySet().retainAll(membership.members().keySet());
         guests(image, now).filter(ClassicGuests::areAlone).ifPresent(guests -> {
             KafkaGroupHeader header = membership.header.build().toBuilder()
                     .setServerAssigned(false)
@@ -141,6 +151,22 @@ final class LiveKafkaGroup {
             events.accept("A rebalance begins, because the group has returned to the classic protocol.");
         });
         settle(now);
+    }
+
+    /**
+     * Rejects a member's commit that a later one has overtaken. Every broker serves every group, so one that was frozen or cut off can
+     * pass on a commit long after the member has moved to another.
+     *
+     * @param clusterMillis a connection from well after this time counts for nothing, because no new one could follow it
+     */
+    void admitCommit(String memberId, RequestPosition position, long clusterMillis) {
+        RequestPosition last = lastCommits.getOrDefault(memberId, position);
+        if (TransactionHandler.REQUEST_ORDER.compare(position, last) < 0
+                && TimeUnit.MICROSECONDS.toMillis(last.getConnectionMicros()) <= clusterMillis + CLOCK_MARGIN_MILLIS) {
+            throw GroupError.STALE_CONNECTION.because(
+                    "A later offset commit of the same member has overtaken this one.");
+        }
+        lastCommits.put(memberId, position);
     }
 
     private void requireEmpty(GroupError error, String protocol) {

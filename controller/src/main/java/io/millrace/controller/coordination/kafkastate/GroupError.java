@@ -35,7 +35,7 @@ public enum GroupError {
     INVALID_TXN_STATE,
     OPERATION_NOT_ATTEMPTED,
     PRODUCER_FENCED,
-    /** A later request of the producer has overtaken this one. */
+    /** A later request of the producer or member has overtaken this one. */
     STALE_CONNECTION;
 
     /** Returns the exception that rejects a request with this error. */

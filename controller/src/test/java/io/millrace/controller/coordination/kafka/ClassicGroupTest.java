@@ -11,6 +11,7 @@ import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetDeletion;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
+import io.millrace.proto.storage.v1.RequestPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +129,33 @@ class ClassicGroupTest {
                 .isEqualTo(2);
         assertThat(rig.commit("ann", 1, 8)).isEqualTo(GroupError.ILLEGAL_GENERATION);
         assertThat(rig.commit("", -1, 8)).isEqualTo(GroupError.UNKNOWN_MEMBER_ID);
+    }
+
+    @Test
+    void aCommitIsRejectedIfALaterOneOfItsMemberHasOvertakenIt() {
+        start("");
+        assertThat(commit("ann", Duration.ofMinutes(-1), 2)).isEqualTo(GroupError.NONE);
+
+        assertThat(commit("ann", Duration.ofMinutes(-1), 1)).isEqualTo(GroupError.STALE_CONNECTION);
+        assertThat(commit("ann", Duration.ofMinutes(-2), 3)).isEqualTo(GroupError.STALE_CONNECTION);
+        assertThat(commit("bob", Duration.ofMinutes(-2), 1)).isEqualTo(GroupError.NONE);
+        assertThat(rig.commit("ann", 1, 5)).as("through an older broker").isEqualTo(GroupError.NONE);
+    }
+
+    @Test
+    void aBrokerWithAWrongClockDoesNotBlockLaterCommits() {
+        start("");
+        assertThat(commit("ann", Duration.ofDays(1), 1)).isEqualTo(GroupError.NONE);
+        assertThat(commit("ann", Duration.ZERO, 1)).isEqualTo(GroupError.NONE);
+    }
+
+    /** @param connected the time of the connection, relative to now */
+    private GroupError commit(String id, Duration connected, long sequence) {
+        RequestPosition position = RequestPosition.newBuilder()
+                .setConnectionMicros(connected.plusMillis(rig.world.nowMillis()).toMillis() * 1000)
+                .setSequence(sequence)
+                .build();
+        return rig.errorOf(() -> rig.coordinator.write(KafkaRig.commitOf(id, 1, rig.partition("a", 0), 5), position));
     }
 
     @Test

@@ -1,10 +1,13 @@
 package io.millrace.kafka.group;
 
 import io.millrace.kafka.api.RequestContext;
+import io.millrace.kafka.api.RequestOrders;
 import io.millrace.kafka.api.TopicRef;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.DeleteOffsetsRequest;
+import io.millrace.proto.api.v1.KafkaGroupError;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
+import io.millrace.proto.api.v1.RequestOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,19 +25,22 @@ final class OffsetWrites {
     private OffsetWrites() {}
 
     static CompletableFuture<OffsetCommitResponseData> commit(RequestContext context, OffsetCommitRequestData request) {
+        RequestOrder order = RequestOrders.next(context);
         return TopicRef.awaitIds(
                         context,
                         request.topics().stream().map(OffsetCommitRequestData.OffsetCommitRequestTopic::topicId))
-                .thenCompose(known -> commitKnown(context, request));
+                .thenCompose(known -> commitKnown(context, request, order));
     }
 
     private static CompletableFuture<OffsetCommitResponseData> commitKnown(
-            RequestContext context, OffsetCommitRequestData request) {
+            RequestContext context, OffsetCommitRequestData request, RequestOrder order) {
         CommitOffsetsRequest.Builder commit = CommitOffsetsRequest.newBuilder()
                 .setGroupName(request.groupId())
                 .setMember(GroupCalls.member(request.memberId(), request.groupInstanceId()))
                 .setGeneration(request.generationIdOrMemberEpoch())
                 .setShare(false)
+                .setConnectionMicros(order.getConnectionMicros())
+                .setSequence(order.getSequence())
                 .setRetentionMillis(request.retentionTimeMs());
         OffsetCommitResponseData data = new OffsetCommitResponseData();
         List<OffsetCommitResponseData.OffsetCommitResponsePartition> sent = new ArrayList<>();
@@ -67,7 +73,13 @@ final class OffsetWrites {
         }
         return GroupCalls.call(context, KafkaGroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
                 .thenApply(response -> {
-                    ClassicMembers.logCause(context, response.getError());
+                    KafkaGroupError error = response.getError();
+                    if (error.getCode().equals(RequestOrders.STALE_CONNECTION)) {
+                        // If the member still uses this connection, it repeats the commit on a new one.
+                        context.client().close(error.getMessage());
+                        throw Errors.NOT_COORDINATOR.exception(error.getMessage());
+                    }
+                    ClassicMembers.logCause(context, error);
                     for (int i = 0; i < sent.size(); i++) {
                         sent.get(i).setErrorCode(GroupCalls.code(response, i));
                     }

@@ -6,9 +6,9 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.kafka.api.ControllerCalls;
 import io.millrace.kafka.api.KafkaErrors;
 import io.millrace.kafka.api.RequestContext;
+import io.millrace.kafka.api.RequestOrders;
 import io.millrace.kafka.api.TransactionalIds;
 import io.millrace.kafka.api.Upgrade;
-import io.millrace.proto.api.v1.RequestOrder;
 import io.millrace.proto.api.v1.TransactionError;
 import io.millrace.proto.api.v1.TransactionResponse;
 import io.millrace.proto.api.v1.TransactionalProducer;
@@ -25,16 +25,9 @@ final class CoordinatorCalls {
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorCalls.class);
 
-    private static final String STALE_CONNECTION = "STALE_CONNECTION";
-
     /** The responses have no field for a message, so the cause of these errors is logged. */
     private static final Set<Errors> LOGGED =
             Set.of(Errors.INVALID_REQUEST, Errors.INVALID_TRANSACTION_TIMEOUT, Errors.POLICY_VIOLATION);
-
-    /** Numbers the transaction requests of a connection, which are served one at a time. */
-    private static final class Sequence {
-        long last;
-    }
 
     private CoordinatorCalls() {}
 
@@ -45,20 +38,11 @@ final class CoordinatorCalls {
     static TransactionalProducer admit(RequestContext context, String id, long producerId, short epoch) {
         Upgrade.requireTransactions(context);
         TransactionalIds.requireWrite(context, id);
-        context.client().attachment(Sequence.class, Sequence::new).last++;
         return TransactionalProducer.newBuilder()
                 .setTransactionalId(id)
                 .setProducerId(producerId)
                 .setEpoch(epoch)
-                .setOrder(lastOrder(context))
-                .build();
-    }
-
-    /** Returns the place of the connection's last transaction request. Call this on the thread of the connection. */
-    static RequestOrder lastOrder(RequestContext context) {
-        return RequestOrder.newBuilder()
-                .setConnectionMicros(context.client().acceptedMicros())
-                .setSequence(context.client().attachment(Sequence.class, Sequence::new).last)
+                .setOrder(RequestOrders.next(context))
                 .build();
     }
 
@@ -91,7 +75,7 @@ final class CoordinatorCalls {
                 return response;
             }
             TransactionError error = response.getError();
-            if (error.getCode().equals(STALE_CONNECTION)) {
+            if (error.getCode().equals(RequestOrders.STALE_CONNECTION)) {
                 // If the producer still uses this connection, it repeats the request on a new one.
                 context.client().close(error.getMessage());
                 throw Errors.NOT_COORDINATOR.exception(error.getMessage());

@@ -2,6 +2,7 @@ package io.millrace.kafka.transaction;
 
 import io.grpc.MethodDescriptor;
 import io.millrace.kafka.api.RequestContext;
+import io.millrace.kafka.api.RequestOrders;
 import io.millrace.kafka.api.TopicNames;
 import io.millrace.proto.api.v1.AddPartitionsToTransactionRequest;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
@@ -49,7 +50,7 @@ public final class ProducerRequests {
 
     /** Returns the place of a Produce request among those of its transaction. Call this on the thread of the connection. */
     public static RequestOrder orderOfWrite(RequestContext context) {
-        return CoordinatorCalls.lastOrder(context);
+        return RequestOrders.last(context);
     }
 
     static CompletableFuture<AddPartitionsToTxnResponseData> addPartitions(

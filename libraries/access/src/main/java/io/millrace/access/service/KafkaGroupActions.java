@@ -69,7 +69,7 @@ final class KafkaGroupActions {
             harmless(KafkaGroupServiceGrpc.getCommitOffsetsMethod())
                     .needsOnGroup("millrace:Checkpoint", it -> it.getGroupName())
                     .carriesData()
-                    .logs("group_name !generation !retention_millis !share")
+                    .logs("group_name !generation !retention_millis !share !connection_micros !sequence")
                     .logsIn("KafkaOffset", "topic_name partition offset !leader_epoch !metadata !lag !stream_uid"),
             harmless(KafkaGroupServiceGrpc.getFetchOffsetsMethod())
                     .needsOnGroup(DESCRIBE, it -> it.getGroupName())
