@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Consumer groups under random interleavings, each from one seed: workers join, leave, crash, pause and lose connections; controllers
+ * Consumer groups under random interleavings, each from one seed: workers with different failover times join, leave, crash, pause and lose connections; controllers
  * crash, are deposed, cut off and stand still; clocks jump; calls and answers are lost or late; shards split, merge and expire;
  * stopped groups are reset and deleted. INV-7 (also in time: no two workers act on a shard), INV-8, parents before children
  * (INV-3) and no record skipped (INV-9) are checked at every event; once the faults stop, no shard is unowned for longer than two

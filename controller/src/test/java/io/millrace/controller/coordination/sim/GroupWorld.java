@@ -45,7 +45,7 @@ final class GroupWorld {
     private static final int MAX_SHARDS = 14;
     private static final MetadataImage FIRST = World.withGroups().stream(STREAMS.get(0), 3).stream(STREAMS.get(1), 2)
             .image();
-    private static final long UNOWNED_NANOS = 2 * SimulatedWorker.FAILOVER.toNanos();
+    private static final long UNOWNED_NANOS = 2 * SimulatedWorker.LONGEST_FAILOVER.toNanos();
 
     private final SimulatedEnvironment env;
     private final RandomSource chance;

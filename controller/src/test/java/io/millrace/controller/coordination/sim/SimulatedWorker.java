@@ -30,7 +30,7 @@ import java.util.TreeSet;
 /** A worker as the protocol wants it: acts only while it may, gives back what it is asked for, and comes back with what it holds. */
 final class SimulatedWorker {
 
-    static final Duration FAILOVER = Duration.ofSeconds(3);
+    static final Duration LONGEST_FAILOVER = Duration.ofSeconds(7);
     static final Duration DRAIN = Duration.ofSeconds(4);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TURN = Duration.ofMillis(250);
@@ -41,6 +41,7 @@ final class SimulatedWorker {
     private final String group;
     private final String id;
     private final List<String> streams;
+    private final Duration failover;
     private final TreeMap<Long, Hold> held = new TreeMap<>();
     private final Map<Long, Long> beats = new HashMap<>();
     private final List<Runnable> inbox = new ArrayList<>();
@@ -60,6 +61,7 @@ final class SimulatedWorker {
         this.streams = streams;
         env = world.env();
         chance = world.chance();
+        failover = Duration.ofSeconds(1 + chance.nextInt((int) LONGEST_FAILOVER.toSeconds()));
         var unused = env.timers().every(TURN, this::turn);
     }
 
@@ -145,7 +147,7 @@ final class SimulatedWorker {
         if (dead || paused) {
             return;
         }
-        if (!isValid() && link.isPresent() && now() >= joinSent + FAILOVER.toNanos()) {
+        if (!isValid() && link.isPresent() && now() >= joinSent + failover.toNanos()) {
             // Nobody answers: tries elsewhere, and keeps what it has until it hears what is still its own.
             link.ifPresent(Link::breakOff);
             link = Optional.empty();
@@ -157,7 +159,7 @@ final class SimulatedWorker {
             return;
         }
         if (now() >= beatDue) {
-            beatDue = now() + FAILOVER.toNanos() / 3;
+            beatDue = now() + failover.toNanos() / 3;
             long number = ++beatNumber;
             beats.put(number, now());
             Link session = link.get();
@@ -174,7 +176,7 @@ final class SimulatedWorker {
             joinSent = now();
             beats.clear();
             List<LeaseEpoch> tokens = held.values().stream().map(Hold::token).toList();
-            GroupSettings settings = new GroupSettings(FAILOVER, DRAIN, GroupSettings.DEFAULT.readMode());
+            GroupSettings settings = new GroupSettings(failover, DRAIN, GroupSettings.DEFAULT.readMode());
             GroupStreamStart[] starts =
                     streams.stream().map(Commands::trimHorizon).toArray(GroupStreamStart[]::new);
             JoinRequest join =
@@ -278,7 +280,7 @@ final class SimulatedWorker {
     }
 
     void joined(List<LeaseEpoch> kept) {
-        validUntil = Math.max(validUntil, joinSent + FAILOVER.toNanos());
+        validUntil = Math.max(validUntil, joinSent + failover.toNanos());
         held.values().removeIf(hold -> !kept.contains(hold.token));
         TreeSet<Long> stuck = new TreeSet<>();
         // What it gave back before and is kept has not arrived: says it again.
@@ -295,7 +297,7 @@ final class SimulatedWorker {
     void acknowledged(long number) {
         Long sent = beats.remove(number);
         if (sent != null) {
-            validUntil = Math.max(validUntil, sent + FAILOVER.toNanos());
+            validUntil = Math.max(validUntil, sent + failover.toNanos());
         }
     }
 
