@@ -58,10 +58,18 @@ record GroupOutputs(GroupBackend backend) {
                         .setProducerId(result.state().getProducerId())
                         .setEpoch(result.state().getEpoch())
                         .build())
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        GrpcErrors.unwrap(failure) instanceof GroupException rejection
-                                ? new MillraceException(code(rejection.error()), String.valueOf(rejection.getMessage()))
-                                : failure));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(GrpcErrors.unwrap(failure))));
+    }
+
+    private static Throwable translate(Throwable failure) {
+        if (failure instanceof GroupException rejection) {
+            return new MillraceException(code(rejection.error()), String.valueOf(rejection.getMessage()));
+        }
+        // The leadership may have ended after the commit was decided. The SDK would repeat such a call unnoticed, take
+        // a rejection of the repetition for definite, and write the output again.
+        return failure instanceof MillraceException known && known.code().deniesLeadership()
+                ? new MillraceException(ErrorCode.OUTCOME_UNKNOWN, String.valueOf(known.getMessage()), known)
+                : failure;
     }
 
     private static ErrorCode code(GroupError error) {
