@@ -301,6 +301,10 @@ final class ShardConsumer implements ShardFeed.Listener {
             if (!mayRead()) {
                 return;
             }
+            if (distributing) { // the new feed would bring that piece again
+                parts.timers().after(DISTRIBUTION_PAUSE, this::openFeed);
+                return;
+            }
             from = intake.restart();
         }
         ShardFeed opened;
@@ -322,19 +326,6 @@ final class ShardConsumer implements ShardFeed.Listener {
     /** Returns false once the shard is released, lost or read to its end. The caller must hold the lock. */
     private boolean mayRead() {
         return state == State.RUNNING && !intake.hasEnded();
-    }
-
-    /** Reopens the feed, but only after any piece that is being distributed has been counted as received. */
-    private void reopenFeed() {
-        boolean wait;
-        synchronized (lock) {
-            wait = distributing;
-        }
-        if (wait) {
-            parts.timers().after(DISTRIBUTION_PAUSE, this::reopenFeed);
-        } else {
-            openFeed();
-        }
     }
 
     @Override
@@ -380,7 +371,7 @@ final class ShardConsumer implements ShardFeed.Listener {
         }
         retrying(cause);
         LOG.warn("Cannot read {}/{}, trying again: {}", lease.stream(), lease.shardId(), cause.getMessage());
-        parts.timers().after(FEED_PAUSE, this::reopenFeed);
+        parts.timers().after(FEED_PAUSE, this::openFeed);
     }
 
     // ---- Deaggregating received pieces and distributing them to the lanes, one piece at a time

@@ -64,6 +64,20 @@ class ShardConsumerTest {
         assertThat(events).containsExactly(new WorkerEvent.Drained(lease.token(), Optional.empty()));
     }
 
+    @Test
+    void aNewFeedStartsAfterThePieceThatIsBeingDistributed() {
+        feeds.open = true;
+        feeds.whileDistributing = () -> {
+            shard.failed(new MillraceException(ErrorCode.ACCESS_DENIED, "the policy has changed"));
+            env.runFor(Duration.ofSeconds(2));
+        };
+        for (int i = 0; i < 2; i++) {
+            env.runFor(Duration.ofSeconds(2));
+            work();
+        }
+        assertThat(feeds.starts).containsExactly(Optional.empty(), shard.processed());
+    }
+
     private void work() {
         while (!tasks.isEmpty()) {
             tasks.removeFirst().run();
@@ -98,18 +112,23 @@ class ShardConsumerTest {
 
     private static final class Feeds implements ShardParts.Feeds {
 
+        private final List<Optional<Position>> starts = new ArrayList<>();
         private boolean open;
+        private Runnable whileDistributing = () -> {};
 
         @Override
         public ShardFeed open(Lease lease, Optional<Position> received, ShardFeed.Listener listener) {
             if (!open) {
                 throw new MillraceException(ErrorCode.UNAVAILABLE, "the client is closed");
             }
+            starts.add(received);
             return OneRecordFeed.of(lease.shardNumber(), listener);
         }
 
         @Override
         public Optional<HashKeyRange> range(Lease lease) {
+            whileDistributing.run();
+            whileDistributing = () -> {};
             return Optional.empty();
         }
     }
