@@ -1,14 +1,18 @@
 package io.millrace.controller.encryption;
 
+import com.google.protobuf.ByteString;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.SafeText;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.controller.command.Response;
+import io.millrace.controller.encryption.command.EncryptionHandlers;
 import io.millrace.proto.storage.v1.DataKeyState;
 import io.millrace.proto.storage.v1.EncryptionState;
 import io.millrace.proto.storage.v1.MetadataEntry;
@@ -37,6 +41,7 @@ public final class DataKeyKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(DataKeyKeeper.class);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
     private static final int MAX_IN_FLIGHT = 4;
+    private static final int RENEWAL_ATTEMPTS = 3;
 
     /** Keys are never removed, so the search for outdated ones pauses longer as they accumulate. */
     private static final int KEYS_CHECKED_PER_SECOND = 10_000;
@@ -105,7 +110,17 @@ public final class DataKeyKeeper {
 
     /** Wraps all data keys of a stream with its current master key, and adds a new one if the stream is encrypted. */
     public CompletableFuture<Response> renew(StreamInfo stream) {
-        return update(stream, key -> true, stream.options().isEncrypted());
+        return renew(stream, RENEWAL_ATTEMPTS);
+    }
+
+    /** Begins again if another update has overtaken this one. */
+    private CompletableFuture<Response> renew(StreamInfo stream, int attemptsLeft) {
+        return update(stream, key -> true, stream.options().isEncrypted())
+                .exceptionallyCompose(failure -> image.get().stream(stream.uid())
+                        .filter(now -> attemptsLeft > 1
+                                && GrpcErrors.fromStatus(failure).code() == ErrorCode.RESOURCE_IN_USE)
+                        .map(now -> renew(now, attemptsLeft - 1))
+                        .orElseGet(() -> CompletableFuture.failedFuture(failure)));
     }
 
     private boolean isOutdated(DataKeyState key) {
@@ -142,8 +157,11 @@ public final class DataKeyKeeper {
     /** Calls the key service for one key after another. */
     private CompletableFuture<Response> update(StreamInfo stream, Predicate<DataKeyState> rewraps, boolean addsKey) {
         ClusterInfo cluster = image.get().cluster();
-        CompletableFuture<UpdateDataKeysCommand.Builder> command = CompletableFuture.completedFuture(
-                UpdateDataKeysCommand.newBuilder().setStreamUid(stream.uid()));
+        boolean isChecked = cluster.allows(FeatureLevels.CHECKED_KEY_UPDATES);
+        CompletableFuture<UpdateDataKeysCommand.Builder> command =
+                CompletableFuture.completedFuture(UpdateDataKeysCommand.newBuilder()
+                        .setStreamUid(stream.uid())
+                        .setBasedOn(isChecked ? EncryptionHandlers.digest(stream.options()) : ByteString.EMPTY));
         for (DataKeyState key : stream.options().encryption().getKeysList()) {
             if (rewraps.test(key)) {
                 command = command.thenCompose(keys -> masterKeys
@@ -157,7 +175,7 @@ public final class DataKeyKeeper {
                     .thenApply(keys::setAdded));
         }
         return command.thenCompose(keys -> log.apply(MetadataEntry.newBuilder()
-                .setFeatureLevel(MasterKeys.featureLevel(cluster))
+                .setFeatureLevel(isChecked ? FeatureLevels.CHECKED_KEY_UPDATES : MasterKeys.featureLevel(cluster))
                 .setUpdateDataKeys(keys)
                 .build()));
     }

@@ -82,7 +82,7 @@ public final class World {
         return new Stamp(nowMillis, Quotas.of(limits), Optional.of(Loads.UNKNOWN));
     }
 
-    Outcome apply(MetadataEntry command) {
+    public Outcome apply(MetadataEntry command) {
         Outcome outcome = CommandHandlers.decide(image, stamp(), command);
         if (outcome instanceof Outcome.Accepted accepted && !accepted.records().isEmpty()) {
             image = MetadataDelta.next(image, image.version() + 1, accepted.records());

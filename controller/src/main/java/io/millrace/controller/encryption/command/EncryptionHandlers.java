@@ -1,6 +1,8 @@
 package io.millrace.controller.encryption.command;
 
+import com.google.protobuf.ByteString;
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -13,6 +15,7 @@ import io.millrace.proto.storage.v1.DataKeyState;
 import io.millrace.proto.storage.v1.EncryptionState;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.UpdateDataKeysCommand;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +32,11 @@ public final class EncryptionHandlers {
                     ErrorCode.RESOURCE_NOT_FOUND, "The stream was deleted while its keys were updated.");
         }
         StreamOptions options = found.get().options();
+        // A late update would bring back a master key that an operator has seen out of use, and may destroy.
+        if (!command.getBasedOn().isEmpty() && !command.getBasedOn().equals(digest(options))) {
+            return new Outcome.Refused(
+                    ErrorCode.RESOURCE_IN_USE, "The stream's data keys were changed by another request; try again.");
+        }
         EncryptionState.Builder keys = options.encryption().toBuilder();
         command.getRewrappedList().stream()
                 .filter(key -> key.getGeneration() >= 1 && key.getGeneration() <= keys.getKeysCount())
@@ -38,6 +46,13 @@ public final class EncryptionHandlers {
             options = withKey(options, command.getAdded(), stamp);
         }
         return new Outcome.Accepted(List.of(MetadataRecords.options(command.getStreamUid(), options)), Response.DONE);
+    }
+
+    /** Returns a value that changes whenever a data key is added or wrapped again. Log entries contain it. */
+    public static ByteString digest(StreamOptions options) {
+        MessageDigest digest = MessageDigests.sha256();
+        options.encryption().getKeysList().forEach(key -> digest.update(key.getWrapped().toByteArray()));
+        return ByteString.copyFrom(digest.digest());
     }
 
     /** Adds a key, unless the stream has stopped encrypting or has changed its master key since the key was created. */

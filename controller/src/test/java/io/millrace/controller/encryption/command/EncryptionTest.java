@@ -12,6 +12,8 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.command.Outcome;
+import io.millrace.controller.command.Response;
 import io.millrace.controller.command.World;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.encryption.DataKeyKeeper;
@@ -35,9 +37,10 @@ class EncryptionTest {
     private final World world = World.withGroups().stream("s", 1);
     private List<String> passphrases = List.of("first");
     private final MasterKeys masterKeys = MasterKeys.ofKeyring(() -> passphrases, environment.random("keys"));
+    private CompletableFuture<Void> logIsReached = CompletableFuture.completedFuture(null);
     private final DataKeyKeeper keeper = new DataKeyKeeper(
             world::image,
-            command -> CompletableFuture.completedFuture(world.accept(command)),
+            this::propose,
             masterKeys,
             new TimeSource() {
                 @Override
@@ -107,6 +110,47 @@ class EncryptionTest {
 
         assertThat(keys()).map(DataKeyState::getMasterKey).containsExactly("new", "new");
         assertThat(unwrap(keys().get(0))).isEqualTo(first);
+    }
+
+    @Test
+    void aLateRewrapDoesNotBringBackARetiredMasterKey() {
+        setLevel(FeatureLevels.KNOWN);
+        encryptWith("old");
+        keeper.tick();
+        CompletableFuture<?> late = renewLate(() -> {
+            encryptWith("new");
+            keeper.renew(world.stream("s")).join();
+        });
+
+        assertThat(late).isCompleted();
+        assertThat(keys()).map(DataKeyState::getMasterKey).containsOnly("new");
+    }
+
+    @Test
+    void aLateRewrapDoesNotBringBackARetiredVersion() {
+        setLevel(FeatureLevels.KNOWN);
+        encryptWith("k");
+        keeper.tick();
+        CompletableFuture<?> late = renewLate(() -> {
+            passphrases = List.of("second", "first");
+            keeper.tick();
+            passphrases = List.of("second");
+        });
+
+        assertThat(late).isCompleted();
+        assertThat(keys()).allSatisfy(key -> assertThat(unwrap(key)).isNotEmpty());
+    }
+
+    /** Wraps the keys now, but stores them only after something else has happened. */
+    private CompletableFuture<?> renewLate(Runnable meanwhile) {
+        CompletableFuture<Void> reached = new CompletableFuture<>();
+        logIsReached = reached;
+        CompletableFuture<?> late = keeper.renew(world.stream("s"));
+        logIsReached = CompletableFuture.completedFuture(null);
+        meanwhile.run();
+        assertThat(late).isNotDone();
+        reached.complete(null);
+        return late;
     }
 
     @Test
@@ -183,6 +227,16 @@ class EncryptionTest {
                 .image();
 
         assertThat(restored.stream("s").orElseThrow().options().currentKey()).contains(keys().get(0));
+    }
+
+    private CompletableFuture<Response> propose(MetadataEntry command) {
+        return logIsReached.thenApply(reached -> {
+            Outcome outcome = world.apply(command);
+            if (outcome instanceof Outcome.Refused refused) {
+                throw refused.exception();
+            }
+            return ((Outcome.Accepted) outcome).response();
+        });
     }
 
     private void setLevel(int level) {

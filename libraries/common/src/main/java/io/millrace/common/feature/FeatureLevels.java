@@ -287,6 +287,12 @@ public final class FeatureLevels {
     /** A copy remembers the idempotent Kafka producers of its source, and transactional producer IDs differ between clusters. */
     public static final int MIRRORED_PRODUCERS = 10;
 
+    /** An update of a stream's data keys is rejected if another one has overtaken it. */
+    public static final int CHECKED_KEY_UPDATES = 10;
+
+    /** Nodes list their stores, so that an erasure can wait for those of former replicas. */
+    public static final int LISTED_STORES = 10;
+
     /** A policy can limit destinations. An older server would take that condition key for absent. */
     public static final int DESTINATION_CONDITIONS = 10;
 
