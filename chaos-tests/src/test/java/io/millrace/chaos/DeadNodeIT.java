@@ -8,9 +8,12 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.local.LocalCluster;
 import io.millrace.testkit.Await;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +67,15 @@ class DeadNodeIT {
                     "the advice to remove server-4",
                     status -> status.imbalances().stream()
                             .anyMatch(imbalance -> imbalance.contains("millrace node remove server-4")));
-            cluster.client().operations().remove("server-4");
+            AtomicBoolean removed = new AtomicBoolean();
+            var erased = cluster.client().erasure().erase("orders", List.of(new byte[] {0}), Set.of(), progress -> {
+                if (progress.activity().contains("server-4 does not respond") && removed.compareAndSet(false, true)) {
+                    cluster.client().operations().remove("server-4");
+                }
+            });
+            assertThat(removed)
+                    .as("an erasure has waited for the disk of server-4, and ended with %s", erased)
+                    .isTrue();
             await(cluster, "a healthy cluster", status -> status.problems().isEmpty());
 
             pace.shutdownNow();

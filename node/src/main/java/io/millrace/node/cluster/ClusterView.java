@@ -38,6 +38,11 @@ public interface ClusterView {
         return List.of();
     }
 
+    /** Returns the groups that have a store on this node's disk, even one that is not open. Unlike the others, it reads a directory. */
+    default List<GroupId> stores() {
+        return List.of();
+    }
+
     /** Calls back after each change of image or leaders; on a thread that must not be blocked. */
     AutoCloseable onChange(Runnable listener);
 }

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ public final class NodeCluster implements ClusterView {
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile Map<NodeId, ReplicaDisk> disks = Map.of();
     private volatile double localFill;
+    private volatile Supplier<List<GroupId>> stores = List::of;
 
     public NodeCluster(NodeId self) {
         this.self = self;
@@ -101,6 +103,16 @@ public final class NodeCluster implements ClusterView {
     /** Updates this node's disk usage. A report through the controller takes seconds, in which writers can fill a small disk. */
     public void diskMeasured(DiskSpace disk) {
         localFill = disk.fill();
+    }
+
+    @Override
+    public List<GroupId> stores() {
+        return stores.get();
+    }
+
+    /** Sets how the stores on the disk are listed. */
+    void listStoresWith(Supplier<List<GroupId>> listing) {
+        stores = listing;
     }
 
     @Override

@@ -15,6 +15,8 @@ import io.millrace.raft.RaftHost;
 import io.millrace.raft.RaftMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,12 +24,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Puts data replicas on RocksDB behind Raft groups: {@link #registerStored} before the Raft host starts, {@link
  * #publishStored} after. Then one thread creates and removes.
  */
 public final class RaftReplicaHost implements ReplicaHost {
+
+    private static final Pattern STORE_NAME = Pattern.compile("group-([0-9]{1,9})");
 
     private final RaftHost raft;
     private final NodeStorage storage;
@@ -54,6 +61,7 @@ public final class RaftReplicaHost implements ReplicaHost {
 
     /** Gives the Raft host the state machines of all data groups on this disk. */
     public void registerStored() {
+        cluster.listStoresWith(this::stores);
         for (GroupId group : raft.storedGroups()) {
             if (!group.equals(GroupId.METADATA)) {
                 RocksGroupReplica replica = replica(group);
@@ -145,6 +153,19 @@ public final class RaftReplicaHost implements ReplicaHost {
 
     private RocksGroupReplica replica(GroupId group) {
         return storage.replica(group, store(group), damage);
+    }
+
+    private List<GroupId> stores() {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.map(path -> STORE_NAME.matcher(String.valueOf(path.getFileName())))
+                    .filter(Matcher::matches)
+                    .map(name -> new GroupId(Integer.parseInt(name.group(1))))
+                    .toList();
+        } catch (NoSuchFileException neverHadOne) {
+            return List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot list " + directory, e);
+        }
     }
 
     private Path store(GroupId group) {

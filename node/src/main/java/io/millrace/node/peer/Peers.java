@@ -35,6 +35,8 @@ import io.millrace.proto.internal.v1.FetchBlocksRequest;
 import io.millrace.proto.internal.v1.FetchBlocksResponse;
 import io.millrace.proto.internal.v1.ListShareRowsRequest;
 import io.millrace.proto.internal.v1.ListShareRowsResponse;
+import io.millrace.proto.internal.v1.ListStoresRequest;
+import io.millrace.proto.internal.v1.ListStoresResponse;
 import io.millrace.proto.internal.v1.MeasureShardsRequest;
 import io.millrace.proto.internal.v1.MeasureShardsResponse;
 import io.millrace.proto.internal.v1.MoveServiceGrpc;
@@ -181,6 +183,13 @@ public final class Peers {
         return read(Reply.to(call -> PurgeServiceGrpc.newStub(channels.to(endpoint))
                 .withDeadlineAfter(PURGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .purgeReplica(request, call)));
+    }
+
+    /** Asks another node of which groups it has files. */
+    public CompletableFuture<ListStoresResponse> listStores(String endpoint) {
+        return read(Reply.to(call -> PurgeServiceGrpc.newStub(channels.to(endpoint))
+                .withDeadlineAfter(PURGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .listStores(ListStoresRequest.getDefaultInstance(), call)));
     }
 
     /** Has another replica read an object back, which may take a second for each MiB. */

@@ -2,6 +2,7 @@ package io.millrace.kafkaclients;
 
 import static io.millrace.cli.Commands.millrace;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.client.ErasureClient;
@@ -10,6 +11,7 @@ import io.millrace.client.QueueSettings;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.ReceiveOptions;
 import io.millrace.client.StartPosition;
+import io.millrace.common.file.FileTree;
 import io.millrace.common.record.UserRecord;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
@@ -130,6 +132,24 @@ class ErasureIT {
         assertThat(filesWith("SECRET-")).isEmpty();
         cluster.awaitReady();
         assertThat(cluster.streams().texts("latest", ReaderOptions.polling())).containsExactly("2");
+    }
+
+    /** A crash between the deletion of a replica's log and that of its store leaves such a directory. */
+    @Test
+    void anErasureWaitsForTheFilesOfAFormerReplica() throws Exception {
+        cluster.streams().create("moved");
+        put("moved", "ann=FORMER");
+        Path former = Files.createDirectories(cluster.config(1).data().dir().resolve("groups/group-99"));
+        Files.writeString(former.resolve("1.pack"), "FORMER");
+
+        var unused = client.erasure()
+                .erase("moved", List.of("ann".getBytes(StandardCharsets.UTF_8)), Set.of(), progress -> {
+                    if (progress.activity().contains("dev-2 still has the directory groups/group-99")) {
+                        assertDoesNotThrow(() -> FileTree.delete(former));
+                    }
+                });
+
+        assertThat(filesWith("FORMER")).isEmpty();
     }
 
     @Test

@@ -96,9 +96,7 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
         }
         GroupId group = steps.group(stream, state);
         if (view.image().group(group).isEmpty() && group.value() < view.image().nextGroupNumber()) {
-            return CompletableFuture.completedFuture(
-                    continued(request, state, steps.skipGroup(stream, state).toBuilder())
-                            .build());
+            return CompletableFuture.completedFuture(steps.skipGroup(state));
         }
         Optional<GroupReplica> led =
                 view.replica(group).filter(replica -> replica.log().leadership().ready());

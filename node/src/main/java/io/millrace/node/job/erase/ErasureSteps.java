@@ -28,7 +28,10 @@ import io.prometheus.client.CollectorRegistry;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -89,11 +92,17 @@ public final class ErasureSteps {
                 : shard(searched(stream, state), state).group();
     }
 
-    /** Returns the response for a step whose group was deleted. Thread-safe. */
-    EraseKeysResponse skipGroup(StreamInfo stream, ErasureState state) {
-        Optional<ErasureState> next =
-                state.hasSweep() ? Optional.of(inFirstGroup(state.toBuilder())) : afterGroup(stream, state);
-        return response(next, "A replica group was deleted.").build();
+    /**
+     * Returns the response for a step whose group was deleted. Only a purge confirms the metadata and waits for former replicas, so one
+     * always follows, even if it repeats that of the last group. Thread-safe.
+     */
+    EraseKeysResponse skipGroup(ErasureState state) {
+        NavigableSet<GroupId> groups = new TreeSet<>(view.image().groups().keySet());
+        GroupId following = Objects.requireNonNullElse(groups.higher(new GroupId(state.getGroup())), groups.last());
+        ErasureState next = state.hasSweep()
+                ? inFirstGroup(state.toBuilder())
+                : nextPart(state).setGroup(following.value()).build();
+        return response(Optional.of(next), "A replica group was deleted.").build();
     }
 
     Result run(GroupReplica replica, StreamInfo stream, EraseKeysRequest request, ErasureState state) {
@@ -153,7 +162,13 @@ public final class ErasureSteps {
                         .setSearchedBytes(step.searchedBytes()));
     }
 
-    private Result purge(GroupReplica replica, StreamInfo stream, EraseKeysRequest request, ErasureState state) {
+    private Result purge(GroupReplica replica, StreamInfo before, EraseKeysRequest request, ErasureState state) {
+        // Late metadata could lack a replica of this group, or a later group that has records of the stream.
+        if (!freshness.confirm().join()) {
+            return waiting(state, "Waiting for the controllers to respond.");
+        }
+        StreamInfo stream =
+                view.image().stream(before.uid()).orElseThrow(() -> Refusals.streamNotFound(before.name()));
         if (state.getThroughIndex() == 0 && !tier.purge(replica, stream.uid())) {
             return waiting(state, "Deleting the abandoned uploads of group " + state.getGroup() + ".");
         }

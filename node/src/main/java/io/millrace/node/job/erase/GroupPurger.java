@@ -2,6 +2,7 @@ package io.millrace.node.job.erase;
 
 import com.google.protobuf.ByteString;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.GroupInfo;
@@ -12,6 +13,7 @@ import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.peer.Peers;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.proto.internal.v1.ErasureState;
+import io.millrace.proto.internal.v1.ListStoresResponse;
 import io.millrace.proto.internal.v1.PurgeReplicaRequest;
 import io.millrace.proto.internal.v1.PurgeReplicaResponse;
 import io.millrace.proto.storage.v1.GroupCommand;
@@ -85,12 +87,47 @@ public final class GroupPurger implements ReplicaPurger {
                                 replica,
                                 request.build(),
                                 response -> !response.getActivity().isEmpty())
+                        .or(this::firstFormerReplica)
                         .orElse(""));
+    }
+
+    /**
+     * Describes the first node that may still have a replica which has moved away, or whose group was deleted. The metadata does not
+     * remember those, so all nodes are asked.
+     */
+    private Optional<String> firstFormerReplica() {
+        if (!view.image().cluster().allows(FeatureLevels.LISTED_STORES)) {
+            return Optional.empty();
+        }
+        return view.image().nodes().keySet().stream()
+                .map(node -> stores(node)
+                        .handle((stores, failure) -> failure == null
+                                ? formerReplica(node, stores)
+                                : Optional.of("Node " + node + " does not respond, and may have the files of a former"
+                                        + " replica. Start that server, or drain and remove it.")))
+                .map(CompletableFuture::join)
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    private Optional<String> formerReplica(NodeId node, ListStoresResponse stores) {
+        return stores.getGroupsList().stream()
+                .map(GroupId::new)
+                .filter(group -> !members(group).contains(node))
+                .findFirst()
+                .map(group -> "Node " + node + " still has the directory groups/" + group + " of a former replica.");
+    }
+
+    private CompletableFuture<ListStoresResponse> stores(NodeId node) {
+        return CompletableFuture.completedFuture(node)
+                .thenCompose(it -> it.equals(view.self())
+                        ? CompletableFuture.completedFuture(local.stores())
+                        : peers.listStores(view.endpoint(it).orElseThrow()));
     }
 
     /** A transfer pauses writes for milliseconds, whereas stepping down takes an election timeout. */
     private void startNewTerm(GroupReplica replica) {
-        members(replica).stream()
+        members(replica.group()).stream()
                 .filter(node -> !node.equals(view.self()))
                 .findFirst()
                 .map(node -> replica.log().transferLeadership(node, TRANSFER_TIMEOUT))
@@ -104,7 +141,7 @@ public final class GroupPurger implements ReplicaPurger {
      */
     private Optional<String> firstBusy(
             GroupReplica replica, PurgeReplicaRequest request, Predicate<PurgeReplicaResponse> isBusy) {
-        return members(replica).stream()
+        return members(replica.group()).stream()
                 .map(node -> ask(node, request).handle((response, failure) -> {
                     String subject = "The replica of group " + request.getGroup() + " on " + node;
                     if (failure != null) {
@@ -127,12 +164,12 @@ public final class GroupPurger implements ReplicaPurger {
     }
 
     /** A replica that is being moved has records on both of its servers. */
-    private Set<NodeId> members(GroupReplica replica) {
+    private Set<NodeId> members(GroupId group) {
         MetadataImage image = view.image();
         Set<NodeId> members = new LinkedHashSet<>(
-                image.group(replica.group()).map(GroupInfo::replicas).orElse(List.of()));
+                image.group(group).map(GroupInfo::replicas).orElse(List.of()));
         for (ProcessInfo process : image.processes().values()) {
-            if (process instanceof ProcessInfo.Relocating move && move.group().equals(replica.group())) {
+            if (process instanceof ProcessInfo.Relocating move && move.group().equals(group)) {
                 members.add(move.from());
                 members.add(move.to());
             }

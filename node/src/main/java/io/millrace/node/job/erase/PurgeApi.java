@@ -12,6 +12,8 @@ import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.peer.Replies;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.store.reclaim.PurgedStore;
+import io.millrace.proto.internal.v1.ListStoresRequest;
+import io.millrace.proto.internal.v1.ListStoresResponse;
 import io.millrace.proto.internal.v1.PurgeReplicaRequest;
 import io.millrace.proto.internal.v1.PurgeReplicaResponse;
 import io.millrace.proto.internal.v1.PurgeServiceGrpc;
@@ -59,6 +61,17 @@ public final class PurgeApi extends PurgeServiceGrpc.PurgeServiceImplBase {
     @Override
     public void purgeReplica(PurgeReplicaRequest request, StreamObserver<PurgeReplicaResponse> observer) {
         Replies.send(observer, () -> CompletableFuture.completedFuture(purge(request)));
+    }
+
+    @Override
+    public void listStores(ListStoresRequest request, StreamObserver<ListStoresResponse> observer) {
+        Replies.send(observer, () -> CompletableFuture.completedFuture(stores()));
+    }
+
+    ListStoresResponse stores() {
+        return ListStoresResponse.newBuilder()
+                .addAllGroups(view.stores().stream().map(GroupId::value).toList())
+                .build();
     }
 
     PurgeReplicaResponse purge(PurgeReplicaRequest request) {

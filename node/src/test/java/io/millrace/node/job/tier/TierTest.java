@@ -3,6 +3,7 @@ package io.millrace.node.job.tier;
 import static io.millrace.node.job.tier.TieredWorld.UID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.google.protobuf.ByteString;
 import io.millrace.common.error.ErrorCode;
@@ -10,6 +11,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.Reply;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.BalanceInfo;
+import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.job.tier.FaultyStore.Fault;
@@ -30,10 +32,12 @@ import io.millrace.node.tier.TierSettings;
 import io.millrace.node.tier.TierStanding;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.api.v1.EraseKeysResponse;
+import io.millrace.proto.internal.v1.ErasureState;
 import io.millrace.proto.internal.v1.LostRange;
 import io.millrace.proto.internal.v1.SkipLostRecordsRequest;
 import io.millrace.proto.storage.v1.BackupHold;
 import io.millrace.proto.storage.v1.BalanceRecord;
+import io.millrace.proto.storage.v1.BalanceState;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.MoveShards;
 import io.millrace.proto.storage.v1.ObjectRow;
@@ -57,6 +61,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tiered storage on real replicas, one case at a time. */
 class TierTest {
+    private static final GroupId LATER_GROUP = new GroupId(ReplicaRig.GROUP.value() + 1);
+
     @TempDir
     Path directory;
 
@@ -476,6 +482,54 @@ class TierTest {
         assertThat(world.objectKeys()).isEqualTo(before);
         assertThat(world.leader().tier.problems()).singleElement().asString().contains("second has adopted");
         assertThat(world.leader().metric("millrace_tier_available")).isZero();
+    }
+
+    /** Another server has searched the last shard, so nothing has made this one ask for the news. */
+    @Test
+    void aLeaderWithLateMetadataLeavesNoGroupOutOfAnErasure() {
+        start(1);
+        world.leader()
+                .news
+                .await(() -> world.learn(
+                        MetadataRecords.group(
+                                LATER_GROUP, List.of(world.leader().view.self())),
+                        Samples.record(Samples.shard(1, 2, LATER_GROUP))));
+
+        assertThat(afterPurgeOf(ReplicaRig.GROUP).getGroup()).isEqualTo(LATER_GROUP.value());
+    }
+
+    @Test
+    void anErasurePurgesNoGroupByUnconfirmedMetadata() {
+        start(1);
+        world.leader().news.loseControllers();
+
+        assertThat(afterPurgeOf(ReplicaRig.GROUP).getGroup()).isEqualTo(ReplicaRig.GROUP.value());
+    }
+
+    @Test
+    void aDeletedGroupDoesNotEndThePurgesOfAnErasure() {
+        start(1);
+        world.learn(BalanceInfo.recordOf(BalanceRecord.newBuilder()
+                .setState(BalanceState.newBuilder().setHighestDeletedGroup(LATER_GROUP.value()))));
+
+        assertThat(afterPurgeOf(LATER_GROUP).getGroup()).isEqualTo(ReplicaRig.GROUP.value());
+    }
+
+    private ErasureState afterPurgeOf(GroupId group) {
+        EraseKeysRequest request = EraseKeysRequest.newBuilder()
+                .setStreamName(Samples.STREAM)
+                .addKeys(ByteString.copyFromUtf8("<key 1>"))
+                .setContinuation(ErasureState.newBuilder()
+                        .setStreamUid(Samples.STREAM_UID)
+                        .setGroup(group.value())
+                        .build()
+                        .toByteString())
+                .build();
+        CompletableFuture<EraseKeysResponse> response =
+                Reply.to(observer -> world.leader().erasures.eraseKeys(request, observer));
+        world.env.advance(Duration.ofSeconds(1));
+        assertThat(response).isCompleted();
+        return assertDoesNotThrow(() -> ErasureState.parseFrom(response.join().getContinuation()));
     }
 
     @Test

@@ -357,6 +357,7 @@ final class TieredWorld implements AutoCloseable {
     /** One node with its replica. */
     final class Server {
         final FakeCluster view;
+        final LateNews news;
         final PackingReplica disk;
         final GroupReplica replica;
         final DataKeys keys;
@@ -373,6 +374,7 @@ final class TieredWorld implements AutoCloseable {
         Server(int number, FakeCluster view, PackingReplica disk) {
             this.number = number;
             this.view = view;
+            news = new LateNews(view);
             this.disk = disk;
             ReplicaRig rig = disk.rig;
             Object proposals = overriding(
@@ -423,7 +425,7 @@ final class TieredWorld implements AutoCloseable {
                     context,
                     new ErasureSteps(
                             context,
-                            new LateNews(view),
+                            news,
                             new ShardRewriter(keys),
                             (led, erased, state) -> new ReplicaPurger.Step(state, ""),
                             tier,
