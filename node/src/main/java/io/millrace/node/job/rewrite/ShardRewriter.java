@@ -56,7 +56,7 @@ public final class ShardRewriter {
 
     /**
      * Reads whole blocks, beginning with the one that covers the start of a range, until the range ends or the run is full.
-     * The filter may therefore see records outside the range, but never expired or hidden ones.
+     * A run has either plain or encrypted records. The filter may therefore see records outside the range, but never expired or hidden ones.
      *
      * @return empty if the shard has nothing in the range
      */
@@ -78,6 +78,7 @@ public final class ShardRewriter {
         List<SelectedBlock> blocks = new ArrayList<>();
         long read = 0;
         long kept = 0;
+        Optional<Boolean> encrypted = Optional.empty();
         for (int next = 0; at < range.to() && kept < MAX_KEPT_BYTES; next++) {
             if (next == chunk.blocks().size()) {
                 chunk = space.scan(shardUid, at, SCAN_BYTES);
@@ -92,6 +93,12 @@ public final class ShardRewriter {
                 break;
             }
             if (block.endOffset() > at) {
+                if (block.header().hasRecords()) {
+                    if (encrypted.equals(Optional.of(!block.header().isEncrypted()))) {
+                        break;
+                    }
+                    encrypted = Optional.of(block.header().isEncrypted());
+                }
                 SelectedBlock selected = SelectedBlock.of(
                         block,
                         keys.decrypt(shardUid, block),
@@ -114,8 +121,7 @@ public final class ShardRewriter {
      */
     public OptionalLong replace(
             GroupReplica replica, StreamInfo stream, Run run, RecordFilter filter, Merging merging) {
-        List<StoredBlock> blocks =
-                encode(keys.forWriting(stream, run.shardUid()), run.shardUid(), run.blocks(), filter, merging);
+        List<StoredBlock> blocks = encode(cipher(stream, run), run.shardUid(), run.blocks(), filter, merging);
         GroupResult result = commit(replica, new Replacement(run.shardUid(), run.generation(), blocks).command())
                 .result();
         if (result instanceof GroupResult.Refused refused) {
@@ -139,6 +145,18 @@ public final class ShardRewriter {
         return old.get(0).removed() == 0
                 ? Optional.empty()
                 : Optional.of(encode(keys.cipherOf(shardUid, block), shardUid, old, filter, Merging.NONE));
+    }
+
+    /** Encrypted records stay encrypted, even if their stream has stopped encrypting. */
+    private @Nullable BlockCipher cipher(StreamInfo stream, Run run) {
+        return stream.options().isEncrypted()
+                ? keys.forWriting(stream, run.shardUid())
+                : run.blocks().stream()
+                        .map(SelectedBlock::stored)
+                        .filter(block -> block.header().isEncrypted())
+                        .reduce((earlier, later) -> later)
+                        .map(block -> keys.cipherOf(run.shardUid(), block))
+                        .orElse(null);
     }
 
     private List<StoredBlock> encode(

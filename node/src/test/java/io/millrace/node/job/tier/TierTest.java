@@ -568,6 +568,24 @@ class TierTest {
     }
 
     @Test
+    void recordsStayAsTheyAreStoredIfAStreamThatHasStoppedEncryptingIsRewritten() {
+        world = new TieredWorld(directory, 1, 10_000);
+        world.append(world.now(), "<key 1>=erased", "<key 2>=plain-before");
+        world.encrypt();
+        world.append(world.now(), "<key 1>=erased", "<key 2>=secret");
+        world.stopEncrypting();
+        world.append(world.now(), "<key 1>=erased", "<key 2>=plain-after");
+
+        assertThat(world.erase("<key 1>", false)).isEqualTo(3);
+        world.tierAll();
+
+        assertAllReadable();
+        assertThat(List.of("erased", "plain-before", "secret", "plain-after"))
+                .filteredOn(world::bucketContains)
+                .containsExactly("plain-before", "plain-after");
+    }
+
+    @Test
     void anErasureNamesTheVersionsThatItCannotDelete() {
         start(1);
         world.tierAll();

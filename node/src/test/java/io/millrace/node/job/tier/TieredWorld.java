@@ -195,6 +195,12 @@ final class TieredWorld implements AutoCloseable {
         servers.forEach(server -> server.keys.refresh());
     }
 
+    void stopEncrypting() {
+        StreamOptions options =
+                leader().view.image().stream(Samples.STREAM_UID).orElseThrow().options();
+        learn(MetadataRecords.options(Samples.STREAM_UID, options.encryptedWith("")));
+    }
+
     long now() {
         return env.time().wallMillis();
     }
