@@ -3,12 +3,15 @@ package io.millrace.controller.encryption;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.queue.Queues;
 import io.millrace.controller.command.Response;
+import io.millrace.controller.stream.command.StreamFences;
 import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.QueueCommand;
@@ -16,6 +19,7 @@ import io.millrace.proto.storage.v1.UpdateStreamOptionCommand;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -109,7 +113,8 @@ public final class EncryptingProposer {
         }
         return queue.hasCreate()
                 ? ifKeyWorks(keyId, command)
-                : ifKeyWorks(keyId, command).thenCompose(this::whenNodesKnow);
+                : ifKeyWorks(keyId, fencing(command))
+                        .thenCompose(response -> whenNodesKnow(Queues.ownStream(queue.getName()), response));
     }
 
     /** The stream's own data key depends on its UID, so {@link DataKeyKeeper} creates it afterward. */
@@ -119,7 +124,7 @@ public final class EncryptingProposer {
     }
 
     private CompletableFuture<Response> start(MetadataEntry command) {
-        MetadataEntry.Builder entry = atLevel(command, "encryption at rest");
+        MetadataEntry.Builder entry = atLevel(fencing(command), "encryption at rest");
         UpdateStreamOptionCommand option = command.getUpdateStreamOption();
         Optional<StreamInfo> stream = image.get().stream(option.getStreamName());
         if (stream.isEmpty()) {
@@ -133,7 +138,7 @@ public final class EncryptingProposer {
                                 .setDataKey(key)
                                 .setStreamUid(stream.get().uid()))
                         .build()))
-                .thenCompose(this::whenNodesKnow);
+                .thenCompose(response -> whenNodesKnow(option.getStreamName(), response));
     }
 
     private MetadataEntry.Builder atLevel(MetadataEntry command, String what) {
@@ -141,17 +146,42 @@ public final class EncryptingProposer {
         return command.toBuilder().setFeatureLevel(Math.max(command.getFeatureLevel(), FeatureLevels.ENCRYPTION));
     }
 
-    private CompletableFuture<Response> whenNodesKnow(Response response) {
-        CompletableFuture<Response> known = new CompletableFuture<>();
-        poll(image.get().version(), MAX_POLLS, () -> known.complete(response));
-        return known;
+    private MetadataEntry fencing(MetadataEntry command) {
+        return image.get().cluster().allows(FeatureLevels.FENCED_ENCRYPTION)
+                ? command.toBuilder()
+                        .setFeatureLevel(Math.max(command.getFeatureLevel(), FeatureLevels.FENCED_ENCRYPTION))
+                        .build()
+                : command;
     }
 
-    private void poll(long version, int remaining, Runnable done) {
-        if (remaining == 0 || nodesHave.test(version)) {
+    /** Only the fence stops a node that is late or cut off. Waiting for the others spares their clients a retry. */
+    private CompletableFuture<Response> whenNodesKnow(String stream, Response response) {
+        long version = image.get().version();
+        CompletableFuture<Void> waited = new CompletableFuture<>();
+        poll(() -> !isBeingFenced(stream) && nodesHave.test(version), MAX_POLLS, () -> waited.complete(null));
+        return waited.thenApply(done -> {
+            if (isBeingFenced(stream)) {
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        "Stream " + stream + " may still store plain text, because one of its replica groups has not"
+                                + " confirmed the encryption yet. Try again.");
+            }
+            return response;
+        });
+    }
+
+    private boolean isBeingFenced(String name) {
+        MetadataImage now = image.get();
+        return now.stream(name)
+                .filter(stream -> StreamFences.isPending(now, stream))
+                .isPresent();
+    }
+
+    private void poll(BooleanSupplier condition, int remaining, Runnable done) {
+        if (remaining == 0 || condition.getAsBoolean()) {
             done.run();
         } else {
-            timers.after(POLL_INTERVAL, () -> poll(version, remaining - 1, done));
+            timers.after(POLL_INTERVAL, () -> poll(condition, remaining - 1, done));
         }
     }
 }

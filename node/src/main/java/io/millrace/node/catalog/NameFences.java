@@ -30,7 +30,7 @@ public final class NameFences {
                 && shard.mirror().fenceEpoch() >= image.cluster().nextUid()) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
-                    "The stream was deleted, promoted or demoted, and this server's metadata is behind. Try again.");
+                    "The stream was deleted, encrypted, promoted or demoted, and this server's metadata is behind. Try again.");
         }
     }
 }

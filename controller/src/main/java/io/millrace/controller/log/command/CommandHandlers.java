@@ -24,6 +24,7 @@ import io.millrace.controller.stream.command.DefinitionHandlers;
 import io.millrace.controller.stream.command.DeleteStreamHandler;
 import io.millrace.controller.stream.command.ReshardHandlers;
 import io.millrace.controller.stream.command.ShardRemovalHandlers;
+import io.millrace.controller.stream.command.StreamFences;
 import io.millrace.controller.stream.command.TagHandlers;
 import io.millrace.controller.stream.command.UpdateRetentionHandler;
 import io.millrace.controller.stream.command.UpdateShardCountHandler;
@@ -83,7 +84,12 @@ public final class CommandHandlers {
             case CHILDREN_OPENED -> ReshardHandlers.childrenOpened(image, stamp, entry.getChildrenOpened());
             case UPDATE_STREAM_MODE -> UpdateStreamModeHandler.handle(image, stamp, entry.getUpdateStreamMode());
             case UPDATE_RETENTION -> UpdateRetentionHandler.handle(image, stamp, entry.getUpdateRetention());
-            case UPDATE_STREAM_OPTION -> UpdateStreamOptionHandler.handle(image, stamp, entry.getUpdateStreamOption());
+            case UPDATE_STREAM_OPTION ->
+                StreamFences.ifEncrypted(
+                        image,
+                        stamp,
+                        entry,
+                        UpdateStreamOptionHandler.handle(image, stamp, entry.getUpdateStreamOption()));
             case UPDATE_DATA_KEYS -> EncryptionHandlers.updateKeys(image, stamp, entry.getUpdateDataKeys());
             case TAG_STREAM -> TagHandlers.tag(image, stamp, entry.getTagStream());
             case UNTAG_STREAM -> TagHandlers.untag(image, entry.getUntagStream());
@@ -112,7 +118,8 @@ public final class CommandHandlers {
             case MOVE_DEFINITION -> DefinitionHandlers.move(image, entry.getMoveDefinition());
             case DELETE_DEFINITION -> DefinitionHandlers.delete(image, stamp, entry.getDeleteDefinition());
             case TAG_DEFINITION -> DefinitionHandlers.tag(image, stamp, entry.getTagDefinition());
-            case QUEUE -> QueueHandlers.handle(image, stamp, entry.getQueue());
+            case QUEUE ->
+                StreamFences.ifEncrypted(image, stamp, entry, QueueHandlers.handle(image, stamp, entry.getQueue()));
             case DRAIN_NODE -> NodeHandlers.drain(image, entry.getDrainNode());
             case REMOVE_NODE -> NodeHandlers.remove(image, entry.getRemoveNode());
             case BALANCE -> BalanceHandlers.handle(image, stamp, entry.getBalance());

@@ -2,11 +2,9 @@ package io.millrace.controller.mirror.command;
 
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
-import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TopicRecords;
@@ -16,16 +14,14 @@ import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Outcome.Refused;
 import io.millrace.controller.command.Rules;
 import io.millrace.controller.command.Stamp;
-import io.millrace.controller.command.Uids;
 import io.millrace.controller.stream.command.MirrorPartitions;
-import io.millrace.controller.stream.command.StreamHeads;
+import io.millrace.controller.stream.command.StreamFences;
 import io.millrace.proto.api.v1.DemoteStreamRequest;
 import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.MirrorStreamState;
 import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -69,7 +65,7 @@ public final class MirrorSwitches {
                 .setNewPartitionOffset(before.getNewPartitionOffset() + gap)
                 .build();
         int next = stream.nextShardNumber();
-        List<MetadataRecord> records = fence(
+        List<MetadataRecord> records = StreamFences.begin(
                 image,
                 stamp,
                 stream,
@@ -108,7 +104,8 @@ public final class MirrorSwitches {
                     .setSuccessor(command.getSuccessor());
             return Rules.active(stream)
                     .map(Outcome.class::cast)
-                    .orElseGet(() -> Outcome.done(fence(image, stamp, stream, state, stream.nextShardNumber())));
+                    .orElseGet(() ->
+                            Outcome.done(StreamFences.begin(image, stamp, stream, state, stream.nextShardNumber())));
         }
         if (command.getSuccessor().isEmpty()) {
             return stream.mirror().getOwner().equals(command.getOwner())
@@ -128,18 +125,6 @@ public final class MirrorSwitches {
                 ? Optional.of(MirrorStreams.record(stream.mirror().toBuilder()
                         .setLineage(stream.mirror().getLineage().toBuilder().clearOrigin())))
                 : Optional.empty();
-    }
-
-    private static List<MetadataRecord> fence(
-            MetadataImage image, Stamp stamp, StreamInfo stream, MirrorStreamState.Builder state, int nextShardNumber) {
-        Uids uids = new Uids(image);
-        long id = uids.next();
-        return new ArrayList<>(List.of(
-                uids.record(),
-                MirrorStreams.record(state.setStreamUid(stream.uid()).setFenceEpoch(id)),
-                StreamHeads.updating(stream, nextShardNumber, stream.capacity().shardCountUpdates()),
-                MetadataRecords.process(new ProcessInfo.Resharding(
-                        id, stream.uid(), stamp.nowMillis(), 0, 0, ProcessInfo.ReshardPhase.SEALING, List.of()))));
     }
 
     static Optional<Refused> owner(String owner) {

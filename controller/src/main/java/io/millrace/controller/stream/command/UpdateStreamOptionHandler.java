@@ -40,6 +40,12 @@ public final class UpdateStreamOptionHandler {
         if (stream == null) {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }
+        // A repeated request to encrypt waits for the fence of the first one.
+        if (StreamFences.isPending(image, stream)
+                && stream.options().isEncrypted()
+                && stream.options().encryptionKeyId().equals(command.getEncryptionKeyId())) {
+            return new Outcome.Accepted(List.of(), new Response.StreamChanged(stream, stream));
+        }
         Optional<Refused> refusal = Rules.active(stream).or(() -> check(image, stamp, stream, command));
         if (refusal.isPresent()) {
             return refusal.get();

@@ -1,10 +1,12 @@
 package io.millrace.controller.encryption.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.env.Timers;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.MetadataDelta;
@@ -17,14 +19,23 @@ import io.millrace.controller.command.Response;
 import io.millrace.controller.command.World;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.encryption.DataKeyKeeper;
+import io.millrace.controller.encryption.EncryptingProposer;
+import io.millrace.controller.encryption.EncryptionSettings;
+import io.millrace.controller.process.DataGroupCommand;
+import io.millrace.controller.process.PhaseWork;
+import io.millrace.controller.process.ProcessSteps;
 import io.millrace.controller.restore.RestoredMetadata;
+import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.storage.v1.DataKeyState;
 import io.millrace.proto.storage.v1.MetadataEntry;
+import io.millrace.proto.storage.v1.QueueCommand;
 import io.millrace.proto.storage.v1.UpdateDataKeysCommand;
 import io.millrace.proto.storage.v1.UpdateStreamOptionCommand;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +62,27 @@ class EncryptionTest {
                 @Override
                 public long monotonicNanos() {
                     return TimeUnit.MILLISECONDS.toNanos(world.nowMillis());
+                }
+            });
+
+    private final Queue<Runnable> polls = new ArrayDeque<>();
+
+    /** All nodes that the controller hears have the latest metadata. */
+    private final EncryptingProposer proposer = new EncryptingProposer(
+            world::image,
+            this::propose,
+            version -> true,
+            new EncryptionSettings(masterKeys, () -> false),
+            new Timers() {
+                @Override
+                public Timer after(Duration delay, Runnable task) {
+                    polls.add(task);
+                    return () -> {};
+                }
+
+                @Override
+                public Timer every(Duration pause, Runnable task) {
+                    throw new UnsupportedOperationException();
                 }
             });
 
@@ -139,6 +171,75 @@ class EncryptionTest {
 
         assertThat(late).isCompleted();
         assertThat(keys()).allSatisfy(key -> assertThat(unwrap(key)).isNotEmpty());
+    }
+
+    @Test
+    void aLateFirstKeyDoesNotBringBackARetiredVersion() {
+        setLevel(FeatureLevels.KNOWN);
+        encryptWith("k");
+        CompletableFuture<Void> reached = new CompletableFuture<>();
+        logIsReached = reached;
+        keeper.tick();
+        logIsReached = CompletableFuture.completedFuture(null);
+        passphrases = List.of("second");
+        keeper.renew(world.stream("s")).join();
+        reached.complete(null);
+
+        assertThat(keys()).singleElement().satisfies(key -> assertThat(unwrap(key)).isNotEmpty());
+    }
+
+    @Test
+    void theStartOfEncryptionSucceedsOnlyWhenNoLateLeaderCanStorePlainText() {
+        setLevel(FeatureLevels.KNOWN);
+        assertWaitsForAFence("s", encrypt("k"));
+    }
+
+    @Test
+    void soDoesThatOfAQueue() {
+        setLevel(FeatureLevels.KNOWN);
+        QueueCommand queue =
+                QueueCommand.newBuilder().setName("q").setId("id-q").build();
+        world.accept(MetadataEntry.newBuilder()
+                .setQueue(queue.toBuilder()
+                        .setCreate(QueueSpec.getDefaultInstance().toByteString()))
+                .build());
+        world.accept(MetadataCommands.streamOpened(world.process("queue.q").id()));
+        QueueSpec encrypted = QueueSpec.newBuilder().setEncryptionKeyId("k").build();
+
+        assertWaitsForAFence(
+                "queue.q",
+                MetadataEntry.newBuilder()
+                        .setQueue(queue.toBuilder().setUpdate(encrypted.toByteString()))
+                        .build());
+    }
+
+    @Test
+    void encryptionStartsWithoutAFenceUntilTheUpgradeIsFinalized() {
+        setLevel(FeatureLevels.FENCED_ENCRYPTION - 1);
+
+        assertThat(proposer.propose(encrypt("k"))).isCompleted();
+        assertThat(world.image().processes()).isEmpty();
+    }
+
+    private void assertWaitsForAFence(String stream, MetadataEntry command) {
+        long lateNextUid = world.image().cluster().nextUid();
+        CompletableFuture<?> first = proposer.propose(command);
+        while (!polls.isEmpty()) {
+            polls.remove().run();
+        }
+        assertThatThrownBy(first::join).hasMessageContaining("may still store plain text");
+
+        CompletableFuture<?> repeated = proposer.propose(command);
+        assertThat(repeated).isNotDone();
+        PhaseWork work = ProcessSteps.step(world.process(stream), world.image());
+        DataGroupCommand.Fence fence =
+                (DataGroupCommand.Fence) work.calls().get(0).command();
+        assertThat(fence.shardUids()).containsExactly(world.shard(stream, 0).uid());
+        assertThat(fence.fence().getEpoch())
+                .isBetween(lateNextUid, world.image().cluster().nextUid() - 1);
+        world.accept(work.whenDone());
+        polls.remove().run();
+        assertThat(repeated).isCompleted();
     }
 
     /** Wraps the keys now, but stores them only after something else has happened. */
@@ -256,8 +357,12 @@ class EncryptionTest {
     }
 
     private void encryptWith(String keyId) {
-        world.accept(MetadataCommands.updateStreamOption(
-                "s", UpdateStreamOptionCommand.newBuilder().setEncryptionKeyId(keyId)));
+        world.accept(encrypt(keyId));
+    }
+
+    private static MetadataEntry encrypt(String keyId) {
+        return MetadataCommands.updateStreamOption(
+                "s", UpdateStreamOptionCommand.newBuilder().setEncryptionKeyId(keyId));
     }
 
     private List<DataKeyState> keys() {

@@ -290,6 +290,9 @@ public final class FeatureLevels {
     /** An update of a stream's data keys is rejected if another one has overtaken it. */
     public static final int CHECKED_KEY_UPDATES = 10;
 
+    /** The start of encryption fences a stream's shards, so that a leader with late metadata stores no plain text. */
+    public static final int FENCED_ENCRYPTION = 10;
+
     /** Nodes list their stores, so that an erasure can wait for those of former replicas. */
     public static final int LISTED_STORES = 10;
 

@@ -65,7 +65,7 @@ public sealed interface ProcessInfo {
      * @param round number of the current round, from 0
      * @param phase what is done now
      * @param steps splits and merges of the current round; none if the shards only get the fence of a stream that was
-     *     promoted or demoted
+     *     promoted, demoted or encrypted
      */
     record Resharding(
             long id,
