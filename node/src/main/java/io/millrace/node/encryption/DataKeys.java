@@ -72,6 +72,7 @@ public final class DataKeys {
     private final Map<KeyId, DataKeyState> waiting = new LinkedHashMap<>();
     private boolean starting;
     private boolean firstKeysTried;
+    private Set<Long> onlyInMemory = Set.of();
 
     private record Absent(KeyId id, DataKeyState key, int age) {}
 
@@ -152,6 +153,28 @@ public final class DataKeys {
                 .forEach(ids -> ids.removeIf(id -> now.stream(id.streamUid()).isEmpty()));
         absent(now).forEach(absent -> request(absent.id(), absent.key()));
         firstKeysTried |= now.version() > 0 && inFlight.isEmpty();
+        checkPassphrases(now);
+    }
+
+    /** A key in memory would hide until the next restart that its passphrase was removed, or that it has moved to an unknown one. */
+    private void checkPassphrases(MetadataImage now) {
+        Map<String, Boolean> lacking = new HashMap<>();
+        Set<Long> streams = new HashSet<>();
+        for (StreamInfo stream : now.streams().values()) {
+            for (DataKeyState key : stream.options().encryption().getKeysList()) {
+                if (unwrapped.containsKey(new KeyId(stream.uid(), key.getGeneration()))
+                        && lacking.computeIfAbsent(key.getMasterKeyVersion(), it -> masterKeys.lacksPassphrase(key))) {
+                    streams.add(stream.uid());
+                }
+            }
+        }
+        if (!onlyInMemory.containsAll(streams)) {
+            LOG.warn(
+                    "The data keys of {} cannot be unwrapped after a restart, because this server lacks their passphrase. Add"
+                            + " the passphrases of all servers to encryption.keyring, remove none, and reload the settings",
+                    SafeText.of(MissingKeys.describe(now, streams)));
+        }
+        onlyInMemory = streams;
     }
 
     /** Returns what this node lacks for the current metadata, whether or not {@link #refresh} has seen that yet. */
@@ -189,10 +212,11 @@ public final class DataKeys {
         return absent;
     }
 
-    /** Returns the names of the streams that this node cannot read or write in full, because a key is unavailable. */
+    /** Returns the names of the streams that this node cannot read or write in full, now or after a restart, for lack of a key. */
     public synchronized Set<String> unavailableStreams() {
         MetadataImage now = image.get();
         Set<String> names = new TreeSet<>();
+        onlyInMemory.forEach(uid -> now.stream(uid).ifPresent(stream -> names.add(stream.name())));
         MissingKeys missing = missing();
         if (!missing.unwrapping()) {
             missing.streams().forEach(uid -> now.stream(uid).ifPresent(stream -> names.add(stream.name())));

@@ -34,10 +34,11 @@ class DataKeysTest {
     private final Queue<Runnable> calls = new ArrayDeque<>();
     private final List<String> unwrapped = new ArrayList<>();
     private final EncryptionState.Builder state = EncryptionState.newBuilder().setRequired(true);
+    private List<String> passphrases = List.of();
     private final DataKeys keys = new DataKeys(
             cluster::image,
             new MasterKeys(
-                    new Keyring(List::of, env.random("keyring")),
+                    new Keyring(() -> passphrases, env.random("keyring")),
                     List.of(new Service()),
                     "vault",
                     "millrace",
@@ -91,6 +92,32 @@ class DataKeysTest {
         sealed = true;
         refresh();
         assertThat(keys.missing().streams()).containsExactly(Samples.STREAM_UID);
+    }
+
+    @Test
+    void aKeyInMemoryDoesNotHideThatItHasMovedToAnUnknownPassphrase() {
+        passphrases = List.of("new", "old");
+        wrapWith("old");
+        assertThat(keys.unavailableStreams()).isEmpty();
+
+        wrapWith("mistyped");
+        assertThat(keys.unavailableStreams()).containsExactly(Samples.STREAM);
+        assertThat(keys.missing()).as("the node still serves the stream").isEqualTo(MissingKeys.NONE);
+
+        passphrases = List.of("new", "old", "mistyped");
+        refresh();
+        assertThat(keys.unavailableStreams()).isEmpty();
+    }
+
+    private void wrapWith(String passphrase) {
+        DataKeyState key = MasterKeys.ofKeyring(() -> List.of(passphrase), env.random("controller"))
+                .create(cluster.image().cluster(), "k", Samples.STREAM_UID)
+                .join();
+        state.clearKeys().addKeys(key.toBuilder().setGeneration(1));
+        cluster.learn(MetadataRecords.options(
+                Samples.STREAM_UID, StreamOptions.NONE.encryptedWith("k").withEncryption(state.build())));
+        refresh();
+        refresh();
     }
 
     private void refresh() {

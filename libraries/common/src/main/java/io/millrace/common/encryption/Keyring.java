@@ -114,6 +114,11 @@ public final class Keyring implements KeyService {
         return passphrases.get().stream().findFirst().map(this::fingerprint);
     }
 
+    /** Returns the fingerprints of all passphrases. */
+    List<String> versions() {
+        return passphrases.get().stream().map(this::fingerprint).toList();
+    }
+
     @Override
     public Wrapped wrap(String masterKey, long streamUid, byte[] dataKey) {
         String passphrase = passphrases.get().stream()

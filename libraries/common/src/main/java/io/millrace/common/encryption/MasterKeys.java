@@ -124,6 +124,15 @@ public final class MasterKeys {
                         .isPresent();
     }
 
+    /** Returns whether the keyring lacks the passphrase that has wrapped a key. Returns false while a new one is being stretched. */
+    public boolean lacksPassphrase(DataKeyState key) {
+        return key.getKeyService().equals(Keyring.NAME)
+                && call(keyring, key.getSalt(), prepared -> ((Keyring) prepared).versions())
+                        .thenApply(versions -> !versions.contains(key.getMasterKeyVersion()))
+                        .exceptionally(busy -> false)
+                        .getNow(false);
+    }
+
     /** Asks the wrapping service for a new version of a master key, and returns the key's name. */
     public CompletableFuture<String> rotate(String keyId) {
         return call(wrapping, "", service -> {
