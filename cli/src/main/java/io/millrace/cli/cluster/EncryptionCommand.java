@@ -71,12 +71,9 @@ public final class EncryptionCommand {
         return connection.run(cluster -> {
             EncryptionClient encryption = cluster.encryption();
             EncryptionStatus before = encryption.status();
-            List<EncryptionStatus.Stream> streams = before.streams().stream()
-                    .filter(stream -> stream.dataKeys() > 0)
-                    .toList();
             List<String> failures = new ArrayList<>();
             if (!rewrapOnly && !before.keyService().equals(KEYRING)) {
-                streams.stream()
+                before.streams().stream()
                         .filter(EncryptionStatus.Stream::encrypted)
                         .map(EncryptionStatus.Stream::keyId)
                         .distinct()
@@ -86,6 +83,10 @@ public final class EncryptionCommand {
                                 () -> connection.remark(
                                         "rotated the master key " + encryption.rotateMasterKey(keyId))));
             }
+            // The first key of a new stream may be on its way, wrapped by the old version. A rewrap overtakes it.
+            List<EncryptionStatus.Stream> streams = encryption.status().streams().stream()
+                    .filter(stream -> stream.encrypted() || stream.dataKeys() > 0)
+                    .toList();
             try (ProgressDisplay progress = connection
                     .terminal()
                     .progress(

@@ -20,6 +20,9 @@ public final class FakeVault implements AutoCloseable {
     public final Set<String> keys = ConcurrentHashMap.newKeySet();
     public volatile boolean sealed;
 
+    /** Runs when the response to a decryption has been decided. */
+    public volatile Runnable afterDecryption = () -> {};
+
     private final ObjectMapper json = new ObjectMapper();
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
@@ -54,6 +57,9 @@ public final class FakeVault implements AutoCloseable {
         byte[] body = status == 200
                 ? json.writeValueAsBytes(Map.of("data", data))
                 : (sealed ? "{\"errors\": [\"Vault is sealed\"]}" : "{\"errors\": []}").getBytes(UTF_8);
+        if (path[3].equals("decrypt")) {
+            afterDecryption.run();
+        }
         exchange.sendResponseHeaders(status, body.length);
         exchange.getResponseBody().write(body);
         exchange.close();

@@ -88,6 +88,26 @@ class KeyOutageIT {
     }
 
     @Test
+    void aRotationDoesNotPassOverAStreamThatWaitsForItsFirstKey() throws Exception {
+        try (FakeVault vault = new FakeVault("millrace");
+                TestCluster cluster = TestCluster.builder(directory.resolve("data"))
+                        .unlimited()
+                        .settings(vault.settings(directory.resolve("token")))
+                        .setting("encryption.encrypt-new-streams", "true")
+                        .start()) {
+            vault.afterDecryption = () -> vault.sealed = true;
+            cluster.streams().create("orders");
+            assertThat(cluster.client().encryption().status().streams())
+                    .singleElement()
+                    .matches(stream -> stream.dataKeys() == 0);
+
+            assertThat(millrace(cluster, "encryption", "rotate", "--rewrap-only"))
+                    .startsWith("1: ")
+                    .contains("Not rotated: stream orders");
+        }
+    }
+
+    @Test
     void kafkaProducersGetAStorageError() throws Exception {
         try (FakeVault vault = new FakeVault("millrace");
                 TestCluster cluster = TestCluster.builder(directory.resolve("data"))
