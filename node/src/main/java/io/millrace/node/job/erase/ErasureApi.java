@@ -95,7 +95,7 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
             return await(step, earlier);
         }
         GroupId group = steps.group(stream, state);
-        if (view.image().group(group).isEmpty() && group.value() < view.image().nextGroupNumber()) {
+        if (image.group(group).isEmpty() && group.value() < image.nextGroupNumber()) {
             return CompletableFuture.completedFuture(steps.skipGroup(state));
         }
         Optional<GroupReplica> led =
