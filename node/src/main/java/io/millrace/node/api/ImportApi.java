@@ -5,9 +5,11 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.queue.Queues;
+import io.millrace.node.catalog.NameFences;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.peer.Origin;
@@ -55,8 +57,11 @@ public final class ImportApi extends ImportServiceGrpc.ImportServiceImplBase {
     public void importBlocks(ImportBlocksRequest request, StreamObserver<ImportBlocksResponse> observer) {
         Origin origin = OriginInterceptor.origin();
         Replies.send(observer, fresh.of(() -> {
+            // The image is read first, so that the stream is at least as recent as what the fence is compared with.
+            MetadataImage image = context.view().image();
             StreamInfo stream = stream(request.getStreamName(), request.getStreamUid());
             ShardInfo shard = shard(stream, request.getShardNumber());
+            NameFences.check(context.view(), image, shard);
             return led(shard.group())
                     .map(replica ->
                             writer.write(replica, stream, shard, request).thenApplyAsync(response -> response, replies))

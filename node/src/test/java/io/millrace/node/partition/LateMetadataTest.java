@@ -16,12 +16,15 @@ import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.record.BatchBlocks;
 import io.millrace.node.DataPlaneSettings;
 import io.millrace.node.fake.Samples;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.api.v1.ErasureServiceGrpc;
 import io.millrace.proto.api.v1.GetShardIteratorRequest;
+import io.millrace.proto.api.v1.ImportBlocksRequest;
+import io.millrace.proto.api.v1.ImportServiceGrpc;
 import io.millrace.proto.api.v1.PutRecordRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
@@ -82,6 +85,34 @@ class LateMetadataTest {
                 .build();
         assertThat(GrpcErrors.fromStatus(catchThrowable(() -> rig.node.calls().getShardIterator(latest))))
                 .hasMessageContaining("metadata is behind");
+    }
+
+    @Test
+    void itImportsNothingBecauseTheStreamMayBeEncryptedByNow() {
+        GroupCommand.Builder copy = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.MIRROR_STREAMS);
+        copy.getReshardBuilder()
+                .addFenceShardUids(PartitionRig.FIRST.uid())
+                .getFenceBuilder()
+                .setEpoch(NEXT_UID + 1)
+                .setMirror(true);
+        rig.apply(copy.build());
+        ByteBuffer batch = batch(1, 1);
+        ImportBlocksRequest.Builder request = ImportBlocksRequest.newBuilder()
+                .setStreamName(Samples.STREAM)
+                .setFromOffset(1)
+                .setToOffset(2);
+        request.addBlocksBuilder()
+                .setBaseOffset(1)
+                .setArrivalMillis(1)
+                .setBlock(ByteString.copyFrom(BatchBlocks.finish(BatchBlocks.allocate(batch), batch.remaining())));
+        ImportServiceGrpc.ImportServiceBlockingStub imports =
+                ImportServiceGrpc.newBlockingStub(rig.calls.getChannel()).withDeadlineAfter(Await.LIMIT);
+
+        assertThat(catchThrowable(() -> imports.importBlocks(request.build())))
+                .hasMessageContaining("metadata is behind");
+
+        learn(NEXT_UID + 2);
+        assertThat(imports.importBlocks(request.build()).getImported()).isTrue();
     }
 
     @Test
