@@ -284,7 +284,7 @@ public final class Controller implements AutoCloseable {
                 numbering,
                 runner,
                 coordination,
-                services(face, coordination, encryption, keys),
+                services(face, coordination, encryption, keys, commands),
                 ticks,
                 metrics));
         metrics.forEach(registry::register);
@@ -314,7 +314,11 @@ public final class Controller implements AutoCloseable {
     }
 
     private Services services(
-            ControllerFace face, Coordination coordination, EncryptionSettings encryption, DataKeyKeeper keys) {
+            ControllerFace face,
+            Coordination coordination,
+            EncryptionSettings encryption,
+            DataKeyKeeper keys,
+            EncryptingProposer commands) {
         AdminCalls calls = new AdminCalls(face, new Forwarding(channels));
         Stream<BindableService> handlers = Stream.of(
                 new AdminApi(face, calls, env, config.limits(), report),
@@ -329,7 +333,7 @@ public final class Controller implements AutoCloseable {
                         (caller, subject) -> subjectAccess.mayDescribe(caller, subject),
                         threads.registry(),
                         env.time()),
-                new EncryptionApi(face, calls, encryption, keys),
+                new EncryptionApi(face, calls, encryption, keys, commands),
                 new FunctionApi(
                         face,
                         calls,

@@ -11,14 +11,15 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.queue.Queues;
 import io.millrace.controller.command.Response;
-import io.millrace.controller.stream.command.StreamFences;
 import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.QueueCommand;
 import io.millrace.proto.storage.v1.UpdateStreamOptionCommand;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -40,6 +41,7 @@ public final class EncryptingProposer {
     private final LongPredicate nodesHave;
     private final EncryptionSettings settings;
     private final Timers timers;
+    private final Set<CompletableFuture<Void>> unstoredKeys = ConcurrentHashMap.newKeySet();
 
     /** @param nodesHave tells whether all live nodes have applied a version of the metadata, and tried its data keys */
     public EncryptingProposer(
@@ -81,6 +83,11 @@ public final class EncryptingProposer {
         } catch (MillraceException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Completes when the data keys that requests to encrypt are creating now have been stored, or have failed. It never fails. */
+    public CompletableFuture<Void> whenKeysAreStored() {
+        return CompletableFuture.allOf(unstoredKeys.toArray(CompletableFuture[]::new));
     }
 
     private MetadataEntry withDefaultKey(MetadataEntry command) {
@@ -132,12 +139,18 @@ public final class EncryptingProposer {
         }
         ClusterInfo cluster = image.get().cluster();
         entry.setFeatureLevel(Math.max(entry.getFeatureLevel(), MasterKeys.featureLevel(cluster)));
+        CompletableFuture<Void> stored = new CompletableFuture<>();
+        unstoredKeys.add(stored);
         return settings.masterKeys()
                 .create(cluster, option.getEncryptionKeyId(), stream.get().uid())
                 .thenCompose(key -> log.apply(entry.setUpdateStreamOption(option.toBuilder()
                                 .setDataKey(key)
                                 .setStreamUid(stream.get().uid()))
                         .build()))
+                .whenComplete((response, failure) -> {
+                    unstoredKeys.remove(stored);
+                    stored.complete(null);
+                })
                 .thenCompose(response -> whenNodesKnow(option.getStreamName(), response));
     }
 
@@ -172,9 +185,7 @@ public final class EncryptingProposer {
 
     private boolean isBeingFenced(String name) {
         MetadataImage now = image.get();
-        return now.stream(name)
-                .filter(stream -> StreamFences.isPending(now, stream))
-                .isPresent();
+        return now.stream(name).filter(now::isBeingFenced).isPresent();
     }
 
     private void poll(BooleanSupplier condition, int remaining, Runnable done) {

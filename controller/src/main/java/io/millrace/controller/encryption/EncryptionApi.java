@@ -37,25 +37,37 @@ public final class EncryptionApi implements BindableService {
     private final AdminCalls calls;
     private final EncryptionSettings settings;
     private final DataKeyKeeper keeper;
+    private final EncryptingProposer proposer;
 
-    public EncryptionApi(AdminBackend backend, AdminCalls calls, EncryptionSettings settings, DataKeyKeeper keeper) {
+    public EncryptionApi(
+            AdminBackend backend,
+            AdminCalls calls,
+            EncryptionSettings settings,
+            DataKeyKeeper keeper,
+            EncryptingProposer proposer) {
         this.backend = backend;
         this.calls = calls;
         this.settings = settings;
         this.keeper = keeper;
+        this.proposer = proposer;
     }
 
     @Override
     public ServerServiceDefinition bindService() {
         return calls.bind(EncryptionServiceGrpc.getServiceDescriptor())
-                .read(EncryptionServiceGrpc.getDescribeEncryptionMethod(), this::describeEncryption)
+                .readLater(EncryptionServiceGrpc.getDescribeEncryptionMethod(), this::describeEncryption)
                 .later(EncryptionServiceGrpc.getRotateMasterKeyMethod(), this::rotateMasterKey)
                 .readLater(EncryptionServiceGrpc.getRewrapStreamKeysMethod(), this::rewrapStreamKeys)
                 .readLater(EncryptionServiceGrpc.getSetDeliveryEncryptionMethod(), this::setDeliveryEncryption)
                 .build();
     }
 
-    private DescribeEncryptionResponse describeEncryption(DescribeEncryptionRequest request) {
+    /** A key on its way may be wrapped by a version that an operator would retire if the status did not list it. */
+    private CompletableFuture<DescribeEncryptionResponse> describeEncryption(DescribeEncryptionRequest request) {
+        return proposer.whenKeysAreStored().thenApply(stored -> page(request));
+    }
+
+    private DescribeEncryptionResponse page(DescribeEncryptionRequest request) {
         List<StreamInfo> streams = backend.image().streams().values().stream()
                 .filter(stream -> stream.name().compareTo(request.getExclusiveStartStreamName()) > 0)
                 .filter(stream -> !stream.options().encryptionKeyId().isEmpty()

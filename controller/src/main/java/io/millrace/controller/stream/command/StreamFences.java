@@ -35,11 +35,6 @@ public final class StreamFences {
                         id, stream.uid(), stamp.nowMillis(), 0, 0, ProcessInfo.ReshardPhase.SEALING, List.of()))));
     }
 
-    /** Returns whether some shards may still lack the stream's fence. */
-    public static boolean isPending(MetadataImage image, StreamInfo stream) {
-        return image.processes().get(stream.mirror().getFenceEpoch()) instanceof ProcessInfo.Resharding;
-    }
-
     /** Adds a fence if an outcome starts to encrypt a stream, because a leader with late metadata would store plain text. */
     public static Outcome ifEncrypted(MetadataImage image, Stamp stamp, MetadataEntry entry, Outcome outcome) {
         if (entry.getFeatureLevel() < FeatureLevels.FENCED_ENCRYPTION

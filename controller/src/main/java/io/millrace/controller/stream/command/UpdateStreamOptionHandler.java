@@ -41,7 +41,7 @@ public final class UpdateStreamOptionHandler {
             return CommandRefusals.streamNotFound(command.getStreamName());
         }
         // A repeated request to encrypt waits for the fence of the first one.
-        if (StreamFences.isPending(image, stream)
+        if (image.isBeingFenced(stream)
                 && stream.options().isEncrypted()
                 && stream.options().encryptionKeyId().equals(command.getEncryptionKeyId())) {
             return new Outcome.Accepted(List.of(), new Response.StreamChanged(stream, stream));

@@ -189,6 +189,22 @@ class EncryptionTest {
     }
 
     @Test
+    void theStatusWaitsForTheKeyOfASlowRequestToEncrypt() {
+        logIsReached = new CompletableFuture<>();
+        CompletableFuture<?> slow = proposer.propose(encrypt("k"));
+        CompletableFuture<List<DataKeyState>> listed =
+                proposer.whenKeysAreStored().thenApply(stored -> keys());
+        logIsReached.complete(null);
+
+        assertThat(slow).isCompleted();
+        assertThat(listed.join()).hasSize(1);
+
+        passphrases = List.of();
+        assertThat(proposer.propose(encrypt("other"))).isCompletedExceptionally();
+        assertThat(proposer.whenKeysAreStored()).isCompleted();
+    }
+
+    @Test
     void theStartOfEncryptionSucceedsOnlyWhenNoLateLeaderCanStorePlainText() {
         setLevel(FeatureLevels.KNOWN);
         assertWaitsForAFence("s", encrypt("k"));

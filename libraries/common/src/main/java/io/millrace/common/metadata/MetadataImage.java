@@ -216,6 +216,11 @@ public record MetadataImage(
         return records.stream();
     }
 
+    /** Returns whether some shards may still lack the stream's fence. */
+    public boolean isBeingFenced(StreamInfo stream) {
+        return processes().get(stream.mirror().getFenceEpoch()) instanceof ProcessInfo.Resharding;
+    }
+
     /** Adds the records that describe a stream. */
     public static void addRecords(StreamInfo stream, List<MetadataRecord> records) {
         records.add(MetadataRecords.stream(stream));

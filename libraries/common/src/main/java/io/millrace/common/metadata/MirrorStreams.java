@@ -50,12 +50,12 @@ public final class MirrorStreams {
                         + ". Write to its source and reshard there, or promote this copy.");
     }
 
-    /** Returns whether the stream is or was a mirror stream. */
+    /** Returns whether the stream is or was a mirror stream, or was fenced when its encryption started. */
     public static boolean isFenced(StreamInfo stream) {
         return stream.mirror().getFenceEpoch() != 0;
     }
 
-    /** Returns the fence that the stream's shards must have; the default instance if it never was a mirror stream. */
+    /** Returns the fence that the stream's shards must have; the default instance if it never was fenced. */
     public static ShardFence fence(StreamInfo stream) {
         return ShardFence.newBuilder()
                 .setEpoch(stream.mirror().getFenceEpoch())
