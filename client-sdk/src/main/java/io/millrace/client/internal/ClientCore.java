@@ -347,7 +347,8 @@ public final class ClientCore implements AutoCloseable {
                 new DeadLetters(
                         settings.application(),
                         settings.failures().deadLetterStream(),
-                        new DeadLetterEncryption(encryption, parts.environment().time())::protect,
+                        new DeadLetterEncryption(
+                                encryption, admin, parts.environment().time())::protect,
                         stream -> workerProducer(stream, ClientTracing.NONE, block -> {})),
                 new OutputProducers((stream, stamp) -> workerProducer(stream, parts.tracing(), stamp)),
                 AggregateDecoder::decode,

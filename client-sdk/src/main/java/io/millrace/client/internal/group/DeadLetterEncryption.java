@@ -1,9 +1,11 @@
 package io.millrace.client.internal.group;
 
+import io.millrace.client.AdminClient;
 import io.millrace.client.EncryptionClient;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.StreamStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,12 +21,16 @@ public final class DeadLetterEncryption {
     /** Describing streams is rate-limited, so a burst of dead letters shares one check. */
     private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
+    private static final Duration ACTIVE_LIMIT = Duration.ofSeconds(30);
+
     private final EncryptionClient encryption;
+    private final AdminClient admin;
     private final TimeSource time;
     private final Map<String, Long> checkedNanosBySource = new HashMap<>();
 
-    public DeadLetterEncryption(EncryptionClient encryption, TimeSource time) {
+    public DeadLetterEncryption(EncryptionClient encryption, AdminClient admin, TimeSource time) {
         this.encryption = encryption;
+        this.admin = admin;
         this.time = time;
     }
 
@@ -64,6 +70,9 @@ public final class DeadLetterEncryption {
             if (encryption.keyId(destination).isEmpty()) {
                 encryption.start(destination, keyId);
                 LOG.info("Encrypted the dead-letter stream {}, because stream {} is encrypted", destination, source);
+            } else if (admin.describeStream(destination).status() == StreamStatus.UPDATING) {
+                // If encryption has only begun, a late leader can store plain text until the stream is ACTIVE again.
+                admin.awaitActive(destination, ACTIVE_LIMIT);
             }
         } catch (MillraceException e) {
             throw new MillraceException(

@@ -61,15 +61,20 @@ public final class EncryptedCopies {
         if (source.isEmpty() || !(destination.hasStreamName() || destination.hasQueueName())) {
             return;
         }
-        Optional<StreamOptions> own = encrypted(
-                destination.hasStreamName()
-                        ? destination.getStreamName()
-                        : Queues.ownStream(destination.getQueueName()));
-        boolean isSettled = own.filter(options -> options.encryption().getKeysList().stream()
+        String name = destination.hasStreamName()
+                ? destination.getStreamName()
+                : Queues.ownStream(destination.getQueueName());
+        MetadataImage now = image.get();
+        Optional<StreamInfo> own =
+                now.stream(name).filter(stream -> stream.options().isEncrypted());
+        boolean isSettled = own.filter(stream -> !now.isBeingFenced(stream))
+                .filter(stream -> stream.options().encryption().getKeysList().stream()
                         .anyMatch(key -> nowMillis - key.getCreatedMillis() >= PROPAGATION_MILLIS))
                 .isPresent();
         if (!isSettled) {
-            encrypter.accept(destination, own.orElseGet(source::get).encryptionKeyId());
+            encrypter.accept(
+                    destination,
+                    own.map(StreamInfo::options).orElseGet(source::get).encryptionKeyId());
         }
     }
 
