@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Encrypts a dead-letter stream before the records of a stream that is encrypted at rest go into it. Thread-safe. */
-public final class DeadLetterEncryption {
+public final class DeadLetterEncryption implements DeadLetters.Guard {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterEncryption.class);
 
@@ -26,7 +28,11 @@ public final class DeadLetterEncryption {
     private final EncryptionClient encryption;
     private final AdminClient admin;
     private final TimeSource time;
-    private final Map<String, Long> checkedNanosBySource = new HashMap<>();
+    private final Set<String> seenEncrypted = ConcurrentHashMap.newKeySet();
+    private final Map<String, Check> checksBySource = new HashMap<>();
+
+    /** A check from before the source's first encrypted record does not cover that record. */
+    private record Check(long atNanos, boolean hadSeenEncrypted) {}
 
     public DeadLetterEncryption(EncryptionClient encryption, AdminClient admin, TimeSource time) {
         this.encryption = encryption;
@@ -34,18 +40,27 @@ public final class DeadLetterEncryption {
         this.time = time;
     }
 
+    @Override
+    public void noteEncrypted(String source) {
+        seenEncrypted.add(source);
+    }
+
     /**
      * Returns when records of the source may be written to the destination.
      *
      * @throws MillraceException if the source is encrypted and the destination cannot be
      */
+    @Override
     public synchronized void protect(String source, String destination) {
-        Long checked = checkedNanosBySource.get(source);
-        if (checked != null && time.monotonicNanos() - checked < CHECK_INTERVAL_NANOS) {
+        Check checked = checksBySource.get(source);
+        boolean hasSeenEncrypted = seenEncrypted.contains(source);
+        if (checked != null
+                && checked.hadSeenEncrypted() == hasSeenEncrypted
+                && time.monotonicNanos() - checked.atNanos() < CHECK_INTERVAL_NANOS) {
             return;
         }
         sourceKey(source, checked == null).ifPresent(keyId -> encrypt(source, destination, keyId));
-        checkedNanosBySource.put(source, time.monotonicNanos());
+        checksBySource.put(source, new Check(time.monotonicNanos(), hasSeenEncrypted));
     }
 
     /** Reading a stream needs no permission to describe it, so a consumer may be unable to find out. */

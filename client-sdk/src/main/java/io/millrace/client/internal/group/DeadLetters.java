@@ -8,7 +8,6 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,29 +23,39 @@ public final class DeadLetters implements AutoCloseable {
     private final String application;
     private final Optional<String> stream;
     private final Function<String, Producer> producers;
-    private final BiConsumer<String, String> guard;
+    private final Guard guard;
     private @Nullable Producer producer;
+
+    /** Keeps the records of an encrypted stream from being parked in plain text. */
+    public interface Guard {
+
+        /** Is called before each record, and throws if it must not be written. */
+        void protect(String source, String destination);
+
+        /** Is called when encrypted records of a stream arrive, and must not block. */
+        default void noteEncrypted(String source) {}
+    }
 
     /**
      * Creates the dead letters of a group.
      *
      * @param stream must exist when the first record is parked
-     * @param guard is called with the source and that stream before each record, and throws if it must not be written
      */
     public DeadLetters(
-            String application,
-            Optional<String> stream,
-            BiConsumer<String, String> guard,
-            Function<String, Producer> producers) {
+            String application, Optional<String> stream, Guard guard, Function<String, Producer> producers) {
         this.guard = guard;
         this.application = application;
         this.stream = stream;
         this.producers = producers;
     }
 
+    void noteEncrypted(String source) {
+        guard.noteEncrypted(source);
+    }
+
     /** Parks a record and waits until it is on disk on a majority. */
     void park(ConsumerRecord record, int attempts, Throwable cause) {
-        guard.accept(record.stream(), stream.orElseThrow());
+        guard.protect(record.stream(), stream.orElseThrow());
         String text = cause.toString();
         DeadLetter letter = new DeadLetter(
                 application,

@@ -330,6 +330,9 @@ final class ShardConsumer implements ShardFeed.Listener {
 
     @Override
     public void received(ShardFeed.Piece piece) {
+        if (piece.isEncrypted()) {
+            parts.deadLetters().noteEncrypted(lease.stream());
+        }
         synchronized (lock) {
             if (state == State.RUNNING) {
                 intake.add(piece);

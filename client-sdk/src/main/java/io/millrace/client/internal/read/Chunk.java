@@ -12,8 +12,17 @@ import java.util.List;
  * @param shard what sequence numbers are made from
  * @param baseOffset offset of the block's first record
  * @param bytes what it takes of the buffer
+ * @param encrypted whether the server stores the block encrypted
  */
-record Chunk(ShardSource source, Slices.Span shard, Block block, long baseOffset, int from, int to, int bytes) {
+record Chunk(
+        ShardSource source,
+        Slices.Span shard,
+        Block block,
+        long baseOffset,
+        int from,
+        int to,
+        int bytes,
+        boolean encrypted) {
 
     /** A block of a few kilobytes can hold a million records, whose objects would fill the heap. */
     static final int MAX_RECORDS = 10_000;
@@ -31,9 +40,9 @@ record Chunk(ShardSource source, Slices.Span shard, Block block, long baseOffset
         List<Chunk> parts = new ArrayList<>();
         int start = from;
         for (; to - start > MAX_RECORDS; start += MAX_RECORDS) {
-            parts.add(new Chunk(source, shard, block, baseOffset, start, start + MAX_RECORDS, 0));
+            parts.add(new Chunk(source, shard, block, baseOffset, start, start + MAX_RECORDS, 0, encrypted));
         }
-        parts.add(new Chunk(source, shard, block, baseOffset, start, to, bytes));
+        parts.add(new Chunk(source, shard, block, baseOffset, start, to, bytes, encrypted));
         return parts;
     }
 

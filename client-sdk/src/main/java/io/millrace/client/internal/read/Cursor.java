@@ -6,6 +6,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.proto.api.v1.BlockSlice;
+import io.millrace.proto.api.v1.Encryption;
 import io.millrace.proto.api.v1.OffsetRange;
 import io.millrace.proto.api.v1.ShardIdentity;
 import java.util.List;
@@ -149,6 +150,7 @@ final class Cursor {
                 base,
                 (int) (first - base),
                 (int) (end - base),
-                slice.getBlock().size());
+                slice.getBlock().size(),
+                slice.getEncryption() == Encryption.ENCRYPTION_KMS);
     }
 }

@@ -68,6 +68,11 @@ public final class ShardFeed implements AutoCloseable {
             return chunk.maxRecords();
         }
 
+        /** Returns whether its records are encrypted at rest. */
+        public boolean isEncrypted() {
+            return chunk.encrypted();
+        }
+
         /** Decodes. */
         public List<ReadRecord> records() {
             return chunk.records();

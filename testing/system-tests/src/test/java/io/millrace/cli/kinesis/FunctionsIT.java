@@ -700,24 +700,31 @@ class FunctionsIT {
     void theDeadLettersOfAConsumerGroupStayEncryptedToo() throws IOException {
         var unused = stream("parking");
         unused = stream("parked");
-        client.encryption().start("parking", EncryptionClient.DEFAULT_KEY_ID);
-        putEncrypted("parking", "card-5500");
+        put("parking", "plain");
         try (ConsumerGroup group = client.consumerGroup("parker").stream("parking", StartPosition.trimHorizon())
                 .onFailure(FailurePolicy.park("parked").withAttempts(1))
                 .start(record -> {
                     throw new IllegalStateException("rejected");
                 })) {
-            Await.until(
-                    "the record is parked",
-                    () -> !client.getRecords(
-                                    client.getShardIterator("parked", SHARD, StartPosition.trimHorizon()),
-                                    1,
-                                    Duration.ZERO)
-                            .records()
-                            .isEmpty(),
-                    () -> group.shards().toString());
+            awaitParked(group, 1);
+            client.encryption().start("parking", EncryptionClient.DEFAULT_KEY_ID);
+            putEncrypted("parking", "card-5500");
+            awaitParked(group, 2);
         }
         assertThat(logsWith("card-5500")).isEmpty();
+    }
+
+    private void awaitParked(ConsumerGroup group, int count) {
+        Await.until(
+                count + " records are parked",
+                () -> client.getRecords(
+                                        client.getShardIterator("parked", SHARD, StartPosition.trimHorizon()),
+                                        count,
+                                        Duration.ZERO)
+                                .records()
+                                .size()
+                        == count,
+                () -> group.shards().toString());
     }
 
     /** Returns the files of the replicated logs that contain a text. */
