@@ -65,14 +65,13 @@ public final class LogDisk {
         DurableFiles.replace(file, bytes);
     }
 
-    /** Like {@link #replace(Path, byte[])}, for a file whose unfinished copy Ratis knows by another name. */
+    /** Like {@link #replace(Path, byte[])}, for a file whose unfinished copy Ratis knows by another name. With any other, a new log could not start after a crash. */
     public static void replace(Path file, Path copy, byte[] bytes) throws IOException {
         DurableFiles.write(copy, out -> {
             announce(Step.WRITE, copy);
             out.write(bytes);
         });
-        Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
-        syncName(file);
+        rename(copy, file);
     }
 
     /** Durably renames a file within its directory. */
