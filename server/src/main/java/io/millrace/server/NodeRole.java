@@ -96,8 +96,8 @@ final class NodeRole implements AutoCloseable {
                 directory.path().resolve("groups"),
                 cluster,
                 new DamageReports(context.fatal(), environment.time()));
-        membership = new MembershipApi(cluster, replicas);
         ControllerFreshness freshness = new ControllerFreshness(controllers, cluster, environment.timers());
+        membership = new MembershipApi(cluster, freshness, replicas);
         reconciler = new AssignmentReconciler(cluster, freshness, replicas, jobs, environment);
         follower = new ImageFollower(
                 config.node().id(), controllers.controllers(), channels, environment, cluster::imageChanged);

@@ -12,6 +12,7 @@ import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.metadata.ProcessInfo.MovePhase;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.cluster.ClusterView;
+import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.cluster.ReplicaHost;
 import io.millrace.node.peer.Replies;
 import io.millrace.proto.internal.v1.GroupMember;
@@ -28,24 +29,33 @@ import java.util.stream.Collectors;
 public final class MembershipApi extends MembershipServiceGrpc.MembershipServiceImplBase {
 
     private final ClusterView view;
+    private final MetadataFreshness freshness;
     private final ReplicaHost replicas;
 
-    public MembershipApi(ClusterView view, ReplicaHost replicas) {
+    public MembershipApi(ClusterView view, MetadataFreshness freshness, ReplicaHost replicas) {
         this.view = view;
+        this.freshness = freshness;
         this.replicas = replicas;
     }
 
     @Override
     public void setMembers(SetMembersRequest request, StreamObserver<SetMembersResponse> observer) {
-        Replies.send(observer, () -> {
-            GroupId group = new GroupId(request.getGroup());
-            checkStillWanted(group, request);
-            List<NodeInfo> members =
-                    request.getMembersList().stream().map(MembershipApi::node).toList();
-            return replicas.setMembers(group, members)
-                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withLeader(group, failure)))
-                    .thenApply(done -> SetMembersResponse.getDefaultInstance());
-        });
+        Replies.send(observer, () -> freshness.confirm().thenCompose(isCurrent -> setMembers(request, isCurrent)));
+    }
+
+    private CompletableFuture<SetMembersResponse> setMembers(SetMembersRequest request, boolean isMetadataCurrent) {
+        if (!isMetadataCurrent) {
+            // A call may be as old as the metadata that agrees with it.
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE, "no controller has confirmed the metadata of node " + view.self());
+        }
+        GroupId group = new GroupId(request.getGroup());
+        checkStillWanted(group, request);
+        List<NodeInfo> members =
+                request.getMembersList().stream().map(MembershipApi::node).toList();
+        return replicas.setMembers(group, members)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withLeader(group, failure)))
+                .thenApply(done -> SetMembersResponse.getDefaultInstance());
     }
 
     /** A call that comes late must not undo what was decided since: a new member may be deleted already. */

@@ -9,6 +9,7 @@ import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.ProcessInfo.MovePhase;
+import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.cluster.ReplicaHost;
 import io.millrace.node.fake.FakeCluster;
 import io.millrace.proto.internal.v1.GroupMember;
@@ -27,7 +28,8 @@ class MembershipApiTest {
     private static final GroupId GROUP = new GroupId(1);
 
     private final FakeCluster cluster = new FakeCluster(new NodeId("a"));
-    private final MembershipApi api = new MembershipApi(cluster, new ObedientHost());
+    private final MembershipApi api = new MembershipApi(cluster, new Controller(), new ObedientHost());
+    private CompletableFuture<Boolean> confirmation = CompletableFuture.completedFuture(true);
 
     @Test
     void duringAMoveOnlyItsResultIsAccepted() {
@@ -42,6 +44,26 @@ class MembershipApiTest {
         learnMove(MovePhase.ABANDONED);
 
         assertThat(setMembers("a", "b", "c")).isCompleted();
+        assertThat(setMembers("a", "b", "d")).isCompletedExceptionally();
+    }
+
+    @Test
+    void aLateCallIsNotJudgedByMetadataThatIsAsOld() {
+        learnMove(MovePhase.JOINING);
+        confirmation = new CompletableFuture<>();
+        CompletableFuture<SetMembersResponse> late = setMembers("a", "b", "d");
+
+        learnMove(MovePhase.ABANDONED);
+        confirmation.complete(true);
+
+        assertThat(late).isCompletedExceptionally();
+    }
+
+    @Test
+    void aNodeThatIsCutOffFromTheControllersChangesNoMembers() {
+        learnMove(MovePhase.JOINING);
+        confirmation = CompletableFuture.completedFuture(false);
+
         assertThat(setMembers("a", "b", "d")).isCompletedExceptionally();
     }
 
@@ -62,6 +84,18 @@ class MembershipApiTest {
                     .setRaftEndpoint(node + ":2"));
         }
         return Reply.to(reply -> api.setMembers(request.build(), reply));
+    }
+
+    private final class Controller implements MetadataFreshness {
+        @Override
+        public long version() {
+            return cluster.image().version();
+        }
+
+        @Override
+        public CompletableFuture<Boolean> confirm() {
+            return confirmation;
+        }
     }
 
     private static final class ObedientHost implements ReplicaHost {
