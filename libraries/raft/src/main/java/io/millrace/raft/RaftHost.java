@@ -12,6 +12,7 @@ import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.raft.checkpoint.CheckpointFetcher;
 import io.millrace.raft.checkpoint.CheckpointServer;
+import io.millrace.raft.log.LogFailure;
 import io.millrace.raft.log.LogFiles;
 import io.millrace.raft.member.ConfiguredVoters;
 import io.millrace.raft.member.DoubtResolver;
@@ -97,6 +98,7 @@ public final class RaftHost implements AutoCloseable {
     private final HostHealth health;
     private final ForkGuard forks;
     private final UnheardLeaders unheard;
+    private final FatalHandler fatal;
     private Optional<Founding> founding = Optional.empty();
     private boolean started;
     private volatile List<RaftMember> configured = List.of();
@@ -122,6 +124,7 @@ public final class RaftHost implements AutoCloseable {
             FatalHandler fatal) {
         this.config = config;
         this.space = space;
+        this.fatal = fatal;
         NodeId self = config.self();
         RaftTuning tuning = config.tuning();
         Path storage = config.storageDir();
@@ -242,7 +245,7 @@ public final class RaftHost implements AutoCloseable {
         if (members.stream().noneMatch(member -> member.id().equals(config.self()))) {
             throw new IllegalArgumentException(config.self() + " is not among the members of " + group);
         }
-        return begin(group, members, state);
+        return begin(group, members, state, Optional.empty());
     }
 
     /**
@@ -265,7 +268,8 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * Creates an empty replica of a group that runs elsewhere. It neither votes nor responds until the group's leader adds it with
-     * {@link #setMembers}. This blocks briefly.
+     * {@link #setMembers}. The leader may have added an earlier replica here, whose disk was replaced since. So this is one of the
+     * {@link #waitingGroups} until the leader says that it is no voter, or until it could be {@linkplain #rebuild rebuilt}. This blocks briefly.
      *
      * @param members the current members of the group, without this server
      */
@@ -274,7 +278,7 @@ public final class RaftHost implements AutoCloseable {
         if (members.stream().anyMatch(member -> member.id().equals(config.self()))) {
             throw new IllegalArgumentException(config.self() + " is a member of " + group + " already");
         }
-        return begin(group, members, state);
+        return begin(group, members, state, Optional.of(Founding.NEVER));
     }
 
     /**
@@ -353,16 +357,27 @@ public final class RaftHost implements AutoCloseable {
                 : memberChange.to(hosted, members);
     }
 
-    private <R> CommandLog<R> begin(GroupId group, List<RaftMember> members, ReplicatedStateMachine<R> state) {
+    private <R> CommandLog<R> begin(
+            GroupId group, List<RaftMember> members, ReplicatedStateMachine<R> state, Optional<Founding> permission) {
+        HostedGroup<R> hosted = add(group, members, state);
         try {
-            HostedGroup<R> hosted = add(group, members, state);
             if (started) {
-                starter.start(hosted, Optional.empty());
+                starter.start(hosted, permission);
             }
             return hosted.log();
-        } catch (IOException e) {
-            groups.remove(group);
+        } catch (IOException | RuntimeException e) {
+            giveUp(hosted, e);
             throw new MillraceException(ErrorCode.UNAVAILABLE, "cannot create " + group + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Makes way for another attempt. But a log that runs may have voted already, and cannot be taken back. */
+    private void giveUp(HostedGroup<?> hosted, Exception failure) {
+        if (starter.stopWaiting(hosted) || hosted.handle().division() == null) {
+            groups.remove(hosted.group());
+            hosted.machine().closeState();
+        } else if (hosted.progress().failed()) {
+            fatal.fatal(LogFailure.describe(hosted.group(), hosted.progress().directory(), failure), failure);
         }
     }
 
@@ -415,7 +430,7 @@ public final class RaftHost implements AutoCloseable {
         }
         hosted.committed().close();
         try {
-            if (starter.isWaiting(hosted)) {
+            if (starter.stopWaiting(hosted)) {
                 starter.forget(hosted);
             } else {
                 server.remove(hosted);

@@ -6,7 +6,10 @@ import static io.millrace.raft.ScriptedGroup.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.common.grpc.Reply;
 import io.millrace.common.log.Leadership;
+import io.millrace.proto.internal.v1.DescribeReplicaRequest;
+import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.raft.ratis.LogDisk.Step;
 import io.millrace.testkit.Await;
 import java.io.IOException;
@@ -183,8 +186,7 @@ class ChosenDelaysIT {
     @Test
     void aJoiningMemberVotesAndKeepsRunning() throws IOException {
         group = new ScriptedGroup(directory);
-        group.cluster.leave(SELF);
-        group.cluster.join(SELF, group.cluster.members().subList(1, 3));
+        group.beginAsNewMember();
         assertThatThrownBy(() -> group.vote("n2", 1, at(0, 0)))
                 .as("a vote of an empty replica")
                 .hasMessageContaining("STARTING");
@@ -212,11 +214,25 @@ class ChosenDelaysIT {
                 .isEqualTo(2);
     }
 
+    /** An empty replica starts at once only if it is not among these members. */
+    @Test
+    void aLeavingMemberIsReportedWhileItsVoteCounts() throws IOException {
+        group = new ScriptedGroup(directory);
+        group.append(1, null, List.of(group.members(at(1, 0), "01", "012"))).join();
+
+        DescribeReplicaRequest request =
+                DescribeReplicaRequest.newBuilder().setGroup(RaftCluster.GROUP.value()).build();
+        DescribeReplicaResponse response = Reply.<DescribeReplicaResponse>to(
+                        reply -> group.cluster.host(SELF).checkpointService().describeReplica(request, reply))
+                .join();
+
+        assertThat(response.getMembersList()).containsExactlyInAnyOrder("n0", "n1", "n2");
+    }
+
     @Test
     void aJoiningMemberTakesNoCheckpointFromBeforeThePresentMembers() throws IOException {
         group = new ScriptedGroup(directory);
-        group.cluster.leave(SELF);
-        group.cluster.join(SELF, group.cluster.members().subList(1, 3));
+        group.beginAsNewMember();
         group.offerCheckpoint(group.members(at(1, 2), "012", ""));
 
         assertThat(group.askToInstall(1, at(1, 0)).getResult()).isEqualTo(InstallSnapshotResult.IN_PROGRESS);

@@ -1,5 +1,6 @@
 package io.millrace.raft;
 
+import static io.millrace.common.id.GroupId.METADATA;
 import static io.millrace.raft.RaftCluster.GROUP;
 import static io.millrace.raft.ScriptedGroup.SELF;
 import static io.millrace.raft.ScriptedGroup.at;
@@ -40,7 +41,7 @@ class DoubtfulTailIT {
 
     /** Takes back the marks that are never synced, and zeroes the second sector, or all from there on. */
     private static void loseSectors(RaftCluster cluster, NodeId node, boolean toTheEnd) throws IOException {
-        Path open = openFile(cluster, node);
+        Path open = openFile(cluster.log(node, GROUP, ""));
         SyncMark.start(open, 0).close();
         Files.deleteIfExists(cluster.log(node, GROUP, "log-committed"));
         byte[] bytes = Files.readAllBytes(open);
@@ -49,11 +50,14 @@ class DoubtfulTailIT {
     }
 
     private static void tearAWrite(RaftCluster cluster, NodeId node) throws IOException {
-        Files.write(openFile(cluster, node), new byte[4096], StandardOpenOption.APPEND);
+        tearAWrite(cluster.log(node, GROUP, ""));
     }
 
-    private static Path openFile(RaftCluster cluster, NodeId node) throws IOException {
-        Path log = cluster.log(node, GROUP, "");
+    private static void tearAWrite(Path log) throws IOException {
+        Files.write(openFile(log), new byte[4096], StandardOpenOption.APPEND);
+    }
+
+    private static Path openFile(Path log) throws IOException {
         List<LogFiles.Segment> segments = LogFiles.list(log).segments();
         return segments.get(segments.size() - 1).in(log);
     }
@@ -198,17 +202,26 @@ class DoubtfulTailIT {
     }
 
     @Test
-    void aDoubtingMemberStillLearnsThatItWasRemoved() throws IOException {
-        try (RaftCluster cluster = new RaftCluster(directory, TUNING, List.of(GROUP))) {
-            write(cluster, 1);
-            awaitWhole(cluster);
-            NodeId removed = followers(cluster).get(0);
-            replace(cluster, removed, removed);
-            tearAWrite(cluster, removed);
+    void aDoubtingControllerStillLearnsThatItWasRemoved() throws IOException {
+        try (RaftCluster cluster = new RaftCluster(directory, TUNING, List.of(METADATA))) {
+            NodeId removed = cluster.nodes().get(0);
+            List<RaftMember> others = cluster.members().subList(1, 3);
+            cluster.write(METADATA, "first");
+            cluster.await(
+                    "it has a log",
+                    () -> !cluster.machine(removed, METADATA).commands().isEmpty());
+            cluster.crash(removed);
+            cluster.await("the members have changed", () -> others.stream()
+                    .anyMatch(member -> cluster.host(member.id())
+                            .setMembers(METADATA, others)
+                            .handle((done, failure) -> failure == null)
+                            .join()));
+            tearAWrite(cluster.log(removed, METADATA, ""));
 
             cluster.restart(removed);
 
-            cluster.await("it has closed", () -> cluster.host(removed).division(GROUP) == null);
+            cluster.await("it has ended", () -> BackgroundFailures.claimFatalErrors().stream()
+                    .anyMatch(message -> message.contains("no longer a controller")));
         }
     }
 

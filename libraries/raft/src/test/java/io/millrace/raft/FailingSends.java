@@ -3,6 +3,7 @@ package io.millrace.raft;
 import io.millrace.common.id.NodeId;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -20,10 +21,19 @@ final class FailingSends implements AutoCloseable {
 
     /** @param fails is asked with the receiver of each append */
     FailingSends(Predicate<NodeId> fails) {
+        this((receiver, append) -> fails.test(receiver));
+    }
+
+    /** Fails all appends with entries to some members, which still get heartbeats. */
+    static FailingSends ofEntries(Predicate<NodeId> receivers) {
+        return new FailingSends((receiver, append) -> append.getEntriesCount() > 0 && receivers.test(receiver));
+    }
+
+    private FailingSends(BiPredicate<NodeId, AppendEntriesRequestProto> fails) {
         CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (sender, none, arguments) -> {
             if (arguments[0] instanceof AppendEntriesRequestProto append
                     && fails.test(
-                            new NodeId(append.getServerRequest().getReplyId().toStringUtf8()))) {
+                            new NodeId(append.getServerRequest().getReplyId().toStringUtf8()), append)) {
                 failures.incrementAndGet();
                 throw new IllegalStateException("The test has failed this append.");
             }

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,9 @@ final class FaultyRun implements AutoCloseable {
 
     /** The fourth host, which is still leaving while {@link #changing}. */
     private RaftMember spare;
+
+    /** The new member of a change that is taken back after it has succeeded. */
+    private Optional<NodeId> toAbandon = Optional.empty();
 
     private boolean changing;
     private CompletableFuture<Boolean> change = CompletableFuture.completedFuture(false);
@@ -226,23 +230,33 @@ final class FaultyRun implements AutoCloseable {
 
     private void replace(NodeId victim) {
         if (!changing) {
-            RaftMember joining = spare;
-            cluster.join(joining.id(), members);
-            spare = members.stream()
-                    .filter(member -> member.id().equals(victim))
-                    .findFirst()
-                    .orElseThrow();
-            members = members.stream()
-                    .map(member -> member.equals(spare) ? joining : member)
-                    .toList();
-            change = CompletableFuture.completedFuture(false);
-            changing = true;
+            cluster.join(spare.id(), members);
+            toAbandon = random.nextInt(3) == 0 ? Optional.of(spare.id()) : Optional.empty();
+            exchangeWithSpare(victim);
         }
+    }
+
+    private void exchangeWithSpare(NodeId victim) {
+        RaftMember joining = spare;
+        spare = members.stream()
+                .filter(member -> member.id().equals(victim))
+                .findFirst()
+                .orElseThrow();
+        members = members.stream()
+                .map(member -> member.equals(spare) ? joining : member)
+                .toList();
+        change = CompletableFuture.completedFuture(false);
+        changing = true;
     }
 
     /** Does what the controller would, and returns whether no change is left. */
     private boolean continueChange() {
-        if (changing && change.getNow(false)) {
+        boolean hasChanged = changing && change.getNow(false);
+        if (hasChanged && toAbandon.isPresent()) {
+            exchangeWithSpare(toAbandon.get());
+            toAbandon = Optional.empty();
+            rules.count("abandoned changes");
+        } else if (hasChanged) {
             members.forEach(member -> cluster.host(member.id()).membersAre(GROUP, members));
             network.cutOff(spare.id());
             cluster.leave(spare.id());

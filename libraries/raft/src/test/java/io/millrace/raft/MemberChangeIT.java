@@ -28,13 +28,20 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas that move between real hosts (ADR 0026). */
 class MemberChangeIT {
+
+    private static final String REQUEST_VOTE = "RaftServerImpl.requestVote";
 
     @TempDir
     Path dir;
@@ -108,20 +115,68 @@ class MemberChangeIT {
         BackgroundFailures.assertNone();
     }
 
+    /** The controllers abandon a move whose target they cannot hear, although the leader can. */
     @Test
-    void aMemberThatWasRemovedWhileItWasAwayIsNotBroken() {
-        write("before");
+    void aChangeIsTakenBackAfterTheOldMemberHasHeardOfItsRemoval() {
+        List<String> written = new ArrayList<>(List.of(write("before")));
         RaftMember leaving = members.get(followerIndex());
-        cluster.crash(leaving.id());
         move(leaving, spare);
-        write("without it");
-        cluster.restart(leaving.id());
-        // The others close it; a replica that broke would be reported, this one only waits for the order to delete it.
-        cluster.await("it is out of use", () -> cluster.host(leaving.id()).division(RaftCluster.GROUP) == null);
-        write("still");
+        written.add(write("without it"));
+        AtomicInteger preVotes = new AtomicInteger();
+        CodeInjectionForTesting.put(REQUEST_VOTE, (voter, candidate, arguments) -> {
+            if (candidate.toString().equals(leaving.id().value())) {
+                preVotes.incrementAndGet();
+            }
+            return true;
+        });
+        try {
+            // Each round asks at most three members.
+            cluster.await("it asks again, although the leader has dismissed it", () -> preVotes.get() > 3);
+        } finally {
+            CodeInjectionForTesting.remove(REQUEST_VOTE);
+        }
+
+        set(members);
+
+        holdsAll(leaving.id(), written);
         BackgroundFailures.assertNone();
-        cluster.host(leaving.id()).remove(RaftCluster.GROUP);
-        assertThat(cluster.host(leaving.id()).storedGroups()).isEmpty();
+    }
+
+    /** With a part of the log, it could elect the member that lacks what it has acknowledged. */
+    @Test
+    void aNewMemberWhoseDiskIsReplacedBeforeTheMoveEndsWaitsForTheOthers() {
+        RaftMember leaving = members.get(followerIndex());
+        move(leaving, spare);
+        List<RaftMember> moved = replaced(leaving, spare);
+        NodeId leader = leader();
+        RaftHost host;
+        try (FailingSends sends = FailingSends.ofEntries(node -> !node.equals(spare.id()))) {
+            write("on two disks");
+            cluster.await("the third member has missed it", () -> sends.failures() > 0);
+            cluster.crash(spare.id());
+            cluster.wipe(spare.id());
+            cluster.restart(spare.id());
+            host = cluster.host(spare.id());
+
+            cluster.askToJoin(spare.id(), members);
+            host.retryWaiting();
+
+            assertThat(host.waitingGroups()).containsExactly(RaftCluster.GROUP);
+            cluster.crash(leader);
+        }
+        cluster.restart(leader);
+        host.membersAre(RaftCluster.GROUP, moved);
+        moved.forEach(member -> holdsAll(member.id(), List.of("on two disks")));
+    }
+
+    @Test
+    void aNewMemberIsRemovedWhileItWaits() {
+        members.forEach(member -> cluster.crash(member.id()));
+        cluster.askToJoin(spare.id(), members);
+
+        cluster.leave(spare.id());
+
+        assertThat(cluster.host(spare.id()).groups()).isEmpty();
     }
 
     @Test
@@ -173,6 +228,23 @@ class MemberChangeIT {
     }
 
     @Test
+    void anErrorInASendDoesNotReachTheProposer() {
+        Thread proposer = Thread.currentThread();
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        List<String> written = new ArrayList<>();
+        try (FailingSends unused = new FailingSends(receiver -> {
+            if (Thread.currentThread().equals(proposer)) {
+                hasFailed.set(true);
+                throw new InternalError("The test has failed this append.");
+            }
+            return false;
+        })) {
+            cluster.await("the proposer has tried to send", () -> written.add(write("sent")) && hasFailed.get());
+        }
+        members.forEach(member -> holdsAll(member.id(), written));
+    }
+
+    @Test
     void aDeadMemberIsReplacedAlthoughItsSenderHasFailed() {
         List<String> written = new ArrayList<>(List.of(write("before")));
         RaftMember dead = members.get(followerIndex());
@@ -186,8 +258,9 @@ class MemberChangeIT {
     }
 
     /** The controllers give a move up because its target is silent, and then the target answers. */
-    @Test
-    void aChangeThatWasGivenUpDoesNotTakeEffectLater() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangeThatWasGivenUpDoesNotTakeEffectLater(boolean isUndoneByAnotherLeader) throws IOException {
         write("before");
         cluster.join(spare.id(), members);
         CompletableFuture<StreamObserver<DescribeReplicaResponse>> asked = new CompletableFuture<>();
@@ -202,19 +275,25 @@ class MemberChangeIT {
                 .build()
                 .start();
         try {
-            RaftHost host = cluster.host(leader());
+            NodeId leader = leader();
+            RaftHost host = cluster.host(leader);
             RaftMember target = new RaftMember(spare.id(), spare.raftAddress(), "127.0.0.1:" + silent.getPort());
             CompletableFuture<Void> move =
                     host.setMembers(RaftCluster.GROUP, replaced(members.get(followerIndex()), target));
             assertThat(asked).succeedsWithin(Await.LIMIT);
 
-            boolean isUndone = succeeds(host.setMembers(RaftCluster.GROUP, members));
+            if (isUndoneByAnotherLeader) {
+                lead(members.get(followerIndex()).id());
+                set(members);
+                lead(leader);
+            }
+            boolean isUndone = isUndoneByAnotherLeader || succeeds(host.setMembers(RaftCluster.GROUP, members));
             asked.join()
                     .onNext(DescribeReplicaResponse.newBuilder()
                             .setRunning(true)
                             .build());
             asked.join().onCompleted();
-            assertThat(succeeds(move)).isTrue();
+            assertThat(succeeds(move)).isEqualTo(!isUndoneByAnotherLeader);
             if (!isUndone) {
                 set(members);
             }
@@ -228,6 +307,12 @@ class MemberChangeIT {
                         .getCurrentPeers())
                 .map(peer -> new NodeId(peer.getId().toString()))
                 .containsExactlyInAnyOrderElementsOf(ids(members));
+    }
+
+    private void lead(NodeId node) {
+        cluster.await(
+                node + " leads",
+                () -> succeeds(cluster.host(leader()).handOver(RaftCluster.GROUP, node)) && node.equals(leader()));
     }
 
     private static boolean succeeds(CompletableFuture<Void> change) {

@@ -116,8 +116,16 @@ final class RaftCluster implements LogCluster {
                 new NodeId("n" + index), "127.0.0.1:" + TestPorts.next(), "127.0.0.1:" + TestPorts.next());
     }
 
-    /** Begins an empty replica of {@link #GROUP} on a host. */
+    /** Begins an empty replica of {@link #GROUP} on a host, and waits until it runs. */
     void join(NodeId id, List<RaftMember> others) {
+        askToJoin(id, others);
+        await(id + " runs", () -> {
+            host(id).retryWaiting();
+            return host(id).waitingGroups().isEmpty();
+        });
+    }
+
+    void askToJoin(NodeId id, List<RaftMember> others) {
         Node node = node(id);
         node.logs.put(GROUP, node.host.join(GROUP, others, node.machine(GROUP)));
     }

@@ -104,6 +104,38 @@ class RaftHostIT {
     }
 
     @Test
+    void aReplicaThatCouldNotBeCreatedIsCreatedByALaterAttempt() {
+        cluster = new RaftCluster(dir, RaftCluster.TUNING, List.of(), null, 1);
+        RaftHost host = cluster.host(cluster.nodes().get(0));
+        RecordingStateMachine.Disk disk = new RecordingStateMachine.Disk();
+        RecordingStateMachine first = new RecordingStateMachine(disk);
+        disk.whileOpening(() -> {
+            throw new IllegalStateException("No space left on device");
+        });
+        assertThatThrownBy(() -> host.create(RaftCluster.GROUP, cluster.members(), first))
+                .hasMessageContaining("No space left");
+        assertThat(first.isOpen()).isFalse();
+        disk.whileOpening(() -> {});
+
+        CommandLog<String> log = host.create(RaftCluster.GROUP, cluster.members(), new RecordingStateMachine(disk));
+
+        cluster.await("it leads", () -> log.leadership().ready());
+    }
+
+    @Test
+    void aRunningReplicaWhoseMembersCannotBeRecordedIsFatal() throws IOException {
+        cluster = new RaftCluster(dir, RaftCluster.TUNING, List.of(), null, 1);
+        NodeId node = cluster.nodes().get(0);
+        Files.createDirectories(cluster.storage(node).resolve("members/1.new"));
+        RecordingStateMachine state = new RecordingStateMachine(new RecordingStateMachine.Disk());
+
+        assertThatThrownBy(() -> cluster.host(node).create(RaftCluster.GROUP, cluster.members(), state))
+                .hasMessageContaining("cannot create");
+
+        assertThat(claimFatalErrors(1)).allMatch(message -> message.contains("check the disk"));
+    }
+
+    @Test
     void anApplyThatThrowsIsFatal() {
         cluster = RaftCluster.start(dir);
         var unused = cluster.log(leader()).propose(ByteBuffer.wrap(RecordingStateMachine.EXPLODE.getBytes(UTF_8)));

@@ -8,6 +8,8 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogPosition;
+import io.millrace.proto.internal.v1.CheckpointServiceGrpc;
+import io.millrace.proto.internal.v1.DescribeReplicaRequest;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.raft.checkpoint.CheckpointServer;
 import io.millrace.raft.checkpoint.Replicas;
@@ -134,6 +136,33 @@ final class ScriptedGroup implements AutoCloseable {
         assertThat(cluster.host(SELF).waitingGroups())
                 .as("waiting groups after %s", image.files().keySet())
                 .isEmpty();
+    }
+
+    /** Replaces the replica with an empty one that is not a member. */
+    void beginAsNewMember() throws IOException {
+        io.grpc.Server leader = io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder.forAddress(
+                        socket(cluster.members().get(2).grpcEndpoint()))
+                .addService(new CheckpointServiceGrpc.CheckpointServiceImplBase() {
+                    @Override
+                    public void describeReplica(
+                            DescribeReplicaRequest request,
+                            io.grpc.stub.StreamObserver<DescribeReplicaResponse> response) {
+                        response.onNext(DescribeReplicaResponse.newBuilder()
+                                .setRunning(true)
+                                .setLeads(true)
+                                .setVoter(true)
+                                .build());
+                        response.onCompleted();
+                    }
+                })
+                .build()
+                .start();
+        try {
+            cluster.leave(SELF);
+            cluster.join(SELF, cluster.members().subList(1, 3));
+        } finally {
+            leader.shutdownNow();
+        }
     }
 
     static TermIndex at(long term, long index) {

@@ -44,6 +44,7 @@ public final class RecordingStateMachine implements ReplicatedStateMachine<Strin
     @Override
     public synchronized LogPosition open() {
         open = true;
+        disk.whileOpening.run();
         become(disk.load());
         return position;
     }
@@ -136,6 +137,10 @@ public final class RecordingStateMachine implements ReplicatedStateMachine<Strin
         open = false;
     }
 
+    public synchronized boolean isOpen() {
+        return open;
+    }
+
     /** Commands in the order of their application. */
     public synchronized List<String> commands() {
         return commands.stream().map(Applied::command).toList();
@@ -181,6 +186,12 @@ public final class RecordingStateMachine implements ReplicatedStateMachine<Strin
 
         private State durable = State.EMPTY;
         private volatile Runnable beforeInstall = () -> {};
+        private volatile Runnable whileOpening = () -> {};
+
+        /** Sets what runs while a machine opens, and may throw to make that fail. */
+        public void whileOpening(Runnable action) {
+            whileOpening = action;
+        }
 
         /** Sets what runs at the start of each installation, and may block to make it slow. */
         public void beforeInstall(Runnable action) {

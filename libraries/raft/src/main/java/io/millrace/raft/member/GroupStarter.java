@@ -94,7 +94,7 @@ public final class GroupStarter {
      * Starts a replica, new or stored. Its member file is written only once it has a log or is marked as forgotten, so a
      * member file without a log means that the log was lost.
      *
-     * @param founding present if the members come from the settings; otherwise the caller knows whether the group is new
+     * @param founding present if only the other members can say whether this server is one of them; otherwise the caller knows
      */
     public void start(HostedGroup<?> group, Optional<Founding> founding) throws IOException {
         ForkGuard.requireNoFork(storageDir, group.group());
@@ -376,6 +376,11 @@ public final class GroupStarter {
     /** Is present while a replica waits. */
     public Optional<Admission> admission(HostedGroup<?> group) {
         return Optional.ofNullable(waiting.get(group));
+    }
+
+    /** Returns whether the replica was waiting. An attempt to admit it ends first, and no other follows. */
+    public synchronized boolean stopWaiting(HostedGroup<?> group) {
+        return waiting.remove(group) != null;
     }
 
     public void forget(HostedGroup<?> group) throws IOException {

@@ -5,6 +5,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
+import io.millrace.common.log.Leadership;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.raft.RaftMember;
 import io.millrace.raft.replica.HostedGroup;
@@ -64,26 +65,29 @@ public final class MemberChange {
             return refused(
                     ErrorCode.UNAVAILABLE, "an earlier change of the members of " + group.group() + " has not ended");
         }
+        long term = group.log().leadership().term();
         // Ratis confirms unchanged members without asking anybody, even if a later leader has changed them.
         return CompletableFuture.completedFuture(group.log())
                 .thenCompose(CommandLog::readBarrier)
-                .thenCompose(leads -> step(group, target))
+                .thenCompose(leads -> step(group, term, target))
                 .whenComplete((done, failure) -> changing.remove(group.group()));
     }
 
-    private CompletableFuture<Void> step(HostedGroup<?> group, List<RaftMember> target) {
-        if (!group.log().leadership().ready()) {
-            return refused(ErrorCode.NOT_LEADER, "this server does not lead " + group.group());
-        }
+    private CompletableFuture<Void> step(HostedGroup<?> group, long term, List<RaftMember> target) {
         List<RaftPeer> before = group.handle().voters();
         List<RaftMember> fresh = target.stream()
                 .filter(member -> !ids(before).contains(member.id()))
                 .toList();
-        return allRun(group.group(), fresh).thenCompose(run -> change(group, before, target, fresh));
+        return allRun(group.group(), fresh).thenCompose(run -> change(group, term, before, target, fresh));
     }
 
     private CompletableFuture<Void> change(
-            HostedGroup<?> group, List<RaftPeer> before, List<RaftMember> target, List<RaftMember> fresh) {
+            HostedGroup<?> group, long term, List<RaftPeer> before, List<RaftMember> target, List<RaftMember> fresh) {
+        // A leader in between may have confirmed other members.
+        Leadership now = group.log().leadership();
+        if (!now.ready() || now.term() != term) {
+            return refused(ErrorCode.NOT_LEADER, "this server has lost the leadership of " + group.group());
+        }
         Set<NodeId> wanted = target.stream().map(RaftMember::id).collect(Collectors.toSet());
         Set<NodeId> staying = new HashSet<>(ids(before));
         staying.retainAll(wanted);
@@ -116,7 +120,7 @@ public final class MemberChange {
                             return null;
                         },
                         executor);
-        return inOneStep ? changed : changed.thenCompose(done -> step(group, target));
+        return inOneStep ? changed : changed.thenCompose(done -> step(group, term, target));
     }
 
     /** A leader that is not in the new configuration would step down, and writers would wait for an election. */

@@ -84,8 +84,9 @@ public final class MemberFiles {
     }
 
     public void delete(GroupId group) throws IOException {
-        Files.deleteIfExists(file(group));
-        DurableFiles.sync(dir);
+        if (Files.deleteIfExists(file(group))) {
+            DurableFiles.sync(dir);
+        }
     }
 
     private Path file(GroupId group) {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
 
@@ -110,8 +111,10 @@ public record HostedReplicas(
                 .setAppliedTerm(appliedTerm)
                 .setLastLedTerm(lastLedTerm)
                 .setFirstLogIndex(status.firstLogIndex())
-                .addAllMembers(hosted.handle().voters().stream()
-                        .map(peer -> peer.getId().toString())
+                .addAllMembers(hosted.handle().quorums().stream()
+                        .flatMap(List::stream)
+                        .map(RaftPeerId::toString)
+                        .distinct()
                         .toList())
                 .setLastLogTerm(last.getTerm())
                 .setLastLogIndex(last.getIndex())

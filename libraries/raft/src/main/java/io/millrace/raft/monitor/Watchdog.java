@@ -124,7 +124,7 @@ public final class Watchdog {
                         .anyMatch(index -> index < division.getRaftLog().getStartIndex());
     }
 
-    /** A member that was removed while it was away hears of it by being closed, before it hears of it from the image. */
+    /** A controller that was removed while it was away hears of it by being closed. */
     private void closed(HostedGroup<?> group, Division division) {
         var unused = removals.isRemoved(group).thenAccept(removed -> {
             if (group.handle().division() != division) {
@@ -135,9 +135,6 @@ public final class Watchdog {
                 fail(
                         group,
                         "this server is no longer a controller; give it the cluster.controllers of the others, and remove the role controller");
-            } else if (removed) {
-                LOG.info("{}: this server is no longer a member", group.group());
-                group.handle().closed();
             } else {
                 fail(group, group.group() + " closed unexpectedly (see the preceding log lines): restart the server");
             }

@@ -6,12 +6,12 @@ import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogPosition;
 import io.millrace.raft.checkpoint.CopyStatus;
 import io.millrace.raft.checkpoint.FetchedCheckpoint;
-import io.millrace.raft.ratis.Joining;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -45,7 +45,7 @@ final class CheckpointInstaller implements SnapshotControl.Installer {
 
     private final GroupId group;
     private final Supplier<LogPosition> applied;
-    private final Joining joining;
+    private final BooleanSupplier joining;
     private final GroupProgress progress;
     private final CheckpointSource checkpoints;
     private final AtomicReference<@Nullable Job> job = new AtomicReference<>();
@@ -58,7 +58,7 @@ final class CheckpointInstaller implements SnapshotControl.Installer {
     CheckpointInstaller(
             GroupId group,
             Supplier<LogPosition> applied,
-            Joining joining,
+            BooleanSupplier joining,
             GroupProgress progress,
             CheckpointSource checkpoints) {
         this.group = group;
@@ -90,7 +90,7 @@ final class CheckpointInstaller implements SnapshotControl.Installer {
                 state.index());
         // A new member may have been one before. With an older log, it could vote for a member that has missed its
         // removal.
-        neededIndex = Math.max(needed, state.index() < 0 && joining.isJoining() ? configuration.getIndex() : 0);
+        neededIndex = Math.max(needed, state.index() < 0 && joining.getAsBoolean() ? configuration.getIndex() : 0);
         if (progress.copy().isEmpty()) {
             progress.copying(CopyStatus.STARTING);
             if (progress.isOvertaken()) {

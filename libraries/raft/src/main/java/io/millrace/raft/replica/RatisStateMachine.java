@@ -13,7 +13,7 @@ import io.millrace.raft.log.Installation;
 import io.millrace.raft.log.KeptFiles;
 import io.millrace.raft.log.LogFailure;
 import io.millrace.raft.log.LogStart;
-import io.millrace.raft.ratis.Joining;
+import io.millrace.raft.ratis.Removable;
 import io.millrace.raft.ratis.VoteFloor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * counts it as an empty voter until the leader brings it up again.
  */
 public final class RatisStateMachine<R> extends BaseStateMachine
-        implements SnapshotControl.Installer, Joining, VoteFloor {
+        implements SnapshotControl.Installer, Removable, VoteFloor {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
 
@@ -90,7 +90,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
         this.state = state;
         this.leadership = leadership;
         this.progress = progress;
-        this.installer = new CheckpointInstaller(group, this::applied, this, progress, checkpoints);
+        this.installer = new CheckpointInstaller(group, this::applied, this::isJoining, progress, checkpoints);
         this.fatal = fatal;
         this.membership = membership;
     }
@@ -303,8 +303,16 @@ public final class RatisStateMachine<R> extends BaseStateMachine
         return installer.catchUp(control, leader, firstInLog, members);
     }
 
+    /**
+     * To a new leader, a replica whose addition was interrupted looks like one that was removed. And the controllers may abandon a move
+     * that has already removed a replica, so only they end the replica of a data group.
+     */
     @Override
-    public boolean isJoining() {
+    public boolean mayBeAdded() {
+        return isJoining() || !group.equals(GroupId.METADATA);
+    }
+
+    private boolean isJoining() {
         return !membership.ids().contains(new NodeId(getId().toString()));
     }
 
