@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -269,6 +270,8 @@ class MemberChangeIT {
                     @Override
                     public void describeReplica(
                             DescribeReplicaRequest request, StreamObserver<DescribeReplicaResponse> response) {
+                        // Otherwise, a response after the caller's deadline would throw.
+                        ((ServerCallStreamObserver<?>) response).setOnCancelHandler(() -> {});
                         asked.complete(response);
                     }
                 })
