@@ -6,6 +6,7 @@ import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.raft.Founding;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Decides how a replica without a log enters its group. An empty directory looks the same on a new cluster and after a
@@ -66,7 +67,8 @@ public final class Admission {
         List<DescribeReplicaResponse> running = answers.values().stream()
                 .filter(DescribeReplicaResponse::getRunning)
                 .toList();
-        if (isOutsider(running)) {
+        Optional<DescribeReplicaResponse> leader = confirmedLeader(running, answers);
+        if (leader.filter(this::countsWithoutSelf).isPresent()) {
             return new Decision(Step.JOIN, "");
         }
         if (running.stream().anyMatch(other -> majorityRuns(other.getMembersList(), answers))
@@ -82,7 +84,7 @@ public final class Admission {
                     Step.WAIT,
                     "it has no log, and the members that have one are not a majority. Their data directories hold the last copy, so keep them, and follow docs/operate/recovery.md#two-servers-are-lost");
         }
-        return rejoin.isSafe(running)
+        return leader.isPresent() && rejoin.isSafe(running)
                 ? new Decision(Step.REJOIN, "")
                 : new Decision(
                         Step.WAIT,
@@ -103,16 +105,20 @@ public final class Admission {
                 || (answer.getWaiting() && !answer.getUnused());
     }
 
-    /** Only the leader of the latest term knows the voters. */
-    private boolean isOutsider(List<DescribeReplicaResponse> running) {
+    /** A deposed leader may not know it yet. But among any majority of its voters, one would report a later term. */
+    private static Optional<DescribeReplicaResponse> confirmedLeader(
+            List<DescribeReplicaResponse> running, Map<NodeId, DescribeReplicaResponse> answers) {
         long term = running.stream()
                 .mapToLong(DescribeReplicaResponse::getTerm)
                 .max()
                 .orElse(0);
         return running.stream()
-                .anyMatch(other -> other.getLeads()
-                        && other.getTerm() == term
-                        && other.getVoter()
-                        && !other.getMembersList().contains(self.value()));
+                .filter(other -> other.getLeads() && other.getTerm() == term)
+                .filter(other -> majorityRuns(other.getMembersList(), answers))
+                .findFirst();
+    }
+
+    private boolean countsWithoutSelf(DescribeReplicaResponse leader) {
+        return leader.getVoter() && !leader.getMembersList().contains(self.value());
     }
 }

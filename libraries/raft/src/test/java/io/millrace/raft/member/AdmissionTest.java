@@ -29,8 +29,7 @@ class AdmissionTest {
             .setLastLogIndex(9)
             .setAppliedIndex(9)
             .build();
-    private static final DescribeReplicaResponse LEADER =
-            FOLLOWER.toBuilder().setLeads(true).addMembers("self").build();
+    private static final DescribeReplicaResponse LEADER = leaderOf("n0", "n1", "self");
 
     @Test
     void foundsOnlyIfAllAreKnownToBeEmpty() {
@@ -53,7 +52,7 @@ class AdmissionTest {
     @Test
     void aVoterRejoinsOnlyBesideAMajorityWithLogs() {
         assertThat(step(Founding.NEVER, LEADER, FOLLOWER)).isEqualTo(Step.REJOIN);
-        assertThat(step(Founding.NEVER, LEADER, FOLLOWER, FOLLOWER, WITHOUT_LOG))
+        assertThat(step(Founding.NEVER, leaderOf("n0", "n1", "n2", "n3", "self"), FOLLOWER, FOLLOWER, WITHOUT_LOG))
                 .isEqualTo(Step.REJOIN);
         assertThat(step(Founding.NEVER, LEADER, SILENT)).isEqualTo(Step.WAIT);
         assertThat(step(Founding.NEVER, LEADER, WITHOUT_LOG)).isEqualTo(Step.WAIT);
@@ -61,11 +60,23 @@ class AdmissionTest {
 
     @Test
     void aServerThatIsNoVoterJoins() {
-        assertThat(step(
-                        Founding.IF_ALL_ARE_EMPTY,
-                        LEADER.toBuilder().setMembers(0, "n0").build(),
-                        SILENT))
+        assertThat(step(Founding.IF_ALL_ARE_EMPTY, leaderOf("n0"), SILENT)).isEqualTo(Step.JOIN);
+        assertThat(step(Founding.NEVER, leaderOf("n0", "n1", "n2"), FOLLOWER, SILENT))
                 .isEqualTo(Step.JOIN);
+    }
+
+    /** While the leader was frozen, the other two may have added this server and committed entries with it. */
+    @Test
+    void aLeaderAloneCannotSayThatAServerIsNoVoter() {
+        assertThat(step(Founding.NEVER, leaderOf("n0", "n1", "n2"), SILENT, SILENT))
+                .isEqualTo(Step.WAIT);
+    }
+
+    /** The new member may have been elected with this server's vote, which the removed one would not know. */
+    @Test
+    void aRemovedMemberDoesNotConfirmALeader() {
+        assertThat(step(Founding.NEVER, leaderOf("n0", "new", "self"), FOLLOWER))
+                .isEqualTo(Step.WAIT);
     }
 
     @Test
@@ -73,6 +84,13 @@ class AdmissionTest {
         assertThat(reasonBeside("n0")).contains("leader").doesNotContain("two-servers-are-lost");
         assertThat(reasonBeside("n0", "n1", "self")).contains("two-servers-are-lost");
         assertThat(reasonBeside("n0", "n1", "gone")).contains("two-servers-are-lost");
+    }
+
+    private static DescribeReplicaResponse leaderOf(String... voters) {
+        return FOLLOWER.toBuilder()
+                .setLeads(true)
+                .addAllMembers(List.of(voters))
+                .build();
     }
 
     /** Only n0 has a log, which names these voters. */
