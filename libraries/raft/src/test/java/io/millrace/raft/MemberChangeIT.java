@@ -31,6 +31,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.Futures;
+import org.apache.ratis.thirdparty.io.grpc.InternalChannelz;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -226,6 +228,26 @@ class MemberChangeIT {
         }
         written.add(write("after"));
         holdsAll(spare.id(), written);
+    }
+
+    @Test
+    void failedSendsLeaveNoStreamsOpen() {
+        write("before");
+        NodeId follower = members.get(followerIndex()).id();
+        long before = openRaftCalls();
+        try (FailingSends sends = new FailingSends(follower::equals)) {
+            cluster.await("ten sends have failed", () -> sends.failures() >= 10);
+        }
+        write("after");
+        holdsAll(follower, List.of("before", "after"));
+        cluster.await("the streams are as few as before", () -> openRaftCalls() < before + 10);
+    }
+
+    private static long openRaftCalls() {
+        return InternalChannelz.instance().getServers(0, 1_000).servers.stream()
+                .map(server -> Futures.getUnchecked(server.getStats()))
+                .mapToLong(calls -> calls.callsStarted - calls.callsSucceeded - calls.callsFailed)
+                .sum();
     }
 
     @Test
