@@ -47,6 +47,7 @@ import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
+import io.millrace.node.shard.ShardOffsets;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.prometheus.client.CollectorRegistry;
 import java.nio.ByteBuffer;
@@ -56,11 +57,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** A compacted partition on three real replicas, whose log, leader and time a test controls. It remembers every record. */
@@ -86,11 +89,16 @@ final class CleanedWorld implements AutoCloseable {
 
     boolean audited;
     int leader;
-    private long transaction;
     Cleaner cleaner;
+
+    /** The cleaner of the previous term. It never learns that its term has ended, and its commands still reach the log. */
+    Cleaner deposed;
+
     CollectorRegistry registry;
 
     private final List<GroupCommand> log = new ArrayList<>();
+    private final Map<Long, List<Seen>> open = new HashMap<>();
+    private final Set<Seen> aborted = new HashSet<>();
     private final int[] applied = new int[3];
     private final List<PartitionInfo.Link> links = new ArrayList<>();
     private final long mapBytes;
@@ -158,6 +166,7 @@ final class CleanedWorld implements AutoCloseable {
         registry = new CollectorRegistry();
         DataKeys keys = new DataKeys(
                 view::image, MasterKeys.ofKeyring(List::of, env.random("keyring")), env.time(), env.random("nonces"));
+        deposed = cleaner;
         cleaner = new Cleaner(
                 env,
                 view,
@@ -196,30 +205,72 @@ final class CleanedWorld implements AutoCloseable {
     }
 
     void append(byte[] block) {
+        append(block, 0);
+    }
+
+    /** Appends a block in the transaction with a number, or in none for 0. */
+    void append(byte[] block, long transaction) {
         BlockHeader.stampArrival(block, now());
         for (Seen record : records(written.size(), block)) {
             written.add(record);
             arrivals.add(now());
+            if (transaction > 0) {
+                open.computeIfAbsent(transaction, number -> new ArrayList<>()).add(record);
+            }
         }
         commit(Commands.append(now(), Commands.inTransaction(Commands.block(lastUid(), block), transaction)));
     }
 
     /** Appends one Kafka batch. A record is written as "key=value", or as "key" alone for a tombstone. */
     void append(String... records) {
+        append(batch(records));
+    }
+
+    private byte[] batch(String... records) {
         BatchBuilder batch = new BatchBuilder(64, false);
         for (String record : records) {
             String[] parts = record.split("=", 2);
             batch.add(new BatchRecord(
                     bytes(parts[0]), parts.length == 1 ? null : bytes(parts[1]), RecordHeaders.NONE, now()));
         }
-        append(BatchBlocks.of(batch, BatchCompression.NONE, 0));
+        return BatchBlocks.of(batch, BatchCompression.NONE, 0);
     }
 
     void appendAborted(String... records) {
-        transaction = written.size() + 1L;
-        append(records);
-        commit(Commands.abort(transaction));
-        transaction = 0;
+        long transaction = written.size() + 1L;
+        append(batch(records), transaction);
+        end(transaction, true);
+    }
+
+    List<Long> openTransactions() {
+        return open.keySet().stream().sorted().toList();
+    }
+
+    void end(long transaction, boolean aborts) {
+        List<Seen> records = open.remove(transaction);
+        if (aborts) {
+            aborted.addAll(records);
+            commit(Commands.abort(transaction));
+        } else {
+            GroupCommand.Builder command = GroupCommand.newBuilder();
+            command.getEndTransactionsBuilder().addCommitted(transaction);
+            commit(command.build());
+        }
+    }
+
+    /** Returns the records that readers would get without a cleaner. */
+    List<Seen> committed() {
+        long stable = open.values().stream()
+                .mapToLong(records -> records.get(0).offset())
+                .min()
+                .orElse(written.size());
+        return written.subList(0, (int) stable).stream()
+                .filter(record -> !isAborted(record))
+                .toList();
+    }
+
+    boolean isAborted(Seen record) {
+        return aborted.contains(record);
     }
 
     /** Lets time pass, and then steps the cleaner until it rests. */
@@ -246,7 +297,7 @@ final class CleanedWorld implements AutoCloseable {
         return records;
     }
 
-    /** Returns a replica's blocks with the offsets of the partition, and checks that they leave none out and rise in time. */
+    /** Returns a replica's stable blocks with the offsets of the partition, and checks that they leave none out and rise in time. */
     List<StoredBlock> blocks(int node) {
         List<StoredBlock> blocks = new ArrayList<>();
         for (PartitionInfo.Link link : links) {
@@ -265,6 +316,10 @@ final class CleanedWorld implements AutoCloseable {
                                 .isGreaterThanOrEqualTo(before.header().arrivalMillis());
                     }
                     blocks.add(new StoredBlock(base, block.header(), block.bytes()));
+                }
+                ShardOffsets offsets = replica(node).shard(uid).orElseThrow().offsets();
+                if (offsets.stable() < offsets.end()) {
+                    break;
                 }
             }
         }

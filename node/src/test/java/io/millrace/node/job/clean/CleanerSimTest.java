@@ -41,8 +41,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Compares a cleaned partition with a map, while a seed chooses writes, steps of the cleaner, packing, lost responses, power failures, leader
- * changes, audits and new shards. One replica is away for most of each run. {@code -Dcleaner.seeds=N} runs more seeds.
+ * Compares a cleaned partition with a map, while a seed chooses writes, transactions, steps of the cleaner and of a deposed one, packing,
+ * lost responses, power failures, leader changes, audits and new shards. One replica is away for most of each run.
+ * {@code -Dcleaner.seeds=N} runs more seeds.
  */
 class CleanerSimTest {
 
@@ -130,6 +131,7 @@ class CleanerSimTest {
             world.beforeLog = command -> bug.apply(command, random);
             world.afterLog = () -> {};
             world.lead(AWAY);
+            world.openTransactions().forEach(number -> world.end(number, random.nextBoolean()));
             for (int round = 0; round < 4; round++) {
                 world.clean(Duration.ofMillis(2 * RETENTION_MILLIS));
                 checker.checkLeader(random);
@@ -149,9 +151,16 @@ class CleanerSimTest {
     private static void act(CleanedWorld world, Random random, int step, int nodes) {
         int node = random.nextInt(nodes);
         int choice = random.nextInt(100);
+        List<Long> open = world.openTransactions();
+        // This is an open transaction or a new one.
+        long transaction = open.isEmpty() || random.nextInt(3) == 0 ? step + 1 : open.get(random.nextInt(open.size()));
         if (choice < 25) {
-            world.append(block(random, step));
+            world.append(block(random, step), random.nextInt(3) == 0 ? transaction : 0);
             world.trio.stores.get(node).work();
+        } else if (choice < 35 && open.contains(transaction)) {
+            world.end(transaction, random.nextBoolean());
+        } else if (choice < 42 && world.deposed != null) {
+            world.deposed.step();
         } else if (choice < 75) {
             IntStream.range(0, 3).forEach(i -> world.cleaner.step());
         } else if (choice < 90) {
@@ -211,7 +220,10 @@ class CleanerSimTest {
         }
 
         void checkLeader(Random random) {
-            List<Seen> stored = world.read(world.leader);
+            List<Seen> committed = world.committed();
+            List<Seen> stored = world.read(world.leader).stream()
+                    .filter(record -> !world.isAborted(record))
+                    .toList();
             Set<Long> offsets = stored.stream().map(Seen::offset).collect(Collectors.toSet());
             assertThat(stored.stream()
                             .filter(record -> !record.equals(world.written.get((int) record.offset())))
@@ -219,13 +231,13 @@ class CleanerSimTest {
                     .as("%s: records have changed", run)
                     .isEmpty();
             Map<String, Seen> newest = new HashMap<>();
-            world.written.forEach(record -> newest.put(record.key(), record));
+            committed.forEach(record -> newest.put(record.key(), record));
             stored.stream()
                     .filter(record -> record.offset() < newest.get(record.key()).offset())
                     .forEach(record -> staleSeenMillis.put(record.key(), world.now()));
             for (long from : List.of(0L, (long) random.nextInt(world.written.size() + 1))) {
                 Map<String, Long> read = state(stored, from);
-                Map<String, Long> expected = state(world.written, from);
+                Map<String, Long> expected = state(committed, from);
                 assertThat(expected.entrySet().containsAll(read.entrySet()))
                         .as("%s: a deleted or older value has returned", run)
                         .isTrue();
@@ -233,7 +245,7 @@ class CleanerSimTest {
                         .as("%s: the newest value of a key is missing", run)
                         .isEqualTo(expected);
             }
-            for (Seen record : world.written) {
+            for (Seen record : committed) {
                 if (!offsets.contains(record.offset())) {
                     checkRemoved(record, record.equals(newest.get(record.key())));
                 }
@@ -254,10 +266,10 @@ class CleanerSimTest {
         void checkEnd() {
             IntStream.range(0, 3).forEach(world::catchUp);
             List<Seen> stored = world.read(AWAY);
-            Set<Long> newest = Set.copyOf(state(world.written, 0).values());
+            Set<Long> newest = Set.copyOf(state(world.committed(), 0).values());
             assertThat(stored.stream().map(Seen::offset))
                     .as("%s: what remains", run)
-                    .containsExactlyElementsOf(world.written.stream()
+                    .containsExactlyElementsOf(world.committed().stream()
                             .filter(record -> record.key() == null
                                     || newest.contains(record.offset())
                                     || record.offset() == world.written.size() - 1)
