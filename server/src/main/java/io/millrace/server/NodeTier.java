@@ -201,6 +201,10 @@ final class NodeTier implements AutoCloseable {
                 .toList();
         List<TieredStreamReport> reports = new ArrayList<>();
         for (GroupReplica replica : led) {
+            // A row without a stream tells a group that has no objects from one that has not been measured.
+            reports.add(TieredStreamReport.newBuilder()
+                    .setGroup(replica.group().value())
+                    .build());
             Map<Long, TieredStreamReport.Builder> byStream = new TreeMap<>();
             for (ShardTier shard : describe.apply(replica).getShardsList()) {
                 TieredStreamReport.Builder stream = byStream.computeIfAbsent(

@@ -1,8 +1,10 @@
 package io.millrace.controller.liveness;
 
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TierInfo;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -115,13 +118,24 @@ public final class HeardTier {
     /** Returns the sizes of the streams that upload records or have objects, by UID, as the leaders of their groups report them. */
     public Map<Long, Sizes> sizes() {
         Map<Long, Sizes> sizes = new HashMap<>();
-        reports.forEach((node, report) -> report.streams().stream()
-                .filter(usage -> heard.leader(usage.group())
-                        .filter(claim -> claim.node().equals(node))
-                        .isPresent())
+        fromLeaders()
                 .forEach(usage -> sizes.merge(
-                        usage.streamUid(), new Sizes(usage.tieredBytes(), usage.localBytes()), Sizes::plus)));
+                        usage.streamUid(), new Sizes(usage.tieredBytes(), usage.localBytes()), Sizes::plus));
         return sizes;
+    }
+
+    /** Returns whether {@link #sizes} covers all groups of a stream, so that a missing size means that it has no objects. */
+    public boolean covers(StreamInfo stream) {
+        Set<GroupId> measured = fromLeaders().map(TierReport.Usage::group).collect(Collectors.toSet());
+        return stream.allShards().stream().allMatch(shard -> measured.contains(shard.group()));
+    }
+
+    private Stream<TierReport.Usage> fromLeaders() {
+        return reports.entrySet().stream()
+                .flatMap(report -> report.getValue().streams().stream()
+                        .filter(usage -> heard.leader(usage.group())
+                                .filter(claim -> claim.node().equals(report.getKey()))
+                                .isPresent()));
     }
 
     /** Returns whether a node has seen another cluster that uses or claims the tier. */

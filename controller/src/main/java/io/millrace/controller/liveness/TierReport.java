@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param seen its settings and the marker that it has read; {@code enabled} says whether it has a place
  * @param problems what is wrong, in sentences
- * @param streams the sizes of the tiered streams in the groups that it leads
+ * @param streams the sizes of the tiered streams in the groups that it leads, and one of the UID 0 for each group that it has measured
  * @param otherClusters the other clusters that have recently used the tier; empty if the node has not looked
  */
 public record TierReport(

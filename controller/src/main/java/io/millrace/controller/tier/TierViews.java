@@ -1,5 +1,7 @@
 package io.millrace.controller.tier;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
@@ -82,6 +84,17 @@ public final class TierViews {
 
     public boolean hasObjects(StreamInfo stream) {
         return sizes(stream).tieredBytes() > 0;
+    }
+
+    /** Like {@link #hasObjects}, but fails with a retryable error while the answer is unknown, as after a change of leaders. */
+    public boolean checkForObjects(StreamInfo stream) {
+        if (!hasObjects(stream) && !heard.covers(stream)) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "The leaders of stream " + stream.name()
+                            + " have not reported yet whether it has records in the tier; try again in a few seconds.");
+        }
+        return hasObjects(stream);
     }
 
     /** Returns a topic's defaults, with the value that {@code remote.storage.enable} has unless it is set. */

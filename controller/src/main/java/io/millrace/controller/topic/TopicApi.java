@@ -83,18 +83,19 @@ public final class TopicApi implements BindableService {
     }
 
     private MetadataEntry configure(ConfigureTopicRequest request) {
+        ConfigureTopicCommand command = ConfigureTopicCommand.newBuilder()
+                .setName(request.getName())
+                .putAllSet(TopicCommands.checked(backend.image().cluster(), request.getSetMap()))
+                .addAllReset(request.getResetList().stream()
+                        .map(name -> TopicConfigs.named(name).name())
+                        .distinct()
+                        .toList())
+                .setReplace(request.getReplace())
+                .setConfirmCleaning(confirmsCleaning(request))
+                .build();
         return TopicCommands.entry(TopicCommand.newBuilder()
                 .setValidateOnly(request.getValidateOnly())
-                .setConfigure(ConfigureTopicCommand.newBuilder()
-                        .setName(request.getName())
-                        .putAllSet(TopicCommands.checked(backend.image().cluster(), request.getSetMap()))
-                        .addAllReset(request.getResetList().stream()
-                                .map(name -> TopicConfigs.named(name).name())
-                                .distinct()
-                                .toList())
-                        .setReplace(request.getReplace())
-                        .setHasTieredObjects(hasTieredObjects(request.getName()))
-                        .setConfirmCleaning(confirmsCleaning(request))));
+                .setConfigure(command.toBuilder().setHasTieredObjects(hasTieredObjects(command))));
     }
 
     private static MetadataEntry partitioning(SetPartitioningRequest request) {
@@ -125,12 +126,18 @@ public final class TopicApi implements BindableService {
         return response.build();
     }
 
-    private boolean hasTieredObjects(String name) {
+    private boolean hasTieredObjects(ConfigureTopicCommand command) {
         MetadataImage image = backend.image();
-        return image.cluster().tier().exists()
-                && image.stream(name)
-                        .filter(new TierViews(image, backend.liveness(), time.monotonicNanos())::hasObjects)
-                        .isPresent();
+        StreamInfo stream = image.stream(command.getName()).orElse(null);
+        if (stream == null || !image.cluster().tier().exists()) {
+            return false;
+        }
+        TierViews tier = new TierViews(image, backend.liveness(), time.monotonicNanos());
+        boolean beginsCompaction = !stream.topic().isCompacted()
+                && stream.topic()
+                        .withConfigs(TopicCommands.configsAfter(stream, command))
+                        .isCompacted();
+        return beginsCompaction ? tier.checkForObjects(stream) : tier.hasObjects(stream);
     }
 
     private boolean confirmsCleaning(ConfigureTopicRequest request) {

@@ -5,12 +5,15 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TopicConfigs;
+import io.millrace.proto.storage.v1.ConfigureTopicCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.NumberPartitionsCommand;
 import io.millrace.proto.storage.v1.SetBrokerCommand;
 import io.millrace.proto.storage.v1.TopicCommand;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Makes the metadata commands that concern Kafka clients. Thread-safe. */
@@ -84,5 +87,13 @@ public final class TopicCommands {
                 .setChildrenOpened(
                         childrenOpened.getChildrenOpened().toBuilder().putAllParentEnds(ends))
                 .build();
+    }
+
+    /** Returns the configs that a command would give a stream. */
+    public static Map<String, String> configsAfter(StreamInfo stream, ConfigureTopicCommand command) {
+        Map<String, String> configs = new TreeMap<>(command.getReplace() ? Map.of() : TopicConfigs.of(stream));
+        command.getResetList().forEach(configs::remove);
+        configs.putAll(command.getSetMap());
+        return configs;
     }
 }

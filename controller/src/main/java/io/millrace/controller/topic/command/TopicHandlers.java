@@ -43,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -201,9 +200,7 @@ public final class TopicHandlers {
     private static Outcome configure(
             MetadataImage image, Stamp stamp, StreamInfo stream, ConfigureTopicCommand command) {
         Map<String, String> before = TopicConfigs.of(stream);
-        Map<String, String> configs = new TreeMap<>(command.getReplace() ? Map.of() : before);
-        command.getResetList().forEach(configs::remove);
-        configs.putAll(command.getSetMap());
+        Map<String, String> configs = TopicCommands.configsAfter(stream, command);
         boolean resized = !Objects.equals(
                 before.get(TopicConfigs.MAX_MESSAGE_BYTES), configs.get(TopicConfigs.MAX_MESSAGE_BYTES));
         TopicInfo topic = CleaningRules.apply(

@@ -1,18 +1,25 @@
 package io.millrace.controller.tier.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TierInfo;
 import io.millrace.common.metadata.TierPolicy;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.controller.liveness.HeardTier;
 import io.millrace.controller.liveness.Liveness;
+import io.millrace.controller.liveness.NodeReport;
 import io.millrace.controller.liveness.Reports;
 import io.millrace.controller.liveness.TierReport;
+import io.millrace.controller.liveness.TierReport.Usage;
+import io.millrace.controller.tier.TierViews;
 import io.millrace.controller.topic.command.TopicCommands;
 import io.millrace.proto.storage.v1.ConfigureTopicCommand;
 import io.millrace.proto.storage.v1.CreateTopicCommand;
@@ -77,6 +84,30 @@ class TierCommandsTest {
         world.refuse(compact("plain", true), ErrorCode.VALIDATION, "records are in the tier");
         world.accept(compact("plain", false));
         world.refuse(TierCommands.adopt(), ErrorCode.INVALID_ARGUMENT, "was not restored");
+    }
+
+    @Test
+    void aStreamIsFreeOfObjectsOnlyOnceAllItsLeadersHaveMeasuredTheirGroups() {
+        world.accept(TierCommands.set(TIER));
+        StreamInfo stream = world.stream("plain", 1).stream("plain");
+        GroupId group = world.shard("plain", 0).group();
+        Usage measured = new Usage(group, 0, 0, 0);
+
+        assertThatThrownBy(() -> ledWith(group).checkForObjects(stream))
+                .isInstanceOfSatisfying(
+                        MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
+        assertThat(ledWith(group, measured).checkForObjects(stream)).isFalse();
+        assertThat(ledWith(group, measured, new Usage(group, stream.uid(), 1, 0))
+                        .checkForObjects(stream))
+                .isTrue();
+    }
+
+    private TierViews ledWith(GroupId group, Usage... usages) {
+        NodeReport report = Reports.withTier(
+                world.image().nodes().keySet().iterator().next(),
+                List.of(new NodeReport.Replica(group, NodeReport.Role.LEADER, 1, 0, 0)),
+                new TierReport(TIER, List.of(), List.of(usages), Optional.empty()));
+        return new TierViews(world.image(), Liveness.startingAt(0, 1000).heard(report, 0), 0);
     }
 
     private HeardTier heard(TierInfo... seen) {
