@@ -9,12 +9,14 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.removal.RemovalRules;
+import io.millrace.controller.topic.command.TopicCommands;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.rig.StorageEvent;
 import io.millrace.node.tier.Catalog;
 import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.CatalogObject;
+import io.millrace.proto.storage.v1.TopicCommand;
 import io.millrace.raft.checkpoint.CheckpointCopy;
 import io.millrace.server.data.DataDirectory;
 import io.millrace.testkit.Seeds;
@@ -108,6 +110,32 @@ class SalvageSimTest {
 
             assertThat(world.backups.results)
                     .anyMatch(line -> line.startsWith("Stream compacted has records from the backup"));
+        }
+    }
+
+    @Test
+    void theTierBringsBackRecordsThatWereEvictedBeforeCompactionBegan() throws IOException {
+        try (RemovalWorld world = new RemovalWorld(1, RemovalRules.STANDARD, directory.resolve("world"))) {
+            Ledger.Partition partition = world.ledger.partitions.get(0);
+            world.ledger.write(partition, false, "first", "second");
+            world.cluster.env.runUntil(
+                    "the records are evicted",
+                    () -> world.ledger.view(partition).offsets().local() == 2);
+            TopicCommand.Builder compact = TopicCommand.newBuilder();
+            compact.getConfigureBuilder().setName(partition.topic()).putSet("cleanup.policy", "compact");
+            world.cluster.commit(TopicCommands.entry(compact));
+            world.cluster.env.runFor(Duration.ofSeconds(7));
+
+            world.backups.recover(
+                    new Salvage.Remains(
+                            List.of(),
+                            Optional.empty(),
+                            Optional.of(Place.parse(world.cluster.tier.toString())),
+                            Optional.of("first")),
+                    false,
+                    restored -> assertThat(restored.read(partition.topic(), 0)).containsOnlyKeys(0L, 1L));
+
+            assertThat(world.backups.results).anyMatch(line -> line.contains("is compacted, but has records"));
         }
     }
 

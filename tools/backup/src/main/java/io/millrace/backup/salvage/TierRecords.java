@@ -69,14 +69,14 @@ final class TierRecords {
         String name = Reconciliation.name(stream, shard);
         ShardOffsets offsets = group.shard(shard.uid()).orElseThrow().offsets();
         CatalogShard bounds = bounds(stream, shard);
-        // The objects of a compacted topic were retired before the cleaner began.
-        List<CatalogObject> candidates = new ArrayList<>(
-                stream.topic().isCompacted()
-                        ? List.of()
-                        : catalog.objects(
-                                stream.uid(),
-                                shard.uid(),
-                                key -> findings.loss(name + " may lack records, because " + key + " is corrupt.")));
+        List<CatalogObject> candidates = new ArrayList<>(catalog.objects(
+                stream.uid(),
+                shard.uid(),
+                key -> findings.loss(name + " may lack records, because " + key + " is corrupt.")));
+        if (stream.topic().isCompacted() && hasAllLocally(offsets, candidates)) {
+            // These blocks may be cleaned, and older objects would bring back keys whose tombstones are gone.
+            candidates.clear();
+        }
         long first = candidates.stream()
                 .mapToLong(CatalogObject::getFirstOffset)
                 .reduce(Math.max(offsets.first(), bounds.getFirstOffset()), Math::max);
@@ -97,6 +97,10 @@ final class TierRecords {
                 chain,
                 row -> listed.containsKey(ObjectNames.key(row))
                         || new Substitutes(store, owners).of(row).isPresent());
+        if (!chain.isEmpty() && stream.topic().isCompacted()) {
+            findings.doubt("Stream " + stream.name()
+                    + " is compacted, but has records in the tier. The cleaner stalls until those expire.");
+        }
         if (!chain.isEmpty() || first > offsets.first()) {
             group.takeIn(shard.uid(), first, chain);
         }
@@ -112,6 +116,11 @@ final class TierRecords {
         return chain.stream()
                 .mapToLong(object -> object.getRow().getLastArrivalMillis())
                 .max();
+    }
+
+    private static boolean hasAllLocally(ShardOffsets offsets, List<CatalogObject> objects) {
+        return offsets.local() == offsets.first()
+                && objects.stream().allMatch(object -> object.getRow().getToOffset() <= offsets.end());
     }
 
     private CatalogShard bounds(StreamInfo stream, ShardInfo shard) {
