@@ -104,7 +104,8 @@ public final class Catalog {
     }
 
     /**
-     * Writes a version of a document, unless it has a later one or the same content.
+     * Writes a version of a document, unless it has a later one. Unchanged content is written too, because a version in between may
+     * still be on its way.
      *
      * @param prune whether earlier versions may be deleted
      */
@@ -114,7 +115,7 @@ public final class Catalog {
         if (last != null && last.getKey() > version) {
             return;
         }
-        if (last == null || !has(last.getValue(), content)) {
+        if (last == null || last.getKey() < version || !has(last.getValue(), content)) {
             String key = root + name + String.format(Locale.ROOT, "%019d", version);
             write(key, content);
             versions.put(version, key);

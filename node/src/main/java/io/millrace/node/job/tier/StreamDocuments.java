@@ -71,6 +71,7 @@ final class StreamDocuments {
         }
         CatalogMetadata now = withoutSecrets(image);
         if (!now.equals(cluster)) {
+            cluster = CatalogMetadata.getDefaultInstance();
             bucket.inCatalog(catalog -> catalog.put(Catalog.CLUSTER, image.version(), now, prune));
             cluster = now;
         }
@@ -90,6 +91,8 @@ final class StreamDocuments {
         Optional<StreamInfo> stream = wanted(image, uid);
         List<MetadataRecord> records = new ArrayList<>();
         stream.ifPresent(it -> MetadataImage.addRecords(it, records));
+        // A write that fails may still take effect.
+        written.put(uid, Optional.empty());
         catalog.put(
                 Catalog.stream(uid),
                 image.version(),

@@ -12,6 +12,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** A store in memory whose requests fail, stall, lose their response or store wrong bytes when a test says so. */
@@ -31,6 +32,9 @@ final class FaultyStore implements ObjectStore {
     Supplier<Fault> faults = () -> Fault.NONE;
     /** Runs before and after each write and deletion, and before each read. */
     Runnable between = () -> {};
+
+    /** Selects the keys whose writes stall, whatever {@link #faults} says. */
+    Predicate<String> stallsWrites = key -> false;
 
     boolean hidesFailedDeletions;
 
@@ -53,7 +57,7 @@ final class FaultyStore implements ObjectStore {
         } catch (IOException e) {
             throw new ObjectStoreException("cannot read the content", e);
         }
-        Fault fault = faults.get();
+        Fault fault = stallsWrites.test(key) ? Fault.STALL : faults.get();
         if (fault == Fault.CORRUPT && bytes.length > 0) {
             bytes[bytes.length / 3] ^= 1;
         }

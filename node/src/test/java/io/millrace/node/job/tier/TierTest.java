@@ -13,6 +13,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.BalanceInfo;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.RestoreInfo;
+import io.millrace.common.metadata.StreamStatus;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.job.tier.FaultyStore.Fault;
 import io.millrace.node.job.tier.TieredWorld.Seen;
@@ -26,6 +27,7 @@ import io.millrace.node.replica.state.RowCodec;
 import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.TimeIndex;
+import io.millrace.node.tier.Catalog;
 import io.millrace.node.tier.ObjectDownloads;
 import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tier.TierSettings;
@@ -38,7 +40,9 @@ import io.millrace.proto.internal.v1.SkipLostRecordsRequest;
 import io.millrace.proto.storage.v1.BackupHold;
 import io.millrace.proto.storage.v1.BalanceRecord;
 import io.millrace.proto.storage.v1.BalanceState;
+import io.millrace.proto.storage.v1.CatalogMetadata;
 import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.MoveShards;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.PartitionMove;
@@ -51,6 +55,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -58,6 +63,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tiered storage on real replicas, one case at a time. */
 class TierTest {
@@ -98,6 +105,33 @@ class TierTest {
                 .cause()
                 .isInstanceOfSatisfying(
                         MillraceException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLateWriteToTheCatalogDoesNotUndoARevert(boolean leaderChanges) {
+        start(3);
+        world.tierAll();
+        Catalog catalog = new Catalog(world.store, "first");
+        Supplier<Optional<CatalogMetadata>> document =
+                () -> catalog.get(Catalog.stream(Samples.STREAM_UID), CatalogMetadata.parser())
+                        .flatMap(Catalog.Document::content);
+        CatalogMetadata before = document.get().orElseThrow();
+        MetadataRecord lasting = Samples.stream(StreamStatus.ACTIVE);
+
+        world.learn(MetadataRecords.stream(lasting.getStream().toBuilder().setRetentionMillis(1)));
+        world.store.stallsWrites = key -> key.contains("/catalog/streams/");
+        world.run(Duration.ofSeconds(1));
+        world.store.stallsWrites = key -> false;
+
+        world.learn(lasting);
+        world.lead(leaderChanges ? 1 : 0);
+        world.tierAll();
+        int objects = world.store.objects.size();
+        world.store.finishStalled();
+        assertThat(world.store.objects).as("the late write arrives").hasSize(objects + 1);
+
+        assertThat(document.get()).contains(before);
     }
 
     @Test
