@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.fetch.FetchBuffer;
 import io.millrace.node.replica.state.RowCodec;
+import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.Shard;
@@ -87,7 +88,12 @@ public final class RocksRecords implements ReplicaRecords {
         if (range.length() <= 0 || range.from() >= shard.layout().hiddenBelow()) {
             return List.of();
         }
-        long uid = shard.view().uid();
+        ShardView before = shard.view();
+        long uid = before.uid();
+        // The ranges of an arriving shard come with its blocks, so the row that is read after them may promise too much.
+        if (before.move().needsSource() && range.from() < before.offsets().local()) {
+            throw BlockReader.moved(uid);
+        }
         List<OffsetRange> hidden = store.hiddenRanges(uid, range, Integer.MAX_VALUE);
         long knownFrom = store.shardRow(uid)
                 .map(RowCodec::shard)
