@@ -74,6 +74,11 @@ final class CompressedLog implements OpenLog {
         return known + read;
     }
 
+    @Override
+    public void sync() {
+        file.sync();
+    }
+
     private InputStream open() throws IOException {
         String name = path.toString().toLowerCase(Locale.ROOT);
         return switch (name.substring(name.lastIndexOf('.') + 1)) {

@@ -85,6 +85,14 @@ public final class DiskFiles implements LogFiles {
     }
 
     @Override
+    public boolean mayBeAt(String path, FileId id) {
+        Path file = FileNames.path(path);
+        return found(file)
+                .map(found -> found.id().equals(id))
+                .orElseGet(() -> !Files.notExists(file) && !Files.exists(file));
+    }
+
+    @Override
     public List<FoundFile> beside(String path) throws IOException {
         // A link names a file elsewhere: what it was renamed to is there, or here.
         Set<Path> near = new HashSet<>();

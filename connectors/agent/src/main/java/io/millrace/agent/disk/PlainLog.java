@@ -32,6 +32,15 @@ final class PlainLog implements OpenLog {
         return buffer.position();
     }
 
+    @Override
+    public void sync() {
+        try {
+            channel.force(false);
+        } catch (IOException e) {
+            // Some file systems cannot sync, or not for a reader. Their lines must still be sent.
+        }
+    }
+
     /** Its bytes from the first one on. The file stays open when the stream is closed. */
     InputStream stream() {
         return new InputStream() {

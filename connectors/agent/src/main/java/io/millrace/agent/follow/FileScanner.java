@@ -2,7 +2,6 @@ package io.millrace.agent.follow;
 
 import io.millrace.agent.config.FlowConfig;
 import io.millrace.agent.config.FlowConfig.Start;
-import io.millrace.agent.record.CutState;
 import io.millrace.common.env.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
@@ -85,6 +84,7 @@ final class FileScanner {
         table.needsScan = false;
         problem = Optional.empty();
         List<FollowedFile> known = table.snapshot();
+        renumberDevices(known, found);
         // Inodes are reused, so several entries may claim one. An open file is certain, and a position is evidence.
         Comparator<FollowedFile> byEvidence =
                 Comparator.comparing(file -> file.isOpen() ? 0 : file.read.position() > 0 ? 1 : 2);
@@ -121,10 +121,25 @@ final class FileScanner {
         return config.syntax().cri().isEmpty() || !file.path().endsWith(".tmp");
     }
 
+    /** A file system can get another device number when it is mounted. The content is checked when a file is opened. */
+    private static void renumberDevices(List<FollowedFile> known, Map<FileId, FoundFile> found) {
+        Map<String, FileId> byPath = new HashMap<>();
+        found.values().forEach(file -> byPath.put(file.path(), file.id()));
+        for (FollowedFile file : known) {
+            FileId present = byPath.get(file.path);
+            if (file.isRestored && !file.isOpen() && present != null && present.inode() == file.id.inode()) {
+                file.id = present;
+            }
+        }
+    }
+
     /** Checks whether a followed file still matches the pattern, and if so removes it from {@code found}. */
     private void locate(FollowedFile file, Map<FileId, FoundFile> found, long now) throws IOException {
         file.mayHaveWriter |= !file.isRetired;
         FoundFile at = found.get(file.id);
+        if (file.isListed && isHidden(file, found)) {
+            return;
+        }
         if (at == null || !file.mayBe(at)) {
             if (file.isListed && file.isOpen()) {
                 file.isRetired = true;
@@ -178,28 +193,20 @@ final class FileScanner {
 
     /** Handles a file that disappeared while it was not open. */
     private void recover(FollowedFile file, Map<FileId, FoundFile> found, long now) throws IOException {
-        if (!rotations.resumeInCopy(file, now) && !resumeAtEnd(file, found, now)) {
+        if (!rotations.resumeInCopy(file, now) && !isHidden(file, found)) {
             rotations.gone(file, time.wallMillis());
         }
     }
 
-    /** If the machine went down before the end of the file had reached the disk, whatever is appended next is new. */
-    private boolean resumeAtEnd(FollowedFile file, Map<FileId, FoundFile> found, long now) throws IOException {
-        FoundFile at = found.get(file.id);
-        if (at == null || at.size() >= file.read.position() || at.size() < Mark.CHECKED_BYTES) {
-            return false;
+    /** A file is not missing merely because its directory cannot be searched at present. */
+    private boolean isHidden(FollowedFile file, Map<FileId, FoundFile> found) {
+        boolean isHidden = (file.isListed || files.problem().isPresent())
+                && !found.containsKey(file.id)
+                && files.mayBeAt(file.path, file.id);
+        if (isHidden) {
+            problem = problem().or(() -> Optional.of(file.path + " cannot be examined; check its directory"));
         }
-        Optional<OpenLog> log = open(at);
-        if (log.isEmpty() || !file.read.hasHead(log.get())) {
-            log.ifPresent(OpenLog::close);
-            return false;
-        }
-        file.open(log.get(), now);
-        file.isRestored = false;
-        file.read = Mark.at(log.get(), file.size, CutState.PLAIN);
-        file.kept = file.read;
-        table.changed(file);
-        return true;
+        return isHidden;
     }
 
     private void addUnknown(List<FoundFile> found, Set<FoundFile> unreadArchives, Start start, long now) {
@@ -292,6 +299,7 @@ final class FileScanner {
                 .sorted(Comparator.comparingLong(file -> file.changedNanos))
                 .limit(Math.max(0, open.size() - config.maxFiles()))
                 .forEach(file -> {
+                    file.sync(); // its checkpoint may be pending
                     file.close();
                     file.isRestored = false;
                 });

@@ -81,6 +81,7 @@ final class FileTable {
             if (file == null) {
                 gone.add(number);
             } else {
+                file.sync();
                 there.add(file.state());
             }
         }

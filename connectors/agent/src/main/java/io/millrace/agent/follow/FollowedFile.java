@@ -139,6 +139,16 @@ final class FollowedFile {
         }
     }
 
+    /**
+     * Must precede a checkpoint of the position. If a power loss took bytes before that position, nothing would tell
+     * where the lines begin that were appended afterward.
+     */
+    void sync() {
+        if (log != null && kept.position() > 0) {
+            log.sync();
+        }
+    }
+
     void close() {
         if (log != null) {
             log.close();

@@ -16,6 +16,9 @@ public interface LogFiles {
     /** Names a directory that the last call of {@link #matching} could not search, with the reason. */
     Optional<String> problem();
 
+    /** Returns false only if the path certainly does not name this file, and true if an error leaves that open. */
+    boolean mayBeAt(String path, FileId id);
+
     /** All files in the directory of this one: where a rotated file is. */
     List<FoundFile> beside(String path) throws IOException;
 

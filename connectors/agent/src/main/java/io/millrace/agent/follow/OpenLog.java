@@ -12,6 +12,9 @@ public interface OpenLog extends Closeable {
     /** Reads as many of the bytes as there are; returns how many. */
     int read(long position, byte[] into, int length) throws IOException;
 
+    /** Waits until its bytes are on the disk, as far as the file system allows. */
+    void sync();
+
     @Override
     void close();
 }

@@ -15,6 +15,7 @@ import io.millrace.agent.follow.FoundFile;
 import io.millrace.agent.follow.Mark;
 import io.millrace.agent.follow.OpenLog;
 import io.millrace.common.env.SystemEnvironment;
+import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -112,6 +113,24 @@ class DiskTest {
         }
         assertThat(Files.size(file)).isLessThan(10_000);
         assertThat(DiskJournal.read(file).orElseThrow().files()).hasSize(5);
+    }
+
+    @Test
+    void aFileIsMissingOnlyIfItsDirectorySaysSo() throws IOException {
+        Path logs = Files.createDirectory(directory.resolve("logs"));
+        String path = Files.createFile(logs.resolve("app.log")).toString();
+        DiskFiles files = new DiskFiles(path, new SimulatedEnvironment(1).time());
+        FileId id = files.matching().get(0).id();
+        assertThat(files.mayBeAt(path, id)).isTrue();
+        assertThat(files.mayBeAt(path, new FileId(id.device(), id.inode() + 1))).isFalse();
+
+        Files.move(logs, directory.resolve("moved"));
+        assertThat(files.mayBeAt(path, id)).isFalse();
+
+        // Unlike a permission, a loop of links also stops the superuser.
+        Files.createSymbolicLink(logs, logs);
+        assertThat(files.matching()).isEmpty();
+        assertThat(files.mayBeAt(path, id)).isTrue();
     }
 
     @Test

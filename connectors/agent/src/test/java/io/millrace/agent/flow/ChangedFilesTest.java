@@ -105,6 +105,36 @@ class ChangedFilesTest {
     }
 
     @Test
+    void aShorterRewriteWithTheSameBannerIsSentAfterARestart() throws IOException {
+        String banner = "a setting\n".repeat(200);
+        world.disk.write(LOG, banner + "first run\n".repeat(10));
+        world.settle();
+        world.kill();
+        world.disk.truncate(LOG);
+        world.disk.write(LOG, banner + "second run\n");
+        world.settle();
+        assertThat(world.stream.stored()).hasSize(411).endsWith("second run\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void filesKeepTheirPositionsOnAnotherDeviceNumber(boolean isMountedLate) throws IOException {
+        world.disk.write("/log/app-1.log", "starting\n");
+        world.settle();
+        world.disk.write("/log/app-2.log", "starting\nworking\n");
+        world.settle();
+        world.kill();
+        world.disk.unmount();
+        if (isMountedLate) {
+            world.settle();
+        }
+        world.disk.mount();
+        world.disk.write("/log/app-2.log", "done\n");
+        world.settle();
+        assertThat(sent()).isEqualTo("starting\nstarting\nworking\ndone\n");
+    }
+
+    @Test
     void touchingAFileSendsNothing() throws IOException {
         world.write(300);
         world.settle();

@@ -27,11 +27,16 @@ final class FakeDisk implements LogFiles {
     /** Held open: their numbers are not free, although their names may be gone. */
     private final List<Node> open = new ArrayList<>();
 
+    private long device = 1;
+    private boolean isDenied;
+    private boolean isMounted = true;
+
     private static final class Node {
         private final long inode;
         private ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private long modifiedMillis;
         private boolean fails;
+        private int syncedBytes;
 
         Node(long inode) {
             this.inode = inode;
@@ -59,6 +64,34 @@ final class FakeDisk implements LogFiles {
     /** The process that had files open is gone. */
     void closeAll() {
         open.clear();
+    }
+
+    /** Each file keeps only the bytes that were synced. */
+    void losePower() {
+        for (Node node : names.values()) {
+            byte[] all = node.bytes.toByteArray();
+            node.bytes.reset();
+            node.bytes.write(all, 0, Math.min(all.length, node.syncedBytes));
+        }
+    }
+
+    /** Takes away the permission to search the directory, or restores it. */
+    void deny(boolean denied) {
+        isDenied = denied;
+    }
+
+    void unmount() {
+        isMounted = false;
+    }
+
+    /** The file system gets another device number, as many do at each boot. */
+    void mount() {
+        isMounted = true;
+        device++;
+    }
+
+    String text(String path) {
+        return names.get(path).bytes.toString(UTF_8);
     }
 
     void write(String path, String text) {
@@ -108,7 +141,7 @@ final class FakeDisk implements LogFiles {
     }
 
     FileId id(String path) {
-        return new FileId(1, names.get(path).inode);
+        return new FileId(device, names.get(path).inode);
     }
 
     @Override
@@ -126,14 +159,22 @@ final class FakeDisk implements LogFiles {
 
     @Override
     public Optional<String> problem() {
-        return Optional.empty();
+        return isDenied ? Optional.of("/log cannot be searched") : Optional.empty();
+    }
+
+    @Override
+    public boolean mayBeAt(String path, FileId id) {
+        return isDenied || (isMounted && has(path) && id(path).equals(id));
     }
 
     @Override
     public List<FoundFile> beside(String path) {
+        if (isDenied || !isMounted) {
+            return List.of();
+        }
         List<FoundFile> found = new ArrayList<>();
         names.forEach((name, node) ->
-                found.add(new FoundFile(name, new FileId(1, node.inode), node.bytes.size(), node.modifiedMillis)));
+                found.add(new FoundFile(name, new FileId(device, node.inode), node.bytes.size(), node.modifiedMillis)));
         return found;
     }
 
@@ -180,6 +221,12 @@ final class FakeDisk implements LogFiles {
                 System.arraycopy(all, (int) position, into, 0, count);
             }
             return count;
+        }
+
+        @Override
+        public void sync() {
+            calls.call();
+            node.syncedBytes = node.bytes.size();
         }
 
         @Override

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.agent.flow.FlowWorld.Rotation;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each line once and in order, whenever the process ends and however the log is rotated. */
 class FlowCrashTest {
@@ -44,6 +46,45 @@ class FlowCrashTest {
         }
         world.settle();
         return world;
+    }
+
+    /** The program that writes the log is back before the agent is. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 200})
+    void aPowerLossAtAnyCallLosesAndDoublesNothingThatTheFileHas(int linesAfterBoot) throws IOException {
+        for (int crashAt = 1; crashAt < 80; crashAt++) {
+            FlowWorld world = new FlowWorld(1, FROM_START);
+            world.write(100);
+            world.settle();
+            world.disk.look(FlowWorld.LOG).sync();
+            world.calls.crashIn(crashAt);
+            do {
+                world.write(10);
+            } while (world.step());
+            world.disk.losePower();
+            world.write(linesAfterBoot);
+            world.settle();
+            assertThat(String.join("", world.stream.stored()))
+                    .as("power loss at call %s", crashAt)
+                    .isEqualTo(world.disk.text(FlowWorld.LOG));
+        }
+    }
+
+    @Test
+    void linesThatWereSkippedAtTheFirstStartStaySkippedAfterAPowerLoss() throws IOException {
+        FlowWorld world = new FlowWorld(1, ", \"maxFiles\": 1");
+        List<String> paths = List.of("/log/app-db", "/log/app-web");
+        for (String path : paths) {
+            world.disk.write(path, path + " synced\n");
+            world.disk.look(path).sync();
+            world.disk.write(path, "not synced\n");
+        }
+        world.settle();
+        world.kill();
+        world.disk.losePower();
+        paths.forEach(path -> world.disk.write(path, "new\n"));
+        world.settle();
+        assertThat(world.stream.stored()).containsExactly("new\n", "new\n");
     }
 
     @Test

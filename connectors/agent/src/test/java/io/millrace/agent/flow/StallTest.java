@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A flow that makes no progress says why, and since when. */
 class StallTest {
@@ -70,6 +72,28 @@ class StallTest {
         world.disk.fail("/log/app-bad", false);
         world.settle();
         assertThat(world.stream.stored()).endsWith("late\n");
+        assertThat(stalls()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDirectoryThatCannotBeSearchedIsAStallAndKeepsItsPositions(boolean restarts) throws IOException {
+        world.write(10);
+        world.settle();
+        world.disk.deny(true);
+        if (restarts) {
+            world.kill();
+        }
+        world.run(Duration.ofMinutes(1));
+        assertThat(stalls()).extracting(Stall::cause).containsExactly(Stall.Cause.FILE);
+        world.write(10);
+        if (restarts) {
+            world.rotate(FlowWorld.Rotation.COPY_AND_TRUNCATE);
+        }
+        world.disk.deny(false);
+        world.settle();
+        assertThat(world.fault()).isEmpty();
+        assertThat(world.stats.lostFiles.get()).isZero();
         assertThat(stalls()).isEmpty();
     }
 
