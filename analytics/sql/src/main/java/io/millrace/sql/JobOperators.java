@@ -14,9 +14,11 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.flink.api.connector.source.Boundedness;
 import org.apache.flink.api.dag.Transformation;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.configuration.StateBackendOptions;
+import org.apache.flink.core.execution.JobStatusHook;
 import org.apache.flink.runtime.jobgraph.OperatorID;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
@@ -88,21 +90,47 @@ final class JobOperators {
         }
     }
 
-    /** Gives each operator a UID that stays the same for as long as its state keeps its meaning. */
-    List<Operator> identify() {
+    /** Returns what distinguishes each operator, in the order of the plan. */
+    List<OperatorNumbers.Traits> traits() {
+        return nodes.stream()
+                .map(node -> new OperatorNumbers.Traits(
+                        hash(identity(node)),
+                        hash(role(node) == Role.KEYED ? targets(node).toString() : ""),
+                        hash(
+                                role(node) == Role.KEYED
+                                        ? upstream(node).map(JobOperators::plan).collect(Collectors.joining())
+                                        : ""),
+                        source(node)
+                                .filter(source -> source.getBoundedness() == Boundedness.BOUNDED)
+                                .isPresent()))
+                .toList();
+    }
+
+    /**
+     * Gives each operator a UID that stays the same for as long as its state keeps its meaning.
+     *
+     * @param numbers those for {@link #traits}
+     */
+    List<Operator> identify(OperatorNumbers numbers) {
         Map<Integer, byte[]> positional = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
-        Map<String, Integer> counts = new HashMap<>();
         List<Operator> operators = new ArrayList<>();
         for (StreamNode node : nodes) {
-            String label = describe(node);
-            String identity =
-                    label.substring(0, Math.min(label.length(), MAX_LABEL_LENGTH)) + " #" + hash(meaning(node));
-            String uid = identity + "/" + counts.merge(identity, 1, Integer::sum);
+            String uid = identity(node) + "/"
+                    + numbers.entries().get(operators.size()).number();
             graph.setTransformationUID(node.getId(), uid);
             operators.add(new Operator(
                     role(node), uid, node.getOperatorName(), new OperatorID(positional.get(node.getId()))));
         }
         return operators;
+    }
+
+    private String identity(StreamNode node) {
+        String label = describe(node);
+        return label.substring(0, Math.min(label.length(), MAX_LABEL_LENGTH)) + " #" + hash(meaning(node));
+    }
+
+    void observe(JobStatusHook hook) {
+        graph.registerJobStatusHook(hook);
     }
 
     boolean keepsStateInMemory() {
@@ -130,8 +158,12 @@ final class JobOperators {
         return node.getStateKeySerializer() != null ? Role.KEYED : Role.OTHER;
     }
 
+    private static String plan(StreamNode node) {
+        return String.valueOf(node.getOperatorDescription()).replaceAll("\\[\\d+]:", "");
+    }
+
     private String describe(StreamNode node) {
-        String plan = String.valueOf(node.getOperatorDescription()).replaceAll("\\[\\d+]:", "");
+        String plan = plan(node);
         return switch (role(node)) {
             case SOURCE ->
                 source(node)

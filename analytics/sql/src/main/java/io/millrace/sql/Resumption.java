@@ -43,6 +43,7 @@ final class Resumption {
     Map<String, String> settings() {
         Map<String, String> settings = new HashMap<>();
         settings.put("execution.checkpointing.dir", "file:" + state.checkpoints());
+        settings.put("execution.checkpointing.storage", DurableCheckpoints.class.getName());
         settings.put("execution.checkpointing.externalized-checkpoint-retention", "RETAIN_ON_CANCELLATION");
         checkpoint.ifPresent(
                 path -> settings.put("execution.state-recovery.path", "file:" + path.resolve(MAPPED_METADATA)));
@@ -51,11 +52,21 @@ final class Resumption {
 
     /** Identifies the job's operators, and prepares the state that they restore. */
     void prepare(JobOperators job) {
-        List<JobOperators.Operator> operators = job.identify();
+        job.observe(state.finishMarker());
         try {
+            OperatorNumbers earlier = checkpoint.isPresent() ? state.numbers() : new OperatorNumbers(List.of());
+            OperatorNumbers numbers = earlier.next(job.traits());
+            if (earlier.losesBound(numbers)) {
+                throw new SqlFailure(
+                        SqlFailure.FAILED,
+                        "the last run used --once or 'scan.bounded', and kept no position in the shards that it finished."
+                                + " Keep that option, or use a new state directory.");
+            }
+            List<JobOperators.Operator> operators = job.identify(numbers);
             if (checkpoint.isPresent()) {
                 map(checkpoint.get(), operators, job.keepsStateInMemory());
             }
+            state.recordNumbers(numbers);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,7 +1,9 @@
 package io.millrace.sql;
 
+import io.millrace.common.file.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -12,6 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.core.execution.JobStatusHook;
 import org.apache.flink.util.FileUtils;
 
 /** The directory of {@code --state}: the query's text, and the checkpoints of each of its runs. */
@@ -38,7 +42,7 @@ final class StateDirectory implements AutoCloseable {
                     SqlFailure.USAGE,
                     "--state needs exactly one INSERT; combine several with EXECUTE STATEMENT SET BEGIN ... END");
         }
-        Files.createDirectories(directory.resolve("checkpoints"));
+        DurableFiles.createDirectories(directory.resolve("checkpoints"));
         FileChannel lock =
                 FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         StateDirectory state = new StateDirectory(
@@ -89,6 +93,16 @@ final class StateDirectory implements AutoCloseable {
                 StandardOpenOption.SYNC);
     }
 
+    /** Returns the numbers of the last run's operators. Earlier versions have not recorded them. */
+    OperatorNumbers numbers() throws IOException {
+        Path file = directory.resolve("operators");
+        return OperatorNumbers.parse(Files.exists(file) ? Files.readString(file) : "");
+    }
+
+    void recordNumbers(OperatorNumbers numbers) throws IOException {
+        DurableFiles.replace(directory.resolve("operators"), numbers.text().getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Returns the directory for RocksDB's working files, which each run restores from a checkpoint. */
     Path work() {
         return directory.resolve("work");
@@ -126,7 +140,36 @@ final class StateDirectory implements AutoCloseable {
 
     /** Flink deletes the checkpoints of a finished job, so another run would write everything again. */
     void markFinished() throws IOException {
-        Files.write(directory.resolve("finished"), new byte[0]);
+        markFinished(directory);
+    }
+
+    private static void markFinished(Path directory) throws IOException {
+        DurableFiles.replace(directory.resolve("finished"), new byte[0]);
+    }
+
+    /** Returns a hook that marks the directory before Flink deletes the checkpoints, so that a crash leaves one or the other. */
+    JobStatusHook finishMarker() {
+        return new FinishMarker(directory.toString());
+    }
+
+    private record FinishMarker(String directory) implements JobStatusHook {
+        @Override
+        public void onFinished(JobID job) {
+            try {
+                markFinished(Path.of(directory));
+            } catch (IOException e) {
+                // The session tries again when the job has ended, and reports the failure.
+            }
+        }
+
+        @Override
+        public void onCreated(JobID job) {}
+
+        @Override
+        public void onFailed(JobID job, Throwable cause) {}
+
+        @Override
+        public void onCanceled(JobID job) {}
     }
 
     @Override

@@ -13,9 +13,13 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +81,129 @@ class ContinuousQueryIT {
             query.await("the maximum starts anew", () -> totals("total").contains("3"));
         }
         assertThat(totals("total")).containsExactly("5", "12", "3");
+    }
+
+    @Test
+    void anAddedInsertDoesNotTakeTheTotalOfAnEqualAggregate() {
+        server.streams().create("letters", 1);
+        server.streams().create("count_a", 1, "n integer");
+        server.streams().create("count_b", 1, "n integer");
+        String insert = "INSERT INTO count_%1$s /*+ OPTIONS('format' = 'debezium-json') */"
+                + " SELECT COUNT(*) FROM letters WHERE data = '%1$s';";
+        server.streams().put("letters", "k", "a", "a");
+        try (Sql query = start("EXECUTE STATEMENT SET BEGIN " + insert.formatted("a") + " END")) {
+            query.await("both are counted", () -> totals("count_a").contains("2"));
+        }
+        server.streams().put("letters", "k", "a", "b");
+        try (Sql query =
+                start("EXECUTE STATEMENT SET BEGIN " + insert.formatted("b") + insert.formatted("a") + " END")) {
+            query.await(
+                    "each has a new total",
+                    () -> totals("count_a").size() == 3 && !totals("count_b").isEmpty());
+        }
+        assertThat(totals("count_a")).containsExactly("1", "2", "3");
+        assertThat(totals("count_b")).containsExactly("1");
+    }
+
+    @Test
+    void onceReadsTheShardsThatWereCreatedSinceTheCheckpoint() {
+        server.streams().create("divided", 1);
+        server.streams().create("drained", 1);
+        String insert = "INSERT INTO drained SELECT * FROM divided";
+        server.streams().put("divided", "k", "1");
+        try (Sql query = start(insert)) {
+            query.await(
+                    "the first record is copied",
+                    () -> !server.streams().texts("drained").isEmpty());
+        }
+        server.streams().put("divided", "k", "2");
+        server.client().admin().updateShardCount("divided", 2);
+        server.client().admin().awaitActive("divided", Await.LIMIT);
+        server.streams().put("divided", "k", "3");
+        try (Sql query = start(insert, "--once")) {
+            query.succeeds();
+        }
+        assertThat(server.streams().texts("drained")).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void aShardThatWaitsForItsParentKeepsTheStartOfTheFirstRun() {
+        server.streams().create("generations", 1);
+        server.streams().create("descendants", 1);
+        String insert = "INSERT INTO descendants SELECT * FROM generations";
+        List<String> all = List.of("0", "1", "2", "3", "4", "5", "6");
+        for (String generation : all) {
+            server.streams().put("generations", "k", generation);
+            server.client().admin().updateShardCount("generations", 2 - Integer.parseInt(generation) % 2);
+            server.client().admin().awaitActive("generations", Await.LIMIT);
+        }
+        // Each generation waits for a checkpoint.
+        try (Sql query = start(insert)) {
+            query.await(
+                    "the first record is copied",
+                    () -> !server.streams().texts("descendants").isEmpty());
+        }
+        try (Sql query = start(
+                insert,
+                "--once",
+                "--set",
+                "millrace.scan.start=latest",
+                "--set",
+                "execution.checkpointing.interval=100ms")) {
+            query.succeeds();
+        }
+        assertThat(server.streams().texts("descendants")).isEqualTo(all);
+    }
+
+    @Test
+    void aStreamThatWasReadOnceDoesNotSilentlyStayEnded() {
+        server.streams().create("ended", 1);
+        server.streams().create("endless", 1);
+        server.streams().create("both_streams", 1);
+        String insert =
+                "INSERT INTO both_streams SELECT * FROM ended /*+ OPTIONS('scan.bounded' = '%s') */"
+                        + " UNION ALL SELECT * FROM endless";
+        server.streams().put("ended", "k", "1");
+        try (Sql query = start(insert.formatted(true))) {
+            // The later checkpoints no longer have a position in the first stream.
+            for (int count = 2; count < 5; count++) {
+                int expected = count;
+                server.streams().put("endless", "k", "x");
+                query.await(
+                        "the record is copied",
+                        () -> server.streams().texts("both_streams").size() == expected);
+            }
+        }
+        try (Sql query = start(insert.formatted(false))) {
+            assertThat(query.fails()).contains("'scan.bounded'", "new state directory");
+        }
+    }
+
+    @Test
+    void aPowerLossAtTheEndOfAQueryFindsItsCheckpointOrItsMark(@TempDir Path temporary) throws IOException {
+        server.streams().create("short", 1);
+        server.streams().create("short_copy", 1);
+        server.streams().put("short", "k", "1");
+        Path syncs = temporary.resolve("syncs.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withThreshold(Duration.ZERO).withStackTrace();
+            recording.start();
+            try (Sql query = start("INSERT INTO short_copy SELECT * FROM short", "--once")) {
+                query.succeeds();
+            }
+            recording.dump(syncs);
+        }
+        List<RecordedEvent> events = RecordingFile.readAllEvents(syncs).stream()
+                .filter(event -> String.valueOf(event.getString("path")).startsWith(state.toString()))
+                .toList();
+        assertThat(events).as("syncs of a checkpoint's directory").anyMatch(event -> event.getString("path")
+                .matches(".*/chk-\\d+"));
+        // Flink deletes the checkpoints only after it has called its hooks.
+        assertThat(events)
+                .filteredOn(event -> event.getString("path").contains("finished"))
+                .as("syncs of the mark")
+                .anyMatch(event -> event.getStackTrace().getFrames().stream()
+                        .anyMatch(frame -> frame.getMethod().getName().equals("onFinished")));
     }
 
     @Test

@@ -69,7 +69,10 @@ public final class MillraceSource<T> implements Source<T, ShardSplit, ShardLinea
     }
 
     static StartPosition start(ReadableConfig options) {
-        String text = options.get(MillraceOptions.START);
+        return start(options.get(MillraceOptions.START));
+    }
+
+    static StartPosition start(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "earliest" -> StartPosition.trimHorizon();
             case "latest" -> StartPosition.latest();
@@ -120,7 +123,7 @@ public final class MillraceSource<T> implements Source<T, ShardSplit, ShardLinea
 
     @Override
     public SimpleVersionedSerializer<ShardSplit> getSplitSerializer() {
-        return new StateSerializer<>(ShardSplit::write, ShardSplit::read);
+        return new StateSerializer<>(ShardSplit::writeAlone, ShardSplit::readAlone);
     }
 
     @Override

@@ -51,6 +51,10 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
         this.lineage = lineage;
         stream = options.get(MillraceOptions.STREAM);
         bounded = options.get(MillraceOptions.BOUNDED);
+        if (!lineage.begin(bounded, options.get(MillraceOptions.START))) {
+            throw Failures.permanent("the checkpoint comes from a bounded read of stream " + stream
+                    + ", which keeps no position in the shards that it has finished. Set 'scan.bounded' to 'true' again, or start the job without its earlier state.");
+        }
         client = Connections.open(options);
         nextListingNanos = now();
         // The context's one worker thread also lists shards, which must not wait for a slow commit.
@@ -72,7 +76,7 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
     }
 
     private void listIfNeeded() {
-        boolean isNeeded = !lineage.isListed() || !expired.isEmpty() || (!bounded && lineage.lacksChildren());
+        boolean isNeeded = lineage.awaitsListing() || !expired.isEmpty() || (!bounded && lineage.lacksChildren());
         if (isNeeded && !isListing && now() - nextListingNanos >= 0) {
             isListing = true;
             ShardFilter filter = lineage.isListed() ? ShardFilter.after(lineage.newest()) : ShardFilter.all();
@@ -142,7 +146,7 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
         }
         lineage.reported(reader, splits);
         listIfNeeded();
-        if (!lineage.isListed()) {
+        if (lineage.awaitsListing()) {
             context.sendEventToSourceReader(
                     reader, new EnumeratorReply(Long.MIN_VALUE, List.of(), EnumeratorReply.Phase.STARTING));
             return;

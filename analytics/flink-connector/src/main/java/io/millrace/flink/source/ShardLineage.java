@@ -1,7 +1,6 @@
 package io.millrace.flink.source;
 
 import io.millrace.client.ShardEvent;
-import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.flink.core.memory.DataInputDeserializer;
 
 /**
  * The enumerator's state: the shards that are being read or wait for their parents. A shard is dropped when it has
@@ -28,6 +28,12 @@ public final class ShardLineage {
     private String newest = "";
 
     private long watermark = Long.MIN_VALUE;
+    /** Where the shards of the first listing start, also those that a later run with other options assigns. */
+    private String start = "";
+
+    private boolean isBounded;
+    /** An unbounded run lists shards only when it reaches them, so a bounded run that follows it must list the rest. */
+    private boolean mayLackShards;
 
     /** A shard, as the cluster lists it. */
     record Listed(String shardId, List<String> parents, boolean open) {}
@@ -46,6 +52,27 @@ public final class ShardLineage {
     }
 
     ShardLineage() {}
+
+    /**
+     * Begins a run of the job. Returns false if the state does not fit it: a bounded run forgets each open shard that it
+     * has read to its current end, so an unbounded one would never read those shards again.
+     *
+     * @param configuredStart the value of {@code scan.start}
+     */
+    boolean begin(boolean bounded, String configuredStart) {
+        if (isListed() && isBounded && !bounded) {
+            return false;
+        }
+        start = isListed() && !start.isEmpty() ? start : configuredStart;
+        isBounded = bounded;
+        mayLackShards |= !bounded;
+        return true;
+    }
+
+    /** Returns whether nothing can be decided before the next listing. */
+    boolean awaitsListing() {
+        return !isListed() || (isBounded && mayLackShards);
+    }
 
     boolean isListed() {
         return !newest.isEmpty();
@@ -67,6 +94,7 @@ public final class ShardLineage {
         boolean isFirst = !isListed();
         String known = newest;
         streamUid = uid;
+        mayLackShards = !isBounded;
         for (Listed shard : shards) {
             if (shard.shardId.compareTo(known) > 0 && (shard.open || !isFirst || !startsAtLatest)) {
                 long offset = isFirst ? ShardEvent.UNKNOWN_OFFSET : 0;
@@ -110,7 +138,7 @@ public final class ShardLineage {
      *
      * @param spreads whether a child may go to any reader; otherwise it stays with a parent, whose split holds that
      *     reader's watermark
-     * @param bounded whether shards that were created after the first listing are ignored
+     * @param bounded whether shards that were created after the last listing are ignored
      */
     void advance(int readers, boolean spreads, boolean awaitsParents, boolean bounded) {
         int[] loads = new int[readers];
@@ -171,6 +199,7 @@ public final class ShardLineage {
                 unsent.remove(index);
             }
         }
+        splits.replaceAll(split -> split.withStart(start));
         return splits;
     }
 
@@ -218,9 +247,12 @@ public final class ShardLineage {
                 split.write(out);
             }
         }
+        out.writeUTF(start);
+        out.writeBoolean(isBounded);
+        out.writeBoolean(mayLackShards);
     }
 
-    static ShardLineage read(DataInput in) throws IOException {
+    static ShardLineage read(DataInputDeserializer in) throws IOException {
         ShardLineage lineage = new ShardLineage();
         lineage.streamUid = in.readLong();
         lineage.newest = in.readUTF();
@@ -232,6 +264,11 @@ public final class ShardLineage {
         }
         for (int left = in.readInt(); left > 0; left--) {
             lineage.queue(in.readInt(), List.of(ShardSplit.read(in)));
+        }
+        if (in.available() > 0) {
+            lineage.start = in.readUTF();
+            lineage.isBounded = in.readBoolean();
+            lineage.mayLackShards = in.readBoolean();
         }
         return lineage;
     }

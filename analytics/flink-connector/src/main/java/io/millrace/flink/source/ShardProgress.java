@@ -45,7 +45,8 @@ final class ShardProgress {
     }
 
     ShardSplit snapshot() {
-        return new ShardSplit(assigned.streamUid(), assigned.shardId(), offset, watermark, ended, children);
+        return new ShardSplit(
+                assigned.streamUid(), assigned.shardId(), offset, watermark, ended, children, assigned.start());
     }
 
     ShardSplit report() {

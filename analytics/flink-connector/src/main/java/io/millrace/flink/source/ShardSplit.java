@@ -7,6 +7,7 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.api.connector.source.SourceSplit;
+import org.apache.flink.core.memory.DataInputDeserializer;
 
 /**
  * A shard and how far it has been read.
@@ -15,12 +16,24 @@ import org.apache.flink.api.connector.source.SourceSplit;
  * @param watermark an arrival time that all further records exceed
  * @param ended whether the shard has been read to its end; the split is kept until its children are assigned
  * @param children the shards that continue it, once it has ended
+ * @param start the value that {@code scan.start} had when the job first started, or empty to use the present one
  */
 public record ShardSplit(
-        long streamUid, String shardId, long offset, long watermark, boolean ended, List<String> children)
+        long streamUid,
+        String shardId,
+        long offset,
+        long watermark,
+        boolean ended,
+        List<String> children,
+        String start)
         implements SourceSplit, Serializable {
     public ShardSplit {
         children = List.copyOf(children);
+    }
+
+    public ShardSplit(
+            long streamUid, String shardId, long offset, long watermark, boolean ended, List<String> children) {
+        this(streamUid, shardId, offset, watermark, ended, children, "");
     }
 
     @Override
@@ -29,7 +42,22 @@ public record ShardSplit(
     }
 
     ShardSplit withWatermark(long time) {
-        return new ShardSplit(streamUid, shardId, offset, time, ended, children);
+        return new ShardSplit(streamUid, shardId, offset, time, ended, children, start);
+    }
+
+    ShardSplit withStart(String position) {
+        return new ShardSplit(streamUid, shardId, offset, watermark, ended, children, position);
+    }
+
+    /** Writes a split that no other data follows, together with its start. */
+    void writeAlone(DataOutput out) throws IOException {
+        write(out);
+        out.writeUTF(start);
+    }
+
+    static ShardSplit readAlone(DataInputDeserializer in) throws IOException {
+        ShardSplit split = read(in);
+        return in.available() > 0 ? split.withStart(in.readUTF()) : split;
     }
 
     void write(DataOutput out) throws IOException {

@@ -112,7 +112,9 @@ final class ShardsReader<T> implements SourceReader<T, ShardSplit> {
                 continue;
             }
             if (split.offset() == ShardEvent.UNKNOWN_OFFSET) {
-                shards.add(split.shardId(), MillraceSource.start(options));
+                shards.add(
+                        split.shardId(),
+                        split.start().isEmpty() ? MillraceSource.start(options) : MillraceSource.start(split.start()));
             } else {
                 shards.add(split.shardId(), split.offset());
             }

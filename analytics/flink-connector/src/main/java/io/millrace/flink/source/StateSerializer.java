@@ -1,13 +1,12 @@
 package io.millrace.flink.source;
 
-import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
 import org.apache.flink.core.memory.DataInputDeserializer;
 import org.apache.flink.core.memory.DataOutputSerializer;
 
-/** Stores a value in checkpoints, in version 1 of its format. */
+/** Stores a value in checkpoints, in version 1 of its format. Earlier readers ignore fields that are added at its end. */
 final class StateSerializer<T> implements SimpleVersionedSerializer<T> {
     private static final int VERSION = 1;
 
@@ -19,7 +18,7 @@ final class StateSerializer<T> implements SimpleVersionedSerializer<T> {
     }
 
     interface Reader<T> {
-        T read(DataInput in) throws IOException;
+        T read(DataInputDeserializer in) throws IOException;
     }
 
     StateSerializer(Writer<T> writer, Reader<T> reader) {

@@ -3,6 +3,7 @@ package io.millrace.flink.source;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -87,5 +88,42 @@ class ShardLineageTest {
     void startingAtLatestSkipsClosedShards() {
         lineage.listed(1, List.of(shard("a", false), shard("b", true, "a")), true);
         assertThat(assign(lineage, true)).containsExactly(List.of("b"), List.of());
+    }
+
+    private static ShardLineage restored(ShardLineage lineage) throws IOException {
+        var serializer = new StateSerializer<>(ShardLineage::write, ShardLineage::read);
+        return serializer.deserialize(1, serializer.serialize(lineage));
+    }
+
+    @Test
+    void aBoundedRunListsOnceAfterAnUnboundedOneAndCannotBecomeUnbounded() throws IOException {
+        assertThat(lineage.begin(false, "earliest")).isTrue();
+        lineage.listed(1, List.of(shard("a", true)), false);
+        ShardLineage interrupted = restored(lineage);
+        assertThat(interrupted.begin(true, "earliest")).isTrue();
+
+        ShardLineage bounded = restored(interrupted);
+        assertThat(bounded.begin(true, "earliest")).isTrue();
+        assertThat(bounded.awaitsListing()).isTrue();
+        bounded.listed(1, List.of(), false);
+
+        ShardLineage resumed = restored(bounded);
+        assertThat(resumed.begin(true, "earliest")).isTrue();
+        assertThat(resumed.awaitsListing()).isFalse();
+        assertThat(restored(resumed).begin(false, "earliest")).isFalse();
+    }
+
+    @Test
+    void stateWithoutTheLastFieldsIsRead() throws IOException {
+        lineage.listed(1, List.of(shard("a", true)), false);
+        var serializer = new StateSerializer<>(ShardLineage::write, ShardLineage::read);
+        byte[] bytes = serializer.serialize(lineage);
+        ShardLineage released = serializer.deserialize(1, Arrays.copyOf(bytes, bytes.length - 4));
+        assertThat(released.begin(false, "earliest")).isTrue();
+        assertThat(assign(released, true).get(0)).containsExactly("a");
+
+        byte[] split = new StateSerializer<>(ShardSplit::write, ShardSplit::read).serialize(at("a", 7));
+        assertThat(new StateSerializer<>(ShardSplit::writeAlone, ShardSplit::readAlone).deserialize(1, split))
+                .isEqualTo(at("a", 7));
     }
 }
