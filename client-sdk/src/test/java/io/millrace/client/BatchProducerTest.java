@@ -124,6 +124,17 @@ class BatchProducerTest {
     }
 
     @Test
+    void recordsOfMergedShardsComeBackInTheirOrderAlsoInAnotherProcess() throws Exception {
+        PreparedBatch batch = producer.prepare(records(0, 1500));
+        cluster.merge(0, 1);
+        try (BatchProducer next = client.batchProducer("orders")) {
+            assertThat(send(next, batch).notStored())
+                    .extracting(record -> Integer.valueOf(new String(record.data(), UTF_8)))
+                    .isEqualTo(numbers(1500));
+        }
+    }
+
+    @Test
     void saysOnceThatLimitsHoldABatchBack() throws Exception {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();

@@ -56,6 +56,11 @@ final class BatchCutter {
     private static final class Cut {
         private final List<byte[]> blocks = new ArrayList<>(1);
         private final BlockEncoder filling = new BlockEncoder(16 * 1024);
+        private final int index;
+
+        Cut(int index) {
+            this.index = index;
+        }
 
         boolean isFull() {
             return filling.size() >= BLOCK_BYTES || filling.count() >= BLOCK_RECORDS;
@@ -85,6 +90,7 @@ final class BatchCutter {
     PreparedBatch cut(ShardMap map, List<UserRecord> records, boolean isKeyed) {
         look(map);
         Map<Long, Cut> cuts = new LinkedHashMap<>();
+        List<Integer> order = new ArrayList<>();
         int taken = 0;
         long bytes = 0;
         int blocks = 0;
@@ -94,7 +100,7 @@ final class BatchCutter {
             if (shard.isEmpty() || (taken > 0 && bytes + record.data().length > BATCH_BYTES)) {
                 break;
             }
-            Cut cut = cuts.computeIfAbsent(shard.get().uid(), uid -> new Cut());
+            Cut cut = cuts.computeIfAbsent(shard.get().uid(), uid -> new Cut(cuts.size()));
             if (!cut.takesMore() || (cut.filling.count() == 0 && ++blocks > MAX_BLOCKS)) {
                 break;
             }
@@ -103,9 +109,10 @@ final class BatchCutter {
                 cut.end();
             }
             bytes += record.data().length;
+            order.add(cut.index);
             taken++;
         }
-        return new PreparedBatch(taken, message(cuts, isKeyed));
+        return new PreparedBatch(taken, message(cuts, order, isKeyed));
     }
 
     private void look(ShardMap map) {
@@ -128,7 +135,7 @@ final class BatchCutter {
                 .filter(shard -> shard.range().contains(hash));
     }
 
-    private byte[] message(Map<Long, Cut> cuts, boolean isKeyed) {
+    private byte[] message(Map<Long, Cut> cuts, List<Integer> order, boolean isKeyed) {
         AppendBlocksRequest.Builder message = AppendBlocksRequest.newBuilder().setStreamName(stream);
         cuts.forEach((shard, cut) -> {
             cut.end();
@@ -142,6 +149,9 @@ final class BatchCutter {
                         .setBlock(UnsafeByteOperations.unsafeWrap(isKeyed ? KeyedBlocks.of(block) : block)));
             }
         });
+        if (cuts.size() > 1) {
+            message.setUnknownFields(RecordOrder.field(order));
+        }
         return message.build().toByteArray();
     }
 

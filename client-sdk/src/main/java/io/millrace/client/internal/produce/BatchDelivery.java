@@ -11,8 +11,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,22 +175,27 @@ final class BatchDelivery {
         return parts.stream().filter(part -> part.outcome != Outcome.STORED).toList();
     }
 
-    /** When all is decided. */
-    BatchResult result() {
+    /** Returns the outcome of a whole batch, when all is decided. */
+    static BatchResult result(List<BatchDelivery> deliveries, RecordOrder order) {
         int stored = 0;
-        List<UserRecord> notStored = new ArrayList<>();
-        List<UserRecord> unknown = new ArrayList<>();
-        for (Part part : parts) {
+        Map<Integer, UserRecord> notStored = new TreeMap<>();
+        Map<Integer, UserRecord> unknown = new TreeMap<>();
+        for (Part part :
+                deliveries.stream().flatMap(delivery -> delivery.parts.stream()).toList()) {
             Block block = Block.read(part.block.getBlock().asReadOnlyByteBuffer());
+            long shard = part.block.getShardUid();
             if (part.outcome == Outcome.STORED) {
                 stored += block.count();
+                order.skip(shard, block.count());
                 continue;
             }
-            List<UserRecord> records = part.outcome == Outcome.UNKNOWN ? unknown : notStored;
+            Map<Integer, UserRecord> records = part.outcome == Outcome.UNKNOWN ? unknown : notStored;
             for (StoredRecord record : block) {
-                records.add(new UserRecord(record.partitionKey(), record.explicitHashKey(), record.dataBytes()));
+                records.put(
+                        order.next(shard),
+                        new UserRecord(record.partitionKey(), record.explicitHashKey(), record.dataBytes()));
             }
         }
-        return new BatchResult(stored, notStored, unknown);
+        return new BatchResult(stored, List.copyOf(notStored.values()), List.copyOf(unknown.values()));
     }
 }

@@ -22,7 +22,6 @@ import io.millrace.proto.api.v1.AppendBlocksResponse;
 import io.millrace.proto.api.v1.ShardBlock;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -129,7 +128,8 @@ public final class StreamBatchProducer implements BatchProducer {
                                 || !own.contains(new ProducerId(block.getProducerHigh(), block.getProducerLow())))
                 .thenApply(deliveries -> {
                     unfinished = null;
-                    return result(deliveries);
+                    deliveries.forEach(delivery -> delivery.left().forEach(cutter::renew));
+                    return BatchDelivery.result(deliveries, new RecordOrder(request));
                 });
     }
 
@@ -157,20 +157,6 @@ public final class StreamBatchProducer implements BatchProducer {
             }
         }
         return first;
-    }
-
-    private BatchResult result(List<BatchDelivery> deliveries) {
-        int stored = 0;
-        List<UserRecord> notStored = new ArrayList<>();
-        List<UserRecord> unknown = new ArrayList<>();
-        for (BatchDelivery delivery : deliveries) {
-            BatchResult part = delivery.result();
-            stored += part.stored();
-            notStored.addAll(part.notStored());
-            unknown.addAll(part.outcomeUnknown());
-            delivery.left().forEach(cutter::renew);
-        }
-        return new BatchResult(stored, notStored, unknown);
     }
 
     /** Else whoever waits for the end of a long file could only guess why it takes so long. */
