@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,11 @@ final class Handover {
                         flows.stream().map(flow -> Agent.journal(config, flow)).toList(),
                         orphans);
                 orphans.sort(Comparator.comparingLong(orphan -> -orphan.kept.lookedMillis()));
-                for (FlowConfig flow : orphans.isEmpty() ? List.<FlowConfig>of() : flows) {
+                List<FlowConfig> heirs = orphans.isEmpty() ? List.of() : flows;
+                for (FlowConfig flow : heirs) {
+                    DiskJournal.read(Agent.journal(config, flow)).ifPresent(own -> recognize(own, orphans));
+                }
+                for (FlowConfig flow : heirs) {
                     inherit(flow, Agent.journal(config, flow), orphans, time);
                 }
                 for (Orphan orphan : orphans) {
@@ -93,6 +98,18 @@ final class Handover {
                         LOG.debug("{} is not inherited: {}", path, e.getMessage()); // another agent may be using it
                     }
                 }
+            }
+        }
+    }
+
+    /** A crash between handing over a batch and deleting its orphan leaves the batch in both journals. */
+    private static void recognize(Kept own, List<Orphan> orphans) {
+        for (Orphan orphan : orphans) {
+            if (orphan.hasUnsent
+                    && Arrays.equals(own.batch(), orphan.kept.batch())
+                    && Arrays.equals(own.rest(), orphan.kept.rest())) {
+                orphan.isInherited = true;
+                orphan.hasUnsent = false;
             }
         }
     }

@@ -50,16 +50,20 @@ class HandoverTest {
         Files.setLastModifiedTime(file, FileTime.fromMillis(environment.time().wallMillis()));
     }
 
-    /** Starts an agent with a flow for each pattern, and stops it when it has caught up. */
-    private void run(String... patterns) throws IOException {
+    private AgentConfig config(String... patterns) {
         String flows = Arrays.stream(patterns)
                 .map(pattern -> "{\"filePattern\": \"%s/%s\", \"kinesisStream\": \"app\", \"initialPosition\": \"%s\"}"
                         .formatted(directory, pattern, position))
                 .collect(Collectors.joining(","));
-        AgentConfig config = AgentConfigReader.parse(
+        return AgentConfigReader.parse(
                 "agent.json",
                 "{\"checkpointFile\": \"%s/positions\", \"flows\": [%s]}".formatted(directory, flows),
                 Map.of());
+    }
+
+    /** Starts an agent with a flow for each pattern, and stops it when it has caught up. */
+    private void run(String... patterns) throws IOException {
+        AgentConfig config = config(patterns);
         Handover.run(config, environment.time());
         for (FlowConfig each : config.flows()) {
             DiskFiles files = new DiskFiles(each.filePattern(), environment.time());
@@ -130,6 +134,28 @@ class HandoverTest {
         isDown = false;
         run("?.log");
         run("?.log");
+        assertThat(sent).containsExactlyInAnyOrder("a1", "b1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBatchIsHandedOverOnceAlthoughTheAgentCrashes(boolean hasBothHeirs) throws IOException {
+        append("a.log", "a1");
+        append("b.log", "b1");
+        isDown = true;
+        run("*.log");
+        isDown = false;
+        Path orphan = Agent.journal(config("*.log"), config("*.log").flows().get(0));
+        byte[] before = Files.readAllBytes(orphan);
+        AgentConfig split = config("a.log", "b.log");
+        Handover.run(split, environment.time());
+        // The later steps did not happen.
+        Files.write(orphan, before);
+        if (!hasBothHeirs) {
+            Files.delete(Agent.journal(split, split.flows().get(1)));
+        }
+        run("a.log", "b.log");
+        assertThat(orphan).doesNotExist();
         assertThat(sent).containsExactlyInAnyOrder("a1", "b1");
     }
 

@@ -217,6 +217,8 @@ public final class DiskJournal implements Journal {
     public void delete() throws IOException {
         closeFile();
         Files.deleteIfExists(file);
+        // If a power loss brought it back, its batch would be sent again.
+        DurableFiles.sync(Optional.ofNullable(file.toAbsolutePath().getParent()).orElseThrow());
         Files.deleteIfExists(file.resolveSibling(file.getFileName() + ".status"));
         Files.deleteIfExists(file.resolveSibling(file.getFileName() + ".lock"));
     }

@@ -2,7 +2,9 @@ package io.millrace.agent.follow;
 
 import java.io.IOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,6 +26,8 @@ final class Archives {
     private @Nullable Set<FileId> seen;
     /** No archive that was there at the last look is younger; 0 = nobody has looked. */
     private long lookedMillis;
+    /** For each series whose directory cannot be searched, the time of the last look that could. */
+    private final Map<String, Long> hiddenSince = new HashMap<>();
 
     /** @param followed the files of the flow; a view */
     Archives(LogFiles files, Copies copies, Collection<FollowedFile> followed) {
@@ -46,8 +50,10 @@ final class Archives {
      *
      * @param found all files of this look
      * @param unknown those that the flow does not follow
+     * @param hidden the series whose directories this look could not search
      */
-    Set<FoundFile> unread(Collection<FoundFile> found, Collection<FoundFile> unknown, long nowMillis) {
+    Set<FoundFile> unread(
+            Collection<FoundFile> found, Collection<FoundFile> unknown, Set<String> hidden, long nowMillis) {
         Set<String> logs = followed.stream().map(file -> file.series).collect(Collectors.toSet());
         Set<String> plain = new HashSet<>();
         for (FoundFile file : found) {
@@ -63,17 +69,20 @@ final class Archives {
                 unread.add(file);
             }
         }
+        hiddenSince.keySet().retainAll(hidden);
+        hidden.forEach(series -> hiddenSince.putIfAbsent(series, lookedMillis));
         looked(found, nowMillis);
         return unread;
     }
 
     /** An archive has the time at which its log was last written, or a later one. */
     private boolean isNew(FoundFile file) {
-        if (lookedMillis == 0) {
+        long since = hiddenSince.getOrDefault(file.series(), lookedMillis);
+        if (since == 0) {
             return false;
         }
-        return seen == null
-                ? file.modifiedMillis() > lookedMillis
+        return seen == null || hiddenSince.containsKey(file.series())
+                ? file.modifiedMillis() > since
                 : !seen.contains(file.id()) && file.modifiedMillis() > lookedMillis - STEP_MILLIS;
     }
 

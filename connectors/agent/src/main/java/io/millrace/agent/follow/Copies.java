@@ -62,6 +62,11 @@ final class Copies {
                         && found.series().startsWith(stem, found.series().lastIndexOf('/') + 1));
     }
 
+    /** Whether a file that no longer matches the pattern is still in its directory. */
+    boolean isRenamed(FollowedFile file) throws IOException {
+        return files.beside(file.path).stream().anyMatch(file::mayBe);
+    }
+
     /** Whether a file that no longer matches the pattern was renamed or compressed, rather than deleted. */
     boolean wasRotated(FollowedFile file) throws IOException {
         Mark end = endOf(file.log().orElseThrow());

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ final class FileScanner {
     private final Copies copies;
     private final Archives archives;
     private final TimeSource time;
+    /** The series with a file that the last scan could not examine. */
+    private final Set<String> hidden = new HashSet<>();
+
     private long scannedNanos;
     private long durationNanos;
     private Optional<String> problem = Optional.empty();
@@ -83,6 +87,7 @@ final class FileScanner {
         scannedNanos = now;
         table.needsScan = false;
         problem = Optional.empty();
+        hidden.clear();
         List<FollowedFile> known = table.snapshot();
         renumberDevices(known, found);
         // Inodes are reused, so several entries may claim one. An open file is certain, and a position is evidence.
@@ -110,7 +115,7 @@ final class FileScanner {
         table.all().stream()
                 .filter(FollowedFile::isOpen)
                 .forEach(file -> file.isListed |= found.remove(file.id) != null);
-        Set<FoundFile> unreadArchives = archives.unread(matching, found.values(), nowMillis);
+        Set<FoundFile> unreadArchives = archives.unread(matching, found.values(), hidden, nowMillis);
         addUnknown(List.copyOf(found.values()), unreadArchives, start, now);
         closeIdleFiles();
         durationNanos = time.monotonicNanos() - now;
@@ -204,6 +209,7 @@ final class FileScanner {
                 && !found.containsKey(file.id)
                 && files.mayBeAt(file.path, file.id);
         if (isHidden) {
+            hidden.add(file.series);
             problem = problem().or(() -> Optional.of(file.path + " cannot be examined; check its directory"));
         }
         return isHidden;

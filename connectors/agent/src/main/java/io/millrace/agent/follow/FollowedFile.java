@@ -62,6 +62,8 @@ final class FollowedFile {
     long addedNanos;
     /** The time of the first scan that no longer found it. */
     long unlistedNanos;
+    /** When it was last seen to have a name, which need not match the pattern. */
+    long namedNanos;
 
     long changedNanos;
     long lookNanos;
@@ -111,6 +113,7 @@ final class FollowedFile {
         incompleteAt = -1;
         endedAt = -1;
         changedNanos = now;
+        namedNanos = now;
         caughtUpNanos = now;
         lookNanos = now;
         goneMillis = 0;

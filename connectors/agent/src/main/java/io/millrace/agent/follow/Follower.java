@@ -32,6 +32,7 @@ public final class Follower implements AutoCloseable {
     private final FlowConfig config;
     private final TimeSource time;
     private final FileTable table;
+    private final Copies copies;
     private final Rotations rotations;
     private final FileScanner scanner;
     private final ChunkReader reader;
@@ -46,7 +47,7 @@ public final class Follower implements AutoCloseable {
         this.config = config;
         this.time = time;
         table = new FileTable(config.syntax().headerLines());
-        Copies copies = new Copies(files, table.all());
+        copies = new Copies(files, table.all());
         rotations = new Rotations(table, copies, losses);
         scanner = new FileScanner(files, config, table, rotations, copies, time);
         reader = new ChunkReader(config.syntax(), maxRecordBytes, table, rotations);
@@ -135,7 +136,7 @@ public final class Follower implements AutoCloseable {
             }
             boolean hasRest =
                     file.size != file.read.position() && !file.read.state().ended();
-            if (!hasRest && ending == Ending.ALL && (file.isFinal || !file.isListed)) {
+            if (!hasRest && ending == Ending.ALL && (file.isFinal || !file.isListed) && !awaitsWriter(file, now)) {
                 rotations.finish(file);
             }
             if (!hasRest || ending == Ending.OPEN) {
@@ -144,6 +145,23 @@ public final class Follower implements AutoCloseable {
         }
         Optional<Chunk> earlier = readElders(file, now);
         return earlier.isPresent() || !table.contains(file) ? earlier : read(file, ending, now);
+    }
+
+    /** A quiet program keeps its renamed file open until it reopens the log, which shows when a later file gets data. */
+    private boolean awaitsWriter(FollowedFile file, long now) throws IOException {
+        boolean mayGrow = file.mayHaveWriter
+                && !file.isFinal
+                && !file.isCopy
+                && table.all().size() <= config.maxFiles()
+                && table.byNumber().tailMap(file.number, false).values().stream()
+                        .noneMatch(next -> next.series.equals(file.series) && next.size > 0);
+        if (!mayGrow || now - file.namedNanos < QUIET_NANOS) {
+            return mayGrow;
+        }
+        // Keeping a deleted file open would keep its disk space.
+        boolean hasName = copies.isRenamed(file);
+        file.namedNanos = hasName ? now : file.namedNanos;
+        return hasName;
     }
 
     private Ending endingOf(FollowedFile file, long now) {
@@ -174,7 +192,10 @@ public final class Follower implements AutoCloseable {
         List<FollowedFile> elders = eldersOf(file);
         boolean isRotatedByCopying = elders.stream().anyMatch(elder -> elder.isCopy);
         for (FollowedFile elder : elders) {
-            boolean isDone = elder.size == elder.read.position() && now - elder.changedNanos >= QUIET_NANOS;
+            // A writer may add a last line to a quiet file just before it begins this one.
+            boolean isDone = file.read.position() > 0
+                    && elder.size == elder.read.position()
+                    && now - elder.changedNanos >= QUIET_NANOS;
             if (isDone || !table.contains(elder) || !elder.isOpen() || elder.failure != null) {
                 continue;
             }

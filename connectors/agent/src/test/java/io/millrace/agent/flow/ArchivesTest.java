@@ -67,6 +67,20 @@ class ArchivesTest {
     }
 
     @Test
+    void filesThatWereCompressedWhileTheDirectoryCouldNotBeSearchedAreRead() throws IOException {
+        writeAndRotate(1, Rotation.RENAME_AND_COMPRESS);
+        world.written.subList(0, 10).clear(); // that archive precedes the first start
+        world.settle();
+        world.disk.deny(true);
+        world.run(Duration.ofMinutes(1));
+        writeAndRotate(3, Rotation.RENAME_AND_COMPRESS);
+        world.run(Duration.ofMinutes(1));
+        world.disk.deny(false);
+        world.settle();
+        assertThat(world.fault()).isEmpty();
+    }
+
+    @Test
     void archivesOfFilesThatWereReadAreNotReadAgain() throws IOException {
         world.settle();
         for (int i = 0; i < 3; i++) {

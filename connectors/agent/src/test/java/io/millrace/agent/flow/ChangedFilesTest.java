@@ -134,6 +134,41 @@ class ChangedFilesTest {
         assertThat(sent()).isEqualTo("starting\nstarting\nworking\ndone\n");
     }
 
+    /** The program reopens its log long after the rotation, and writes a last line just before it does. */
+    @ParameterizedTest
+    @CsvSource({"/log/old.log, true", "/log/old.log, false", "/log/app.log.1, true"})
+    void aQuietWriterIsFollowedInItsRenamedFileUntilItMovesOn(String renamed, boolean createsFile) throws IOException {
+        world.disk.write(LOG, "first\n");
+        world.settle();
+        world.disk.rename(LOG, renamed);
+        if (createsFile) {
+            world.disk.write(LOG, "");
+        }
+        world.run(Duration.ofMinutes(10));
+        world.disk.write(renamed, "late\n");
+        world.run(Duration.ofMinutes(1));
+        world.disk.write(renamed, "last\n");
+        world.disk.write(LOG, "reopened\n");
+        world.settle();
+        assertThat(sent()).isEqualTo("first\nlate\nlast\nreopened\n");
+        assertThat(world.stats.lag().files()).isEqualTo(renamed.startsWith(LOG) ? 2 : 1);
+    }
+
+    @Test
+    void filesWithoutASuccessorAreClosedIfTheyAreDeletedOrTooMany() throws IOException {
+        FlowWorld few = new FlowWorld(1, FROM_START + ", \"maxFiles\": 2");
+        for (String name : List.of("a", "b", "c")) {
+            few.disk.write("/log/app-" + name, name + "\n");
+            few.settle();
+            few.disk.rename("/log/app-" + name, "/log/done-" + name);
+            few.settle();
+        }
+        assertThat(few.stats.lag().files()).isEqualTo(2);
+        few.disk.delete("/log/done-c");
+        few.run(Duration.ofMinutes(1));
+        assertThat(few.stats.lag().files()).isEqualTo(1);
+    }
+
     @Test
     void touchingAFileSendsNothing() throws IOException {
         world.write(300);
