@@ -52,10 +52,11 @@ final class JobOperators {
      * One operator.
      *
      * @param uid a label for a person, followed by a hash of everything that gives the state its meaning
+     * @param formerUid its UID in the checkpoint from which the job starts
      * @param name Flink's name for it
      * @param positionalId the ID that Flink derives from its place in the graph if no operator has a UID
      */
-    record Operator(Role role, String uid, String name, OperatorID positionalId) {
+    record Operator(Role role, String uid, String formerUid, String name, OperatorID positionalId) {
         OperatorID id() {
             return new OperatorID(StreamGraphHasherV2.generateUserSpecifiedHash(uid));
         }
@@ -99,29 +100,38 @@ final class JobOperators {
                         hash(
                                 role(node) == Role.KEYED
                                         ? upstream(node).map(JobOperators::plan).collect(Collectors.joining())
-                                        : ""),
-                        source(node)
-                                .filter(source -> source.getBoundedness() == Boundedness.BOUNDED)
-                                .isPresent()))
+                                        : "")))
                 .toList();
     }
 
     /**
-     * Gives each operator a UID that stays the same for as long as its state keeps its meaning.
+     * Gives each operator a UID, and finds the one under which a checkpoint has its state.
      *
-     * @param numbers those for {@link #traits}
+     * @param earlier the numbers of the run that took the checkpoint
      */
-    List<Operator> identify(OperatorNumbers numbers) {
+    List<Operator> identify(OperatorNumbers earlier) {
         Map<Integer, byte[]> positional = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
+        List<OperatorNumbers.Traits> traits = traits();
+        OperatorNumbers present = OperatorNumbers.inOrder(traits);
+        OperatorNumbers former = earlier.find(traits);
         List<Operator> operators = new ArrayList<>();
         for (StreamNode node : nodes) {
-            String uid = identity(node) + "/"
-                    + numbers.entries().get(operators.size()).number();
+            String prefix = identity(node) + "/";
+            String uid = prefix + present.entries().get(operators.size()).number();
+            String formerUid = prefix + former.entries().get(operators.size()).number();
             graph.setTransformationUID(node.getId(), uid);
             operators.add(new Operator(
-                    role(node), uid, node.getOperatorName(), new OperatorID(positional.get(node.getId()))));
+                    role(node), uid, formerUid, node.getOperatorName(), new OperatorID(positional.get(node.getId()))));
         }
         return operators;
+    }
+
+    /** Returns whether the operator with this UID reads a stream without an end. */
+    boolean isUnboundedSource(String uid) {
+        return nodes.stream()
+                .filter(node -> uid.equals(node.getTransformationUID()))
+                .flatMap(node -> source(node).stream())
+                .anyMatch(source -> source.getBoundedness() != Boundedness.BOUNDED);
     }
 
     private String identity(StreamNode node) {

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 
 /**
  * The numbers at the end of a query's UIDs. They tell apart operators whose state has the same form, such as two counts
- * that differ only in their filters. Each operator keeps its number when the query changes, wherever it is in the plan.
- * One that cannot be recognized gets a new number, and so no state.
+ * that differ only in their filters. A run numbers them in the order of its plan, as earlier versions do, so an
+ * operator of a changed query may have had another number in the checkpoint.
  *
  * @param entries one for each operator, in the order of the plan
  */
@@ -21,30 +21,31 @@ record OperatorNumbers(List<Entry> entries) {
      * @param identity of everything that gives its state a meaning
      * @param targets of the tables that its rows reach
      * @param steps of the operators before it, including their filters and expressions
-     * @param ends whether it is a bounded source
      */
-    record Traits(String identity, String targets, String steps, boolean ends) {}
+    record Traits(String identity, String targets, String steps) {}
 
     record Entry(Traits traits, int number) {}
+
+    static OperatorNumbers inOrder(List<Traits> operators) {
+        return new OperatorNumbers(List.of()).find(operators);
+    }
 
     static OperatorNumbers parse(String text) {
         return new OperatorNumbers(text.lines()
                 .map(line -> line.split(" ", -1))
-                .map(words -> new Entry(
-                        new Traits(words[0], words[1], words[2], Boolean.parseBoolean(words[3])),
-                        Integer.parseInt(words[4])))
+                .map(words -> new Entry(new Traits(words[0], words[1], words[2]), Integer.parseInt(words[3])))
                 .toList());
     }
 
     String text() {
         return entries.stream()
                 .map(entry -> entry.traits.identity + " " + entry.traits.targets + " " + entry.traits.steps + " "
-                        + entry.traits.ends + " " + entry.number + "\n")
+                        + entry.number + "\n")
                 .collect(Collectors.joining());
     }
 
-    /** Returns the numbers for the operators of the next run. */
-    OperatorNumbers next(List<Traits> operators) {
+    /** Returns the numbers that a later run's operators have here. One that is not recognized gets an unused number. */
+    OperatorNumbers find(List<Traits> operators) {
         Matching matching = new Matching(entries, operators);
         matching.pair((a, b) -> a.targets.equals(b.targets) && a.steps.equals(b.steps), false);
         matching.pair((a, b) -> a.targets.equals(b.targets), true);
@@ -58,16 +59,6 @@ record OperatorNumbers(List<Entry> entries) {
             used.add(next.get(i));
         }
         return new OperatorNumbers(next);
-    }
-
-    /** Returns whether a source that was bounded is unbounded in the next run. */
-    boolean losesBound(OperatorNumbers next) {
-        return next.entries.stream()
-                .filter(later -> !later.traits.ends)
-                .anyMatch(later -> entries.stream()
-                        .anyMatch(entry -> entry.traits.ends
-                                && entry.number == later.number
-                                && entry.traits.identity.equals(later.traits.identity)));
     }
 
     private boolean isAlone(Traits traits, List<Traits> operators) {

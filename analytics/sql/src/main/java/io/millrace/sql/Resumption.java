@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.configuration.PipelineOptionsInternal;
 import org.apache.flink.runtime.checkpoint.Checkpoints;
+import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
 
 /**
@@ -29,6 +32,7 @@ final class Resumption {
     private final Optional<Path> checkpoint;
     private final boolean mayDiscard;
     private final Notices notices;
+    private final JobID run = new JobID();
 
     Resumption(StateDirectory state, boolean mayDiscard, Notices notices) throws IOException {
         this.state = state;
@@ -42,6 +46,7 @@ final class Resumption {
 
     Map<String, String> settings() {
         Map<String, String> settings = new HashMap<>();
+        settings.put(PipelineOptionsInternal.PIPELINE_FIXED_JOB_ID.key(), run.toHexString());
         settings.put("execution.checkpointing.dir", "file:" + state.checkpoints());
         settings.put("execution.checkpointing.storage", DurableCheckpoints.class.getName());
         settings.put("execution.checkpointing.externalized-checkpoint-retention", "RETAIN_ON_CANCELLATION");
@@ -54,28 +59,30 @@ final class Resumption {
     void prepare(JobOperators job) {
         job.observe(state.finishMarker());
         try {
-            OperatorNumbers earlier = checkpoint.isPresent() ? state.numbers() : new OperatorNumbers(List.of());
-            OperatorNumbers numbers = earlier.next(job.traits());
-            if (earlier.losesBound(numbers)) {
-                throw new SqlFailure(
-                        SqlFailure.FAILED,
-                        "the last run used --once or 'scan.bounded', and kept no position in the shards that it finished."
-                                + " Keep that option, or use a new state directory.");
-            }
-            List<JobOperators.Operator> operators = job.identify(numbers);
+            List<JobOperators.Operator> operators = job.identify(
+                    checkpoint.isPresent() ? state.numbers(checkpoint.get()) : new OperatorNumbers(List.of()));
             if (checkpoint.isPresent()) {
-                map(checkpoint.get(), operators, job.keepsStateInMemory());
+                map(checkpoint.get(), operators, job);
             }
-            state.recordNumbers(numbers);
+            state.recordNumbers(run, OperatorNumbers.inOrder(job.traits()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void map(Path path, List<JobOperators.Operator> operators, boolean isInMemory) throws IOException {
+    private void map(Path path, List<JobOperators.Operator> operators, JobOperators job) throws IOException {
         CheckpointMetadata metadata = load(path);
         StateMapping mapping =
-                StateMapping.of(metadata.getOperatorStates(), operators, isInMemory && state.hasSameQuery());
+                StateMapping.of(metadata.getOperatorStates(), operators, job.keepsStateInMemory() && state.hasSameQuery());
+        for (OperatorState kept : mapping.kept()) {
+            String uid = kept.getOperatorUid().orElse("");
+            if (kept.isFullyFinished() && job.isUnboundedSource(uid)) {
+                throw new SqlFailure(
+                        SqlFailure.FAILED,
+                        "an earlier run with --once or 'scan.bounded' has read a stream to its end, and has not kept "
+                                + JobOperators.label(uid) + ". Keep that option, or use a new state directory.");
+            }
+        }
         if (!mapping.lost().isEmpty() && !mayDiscard) {
             throw new SqlFailure(
                     SqlFailure.FAILED,

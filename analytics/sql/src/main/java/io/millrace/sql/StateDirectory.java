@@ -93,14 +93,17 @@ final class StateDirectory implements AutoCloseable {
                 StandardOpenOption.SYNC);
     }
 
-    /** Returns the numbers of the last run's operators. Earlier versions have not recorded them. */
-    OperatorNumbers numbers() throws IOException {
-        Path file = directory.resolve("operators");
+    /** Returns the numbers of the run that took a checkpoint. Earlier versions do not record them. */
+    OperatorNumbers numbers(Path checkpoint) throws IOException {
+        Path file = checkpoint.resolveSibling("operators");
         return OperatorNumbers.parse(Files.exists(file) ? Files.readString(file) : "");
     }
 
-    void recordNumbers(OperatorNumbers numbers) throws IOException {
-        DurableFiles.replace(directory.resolve("operators"), numbers.text().getBytes(StandardCharsets.UTF_8));
+    /** Stores a run's numbers in the directory in which Flink will put its checkpoints. */
+    void recordNumbers(JobID run, OperatorNumbers numbers) throws IOException {
+        Path runDirectory = checkpoints().resolve(run.toString());
+        DurableFiles.createDirectories(runDirectory);
+        DurableFiles.replace(runDirectory.resolve("operators"), numbers.text().getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the directory for RocksDB's working files, which each run restores from a checkpoint. */

@@ -33,7 +33,7 @@ record StateMapping(List<OperatorState> kept, List<String> lost, List<String> ad
         for (OperatorState state : states) {
             Optional<Operator> match = ownUid(state).isPresent()
                     ? operators.stream()
-                            .filter(operator -> operator.id().equals(state.getOperatorID()))
+                            .filter(operator -> ownUid(state).get().equals(operator.formerUid()))
                             .findFirst()
                     : byName(state, states, operators).filter(operator -> trustsNames || operator.role() != Role.KEYED);
             if (match.isPresent() && unmatched.remove(match.get())) {

@@ -2,6 +2,7 @@ package io.millrace.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.ShardFilter;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
 import io.millrace.testkit.cluster.SharedCluster;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -84,7 +86,7 @@ class ContinuousQueryIT {
     }
 
     @Test
-    void anAddedInsertDoesNotTakeTheTotalOfAnEqualAggregate() {
+    void anAddedInsertDoesNotTakeTheTotalOfAnEqualAggregate() throws IOException {
         server.streams().create("letters", 1);
         server.streams().create("count_a", 1, "n integer");
         server.streams().create("count_b", 1, "n integer");
@@ -101,8 +103,20 @@ class ContinuousQueryIT {
                     "each has a new total",
                     () -> totals("count_a").size() == 3 && !totals("count_b").isEmpty());
         }
-        assertThat(totals("count_a")).containsExactly("1", "2", "3");
-        assertThat(totals("count_b")).containsExactly("1");
+        // Earlier versions know nothing of these files, and must find the same state after a rollback.
+        try (Stream<Path> files = Files.walk(state)) {
+            List<Path> numbers = files.filter(file -> file.endsWith("operators")).toList();
+            assertThat(numbers).isNotEmpty().allSatisfy(Files::delete);
+        }
+        server.streams().put("letters", "k", "a", "b");
+        try (Sql query =
+                start("EXECUTE STATEMENT SET BEGIN " + insert.formatted("b") + insert.formatted("a") + " END")) {
+            query.await(
+                    "each has another total",
+                    () -> totals("count_a").size() == 4 && totals("count_b").size() == 2);
+        }
+        assertThat(totals("count_a")).containsExactly("1", "2", "3", "4");
+        assertThat(totals("count_b")).containsExactly("1", "2");
     }
 
     @Test
@@ -153,6 +167,40 @@ class ContinuousQueryIT {
             query.succeeds();
         }
         assertThat(server.streams().texts("descendants")).isEqualTo(all);
+    }
+
+    @Test
+    void aContinuousRunReadsOnInTheShardsThatAnInterruptedOnceHasFinished() {
+        server.streams().create("uneven", 2);
+        server.streams().create("evened", 1);
+        String insert = "INSERT INTO evened SELECT * FROM uneven";
+        // The keys are in different halves of the key space, and each generation of the second waits for a checkpoint.
+        server.streams().put("uneven", "a", "a1");
+        for (int generation = 0; generation < 6; generation++) {
+            server.streams().put("uneven", "b", "b" + generation);
+            var admin = server.client().admin();
+            var last = admin.listShards("uneven", ShardFilter.all()).stream()
+                    .filter(shard -> shard.isOpen())
+                    .reduce((older, newer) -> newer)
+                    .orElseThrow();
+            admin.splitShard("uneven", last.shardId(), last.range().start().next().next());
+            admin.awaitActive("uneven", Await.LIMIT);
+        }
+        try (Sql query = start(insert, "--once", "-p", "2")) {
+            query.await(
+                    "the first shard is finished",
+                    () -> server.streams().texts("evened").containsAll(List.of("a1", "b1")));
+        }
+        assertThat(state.resolve("finished")).doesNotExist();
+        server.streams().put("uneven", "a", "a2");
+        server.streams().put("uneven", "b", "b6");
+        try (Sql query = start(insert, "-p", "3", "--set", "execution.checkpointing.interval=100ms")) {
+            query.await(
+                    "the later records are copied",
+                    () -> server.streams().texts("evened").containsAll(List.of("a2", "b6")));
+        }
+        assertThat(server.streams().texts("evened").stream().sorted(Comparator.comparing(text -> text.charAt(0))))
+                .containsExactly("a1", "a2", "b0", "b1", "b2", "b3", "b4", "b5", "b6");
     }
 
     @Test

@@ -14,7 +14,7 @@ class OperatorNumbersTest {
     /** Each word is an operator of the same identity: a letter for its target and a digit for its filter. */
     private static List<Traits> plan(String words) {
         return Stream.of(words.split(" ", -1))
-                .map(word -> new Traits("count", word.substring(0, 1), word.substring(1, 2), false))
+                .map(word -> new Traits("count", word.substring(0, 1), word.substring(1, 2)))
                 .toList();
     }
 
@@ -34,8 +34,8 @@ class OperatorNumbersTest {
         "alone, a1, b2, 1"
     })
     void anOperatorKeepsItsNumberOnlyIfItIsRecognized(String change, String before, String after, String expected) {
-        OperatorNumbers first = new OperatorNumbers(List.of()).next(plan(before));
-        assertThat(OperatorNumbers.parse(first.text()).next(plan(after)).entries().stream()
+        OperatorNumbers first = OperatorNumbers.inOrder(plan(before));
+        assertThat(OperatorNumbers.parse(first.text()).find(plan(after)).entries().stream()
                         .map(Entry::number)
                         .map(String::valueOf)
                         .collect(Collectors.joining(" ")))

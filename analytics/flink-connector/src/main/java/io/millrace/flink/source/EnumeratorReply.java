@@ -11,10 +11,10 @@ import org.apache.flink.api.connector.source.SourceEvent;
  */
 record EnumeratorReply(long watermark, List<String> released, Phase phase) implements SourceEvent {
     enum Phase {
-        /** The shards have not been listed yet, so a reader without splits is not idle. */
+        /** The shards to read are not known yet, so a reader without splits is not idle. */
         STARTING,
         RUNNING,
-        /** A bounded source has assigned all its shards. The reader sends no further reports. */
+        /** A bounded source has assigned all its shards. The reader finishes when all of its splits are released. */
         ASSIGNED_ALL
     }
 }

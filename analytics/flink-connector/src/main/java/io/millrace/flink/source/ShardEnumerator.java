@@ -42,6 +42,7 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
     private final Set<String> expired = new HashSet<>();
 
     private final Set<String> expiredAndListed = new HashSet<>();
+    private final Set<Integer> reporters = new HashSet<>();
 
     private record Listing(long streamUid, List<ShardLineage.Listed> shards) {}
 
@@ -51,10 +52,7 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
         this.lineage = lineage;
         stream = options.get(MillraceOptions.STREAM);
         bounded = options.get(MillraceOptions.BOUNDED);
-        if (!lineage.begin(bounded, options.get(MillraceOptions.START))) {
-            throw Failures.permanent("the checkpoint comes from a bounded read of stream " + stream
-                    + ", which keeps no position in the shards that it has finished. Set 'scan.bounded' to 'true' again, or start the job without its earlier state.");
-        }
+        lineage.begin(bounded, options.get(MillraceOptions.START));
         client = Connections.open(options);
         nextListingNanos = now();
         // The context's one worker thread also lists shards, which must not wait for a slow commit.
@@ -77,7 +75,7 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
 
     private void listIfNeeded() {
         boolean isNeeded = lineage.awaitsListing() || !expired.isEmpty() || (!bounded && lineage.lacksChildren());
-        if (isNeeded && !isListing && now() - nextListingNanos >= 0) {
+        if (isNeeded && !lineage.mustResume() && !isListing && now() - nextListingNanos >= 0) {
             isListing = true;
             ShardFilter filter = lineage.isListed() ? ShardFilter.after(lineage.newest()) : ShardFilter.all();
             Set<String> covered = Set.copyOf(expired);
@@ -145,8 +143,12 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
             }
         }
         lineage.reported(reader, splits);
+        reporters.add(reader);
+        if (lineage.mustResume() && reporters.size() == context.currentParallelism()) {
+            lineage.resume();
+        }
         listIfNeeded();
-        if (lineage.awaitsListing()) {
+        if (lineage.awaitsListing() || lineage.mustResume()) {
             context.sendEventToSourceReader(
                     reader, new EnumeratorReply(Long.MIN_VALUE, List.of(), EnumeratorReply.Phase.STARTING));
             return;

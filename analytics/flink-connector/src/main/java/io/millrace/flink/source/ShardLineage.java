@@ -23,6 +23,9 @@ public final class ShardLineage {
     /** Splits that are due but have not been given to a reader, by the reader's index. */
     private final Map<Integer, List<ShardSplit>> unsent = new TreeMap<>();
 
+    /** Where bounded runs have stopped in shards without listed children. An unbounded run continues there. */
+    private final Map<String, ShardSplit> stopped = new TreeMap<>();
+
     private long streamUid;
     /** The newest shard that has been listed; empty before the first listing. */
     private String newest = "";
@@ -31,6 +34,7 @@ public final class ShardLineage {
     /** Where the shards of the first listing start, also those that a later run with other options assigns. */
     private String start = "";
 
+    /** Describes the present run; not part of checkpoints. */
     private boolean isBounded;
     /** An unbounded run lists shards only when it reaches them, so a bounded run that follows it must list the rest. */
     private boolean mayLackShards;
@@ -54,19 +58,28 @@ public final class ShardLineage {
     ShardLineage() {}
 
     /**
-     * Begins a run of the job. Returns false if the state does not fit it: a bounded run forgets each open shard that it
-     * has read to its current end, so an unbounded one would never read those shards again.
+     * Begins a run of the job.
      *
      * @param configuredStart the value of {@code scan.start}
      */
-    boolean begin(boolean bounded, String configuredStart) {
-        if (isListed() && isBounded && !bounded) {
-            return false;
-        }
+    void begin(boolean bounded, String configuredStart) {
         start = isListed() && !start.isEmpty() ? start : configuredStart;
         isBounded = bounded;
-        mayLackShards |= !bounded;
-        return true;
+        mayLackShards |= !bounded && stopped.isEmpty();
+    }
+
+    /** Returns whether {@link #resume} must precede any listing or assignment. */
+    boolean mustResume() {
+        return !isBounded && !stopped.isEmpty();
+    }
+
+    /** Continues the shards in which a bounded run has stopped. All readers must have reported what they still have. */
+    void resume() {
+        // Windows may have closed up to the watermarks of the shards that were read further.
+        raiseWatermark();
+        stopped.values().forEach(split -> nodes.put(split.shardId(), new Node(split.reopened(), List.of())));
+        stopped.clear();
+        mayLackShards = true;
     }
 
     /** Returns whether nothing can be decided before the next listing. */
@@ -111,6 +124,11 @@ public final class ShardLineage {
     /** Takes note of a reader's splits. A restarted reader may report one that has been dropped. */
     void reported(int reader, List<ShardSplit> splits) {
         for (ShardSplit split : splits) {
+            if (stopped.remove(split.shardId()) != null) {
+                Node held = new Node(split, List.of());
+                held.isAssigned = true;
+                nodes.put(split.shardId(), held);
+            }
             Node node = nodes.get(split.shardId());
             if (node != null) {
                 node.reader = reader;
@@ -164,10 +182,18 @@ public final class ShardLineage {
             node.split = node.split.withWatermark(watermark);
             queue(node.reader, List.of(node.split));
         }
-        nodes.values()
-                .removeIf(node -> node.split.ended()
-                        && !needed.contains(node.split.shardId())
-                        && (bounded || hasListedChildren(node)));
+        for (Node node : List.copyOf(nodes.values())) {
+            if (node.split.ended() && !needed.contains(node.split.shardId()) && (bounded || hasListedChildren(node))) {
+                nodes.remove(node.split.shardId());
+                if (bounded && (node.split.children().isEmpty() || !hasListedChildren(node))) {
+                    stopped.put(node.split.shardId(), node.split);
+                }
+            }
+        }
+        raiseWatermark();
+    }
+
+    private void raiseWatermark() {
         nodes.values().stream()
                 .filter(node -> node.isAssigned)
                 .mapToLong(node -> node.split.watermark())
@@ -248,8 +274,11 @@ public final class ShardLineage {
             }
         }
         out.writeUTF(start);
-        out.writeBoolean(isBounded);
         out.writeBoolean(mayLackShards);
+        out.writeInt(stopped.size());
+        for (ShardSplit split : stopped.values()) {
+            split.write(out);
+        }
     }
 
     static ShardLineage read(DataInputDeserializer in) throws IOException {
@@ -267,8 +296,11 @@ public final class ShardLineage {
         }
         if (in.available() > 0) {
             lineage.start = in.readUTF();
-            lineage.isBounded = in.readBoolean();
             lineage.mayLackShards = in.readBoolean();
+            for (int left = in.readInt(); left > 0; left--) {
+                ShardSplit split = ShardSplit.read(in);
+                lineage.stopped.put(split.shardId(), split);
+            }
         }
         return lineage;
     }

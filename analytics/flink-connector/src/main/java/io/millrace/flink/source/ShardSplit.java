@@ -45,6 +45,10 @@ public record ShardSplit(
         return new ShardSplit(streamUid, shardId, offset, time, ended, children, start);
     }
 
+    ShardSplit reopened() {
+        return new ShardSplit(streamUid, shardId, offset, watermark, false, List.of(), start);
+    }
+
     ShardSplit withStart(String position) {
         return new ShardSplit(streamUid, shardId, offset, watermark, ended, children, position);
     }

@@ -103,7 +103,9 @@ final class ShardsReader<T> implements SourceReader<T, ShardSplit> {
 
     @Override
     public void addSplits(List<ShardSplit> added) {
-        for (ShardSplit split : added) {
+        for (ShardSplit given : added) {
+            // A bounded run also ends the shards that are open.
+            ShardSplit split = !bounded && given.children().isEmpty() ? given.reopened() : given;
             if (split.streamUid() != shards.streamUid()) {
                 throw MillraceSource.recreated(stream);
             }
@@ -141,9 +143,8 @@ final class ShardsReader<T> implements SourceReader<T, ShardSplit> {
             process(event.get(), output);
             return InputStatus.MORE_AVAILABLE;
         }
-        return hasAllSplits && splits.values().stream().allMatch(split -> split.ended)
-                ? InputStatus.END_OF_INPUT
-                : InputStatus.NOTHING_AVAILABLE;
+        // A finished task has no state, so the enumerator must have taken over all of its positions.
+        return hasAllSplits && splits.isEmpty() ? InputStatus.END_OF_INPUT : InputStatus.NOTHING_AVAILABLE;
     }
 
     private void applyReply(ReaderOutput<T> output) {
@@ -197,11 +198,10 @@ final class ShardsReader<T> implements SourceReader<T, ShardSplit> {
         }
         if (hasAllSplits) {
             // No child is left to wait for an ended shard.
-            release(splits.values().stream()
-                    .filter(split -> split.ended)
-                    .map(split -> split.assigned.shardId())
-                    .toList());
-        } else if (!awaitsReply) {
+            splits.values().forEach(split -> split.isEndConfirmed = split.ended);
+        }
+        // A reply must not be on its way when the task finishes.
+        if (!awaitsReply && !(hasAllSplits && splits.isEmpty())) {
             awaitsReply = true;
             context.sendSourceEventToCoordinator(new ReaderReport(
                     splits.values().stream().map(ShardProgress::report).toList()));

@@ -96,21 +96,39 @@ class ShardLineageTest {
     }
 
     @Test
-    void aBoundedRunListsOnceAfterAnUnboundedOneAndCannotBecomeUnbounded() throws IOException {
-        assertThat(lineage.begin(false, "earliest")).isTrue();
+    void aBoundedRunListsOnceAfterAnUnboundedOne() throws IOException {
+        lineage.begin(false, "earliest");
         lineage.listed(1, List.of(shard("a", true)), false);
         ShardLineage interrupted = restored(lineage);
-        assertThat(interrupted.begin(true, "earliest")).isTrue();
+        interrupted.begin(true, "earliest");
 
         ShardLineage bounded = restored(interrupted);
-        assertThat(bounded.begin(true, "earliest")).isTrue();
+        bounded.begin(true, "earliest");
         assertThat(bounded.awaitsListing()).isTrue();
         bounded.listed(1, List.of(), false);
 
         ShardLineage resumed = restored(bounded);
-        assertThat(resumed.begin(true, "earliest")).isTrue();
+        resumed.begin(true, "earliest");
         assertThat(resumed.awaitsListing()).isFalse();
-        assertThat(restored(resumed).begin(false, "earliest")).isFalse();
+    }
+
+    @Test
+    void anUnboundedRunContinuesWhereABoundedOneStoppedUnlessAReaderStillHasTheShard() throws IOException {
+        lineage.begin(true, "earliest");
+        lineage.listed(1, List.of(shard("a", true), shard("b", true), shard("c", true)), false);
+        assign(lineage, true);
+        lineage.reported(0, List.of(ended("a", 10), ended("b", 10, "d"), ended("c", 10)));
+        lineage.advance(2, true, true, true);
+
+        ShardLineage unbounded = restored(lineage);
+        unbounded.begin(false, "earliest");
+        assertThat(unbounded.mustResume()).isTrue();
+        // The reader had restarted from an earlier checkpoint.
+        unbounded.reported(1, List.of(at("c", 30)));
+        unbounded.resume();
+        unbounded.advance(2, true, true, false);
+        assertThat(unbounded.take(0, 1))
+                .containsExactly(at("a", 30).withStart("earliest"), at("b", 30).withStart("earliest"));
     }
 
     @Test
@@ -118,8 +136,8 @@ class ShardLineageTest {
         lineage.listed(1, List.of(shard("a", true)), false);
         var serializer = new StateSerializer<>(ShardLineage::write, ShardLineage::read);
         byte[] bytes = serializer.serialize(lineage);
-        ShardLineage released = serializer.deserialize(1, Arrays.copyOf(bytes, bytes.length - 4));
-        assertThat(released.begin(false, "earliest")).isTrue();
+        ShardLineage released = serializer.deserialize(1, Arrays.copyOf(bytes, bytes.length - 7));
+        released.begin(false, "earliest");
         assertThat(assign(released, true).get(0)).containsExactly("a");
 
         byte[] split = new StateSerializer<>(ShardSplit::write, ShardSplit::read).serialize(at("a", 7));
