@@ -92,7 +92,7 @@ final class Handover {
             for (Path path : entries.sorted().toList()) {
                 if (name.matcher(path.getFileName().toString()).matches() && !used.contains(path)) {
                     try {
-                        Kept kept = DiskJournal.read(path).orElseThrow(() -> new IOException("it was deleted"));
+                        Kept kept = DiskJournal.recover(path).orElseThrow(() -> new IOException("it was deleted"));
                         orphans.add(new Orphan(path, new DiskJournal(path), kept));
                     } catch (IOException e) {
                         LOG.debug("{} is not inherited: {}", path, e.getMessage()); // another agent may be using it
@@ -120,8 +120,9 @@ final class Handover {
             if (own.isPresent()) {
                 Shipment unsent = own.get().hasUnsent() ? Shipment.NONE : takeUnsent(orphans);
                 if (!unsent.equals(Shipment.NONE)) {
+                    Kept kept = own.get();
                     journal.append(new Entry(
-                            new Changes(List.of(), List.of(), own.get().lookedMillis()), unsent));
+                            new Changes(List.of(), List.of(), kept.lookedMillis(), kept.hiddenSince()), unsent));
                 }
                 return;
             }

@@ -1,10 +1,13 @@
 package io.millrace.agent.disk;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.agent.flow.Journal;
 import io.millrace.agent.follow.FileState;
 import io.millrace.agent.follow.Follower.Changes;
 import io.millrace.common.file.DurableFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,17 +20,24 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * {@link Journal} in one file: changes, one after the other, and now and then a new file with all that counts. A change is a head of
  * five 4-byte numbers, {@link #MAGIC}, the lengths of the three parts, CRC32C of the parts; then the files as JSON, the batch, and the rest. A batch of length -1
  * says that both stay as they were. A change that a crash has cut off was never acted upon, so it is left out.
+ * While a directory cannot be searched, the JSON has a second object, which earlier versions ignore.
  */
 public final class DiskJournal implements Journal {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
 
     private static final int MAGIC = 0x4d724a31;
     private static final int HEAD = 20;
@@ -40,11 +50,13 @@ public final class DiskJournal implements Journal {
     private static final long MAX_IDLE_BYTES = 1024 * 1024;
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final TypeReference<Map<String, Long>> TIMES = new TypeReference<>() {};
 
     private final Path file;
     private final FileChannel lockFile;
     private final TreeMap<Long, FileState> files = new TreeMap<>();
     private long lookedMillis;
+    private Map<String, Long> hiddenSince = Map.of();
     private byte[] batch = NOTHING;
     private byte[] rest = NOTHING;
     private @Nullable FileChannel channel;
@@ -95,10 +107,11 @@ public final class DiskJournal implements Journal {
 
     @Override
     public Optional<Kept> load() throws IOException {
-        Optional<Kept> kept = read(file);
+        Optional<Kept> kept = recover(file);
         if (kept.isPresent()) {
             kept.get().files().forEach(state -> files.put(state.number(), state));
             lookedMillis = kept.get().lookedMillis();
+            hiddenSince = kept.get().hiddenSince();
             batch = kept.get().batch();
             rest = kept.get().rest();
             begin(); // nothing is appended behind a change that was cut off
@@ -108,12 +121,30 @@ public final class DiskJournal implements Journal {
 
     /** What a journal has, also while a process writes it. Empty when there is none. */
     public static Optional<Kept> read(Path file) throws IOException {
+        return read(file, unreadable -> {});
+    }
+
+    /** Reads a journal that no process writes, and warns if a part of it is left out. */
+    public static Optional<Kept> recover(Path file) throws IOException {
+        return read(
+                file,
+                unreadable -> LOG.warn(
+                        "The last {} bytes of {} cannot be read, so the flow resumes from the positions before them."
+                                + " This is harmless if a crash cut off a write. Otherwise the file is damaged, and"
+                                + " lines may be sent again.",
+                        unreadable,
+                        file));
+    }
+
+    private static Optional<Kept> read(Path file, IntConsumer onUnreadableBytes) throws IOException {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
         ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(file));
         TreeMap<Long, FileState> files = new TreeMap<>();
         long lookedMillis = 0;
+        Map<String, Long> hiddenSince = Map.of();
+        int valid = 0;
         byte[] batch = NOTHING;
         byte[] rest = NOTHING;
         while (all.remaining() >= HEAD && all.getInt() == MAGIC) {
@@ -130,16 +161,23 @@ public final class DiskJournal implements Journal {
             if (crc(parts) != crc) {
                 break;
             }
-            FileChanges change = JSON.readValue(parts, 0, jsonLength, FileChanges.class);
-            change.gone().forEach(files::remove);
-            change.files().forEach(state -> files.put(state.number(), state));
-            lookedMillis = change.lookedMillis();
+            valid = all.position();
+            try (JsonParser json = JSON.createParser(parts, 0, jsonLength)) {
+                FileChanges change = JSON.readValue(json, FileChanges.class);
+                change.gone().forEach(files::remove);
+                change.files().forEach(state -> files.put(state.number(), state));
+                lookedMillis = change.lookedMillis();
+                hiddenSince = json.nextToken() == null ? Map.of() : JSON.readValue(json, TIMES);
+            }
             if (batchLength != STAYS) {
                 batch = Arrays.copyOfRange(parts, jsonLength, jsonLength + batchLength);
                 rest = Arrays.copyOfRange(parts, jsonLength + batchLength, parts.length);
             }
         }
-        return Optional.of(new Kept(List.copyOf(files.values()), lookedMillis, batch, rest));
+        if (valid < all.limit() || valid == 0) {
+            onUnreadableBytes.accept(all.limit() - valid);
+        }
+        return Optional.of(new Kept(List.copyOf(files.values()), lookedMillis, hiddenSince, batch, rest));
     }
 
     @Override
@@ -148,6 +186,7 @@ public final class DiskJournal implements Journal {
         changes.gone().forEach(files::remove);
         changes.there().forEach(state -> files.put(state.number(), state));
         lookedMillis = changes.lookedMillis();
+        hiddenSince = changes.hiddenSince();
         Shipment shipment = entry.shipment();
         if (shipment != null) {
             batch = shipment.batch();
@@ -159,20 +198,29 @@ public final class DiskJournal implements Journal {
             begin();
             return;
         }
-        byte[] json = JSON.writeValueAsBytes(new FileChanges(changes.there(), changes.gone(), lookedMillis));
+        byte[] json = json(changes.there(), changes.gone());
         write(open, shipment == null ? change(json, STAYS, NOTHING, NOTHING) : change(json, batch.length, batch, rest));
         open.force(false);
     }
 
     /** Puts a new file with all that counts in the place of the old one. */
     private void begin() throws IOException {
-        byte[] json = JSON.writeValueAsBytes(new FileChanges(new ArrayList<>(files.values()), List.of(), lookedMillis));
+        byte[] json = json(new ArrayList<>(files.values()), List.of());
         ByteBuffer[] all = change(json, batch.length, batch, rest);
         DurableFiles.replace(file, bytes(all));
         closeFile();
         FileChannel fresh = FileChannel.open(file, StandardOpenOption.WRITE);
         fresh.position(fresh.size());
         channel = fresh;
+    }
+
+    private byte[] json(List<FileState> there, List<Long> gone) throws IOException {
+        ByteArrayOutputStream json = new ByteArrayOutputStream();
+        JSON.writeValue(json, new FileChanges(there, gone, lookedMillis));
+        if (!hiddenSince.isEmpty()) {
+            JSON.writeValue(json, hiddenSince);
+        }
+        return json.toByteArray();
     }
 
     private static byte[] bytes(ByteBuffer[] parts) {

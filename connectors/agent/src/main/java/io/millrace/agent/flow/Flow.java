@@ -186,7 +186,8 @@ public final class Flow implements SteppedFlow {
     private void begin() throws IOException {
         Optional<Journal.Kept> kept = journal.load();
         if (kept.isPresent()) {
-            follower.restore(kept.get().files(), kept.get().lookedMillis());
+            follower.restore(
+                    kept.get().files(), kept.get().lookedMillis(), kept.get().hiddenSince());
             batch = kept.get().batch().length == 0 ? null : kept.get().batch();
             isFromBefore = batch != null;
             takenNanos = time.monotonicNanos();

@@ -5,6 +5,7 @@ import io.millrace.agent.follow.Follower.Changes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +22,12 @@ public interface Journal extends Closeable {
      * The stored state.
      *
      * @param lookedMillis the time of the flow's last scan for files, since the epoch, or 0 if it is unknown
+     * @param hiddenSince as in {@link Changes}
      * @param batch the batch that the servers may or may not have stored; empty if there is none
      * @param rest a block of records that have been read but are not in a batch yet; empty if there are none
      */
     @SuppressWarnings("ArrayRecordComponent") // handed on once, never compared
-    record Kept(List<FileState> files, long lookedMillis, byte[] batch, byte[] rest) {
+    record Kept(List<FileState> files, long lookedMillis, Map<String, Long> hiddenSince, byte[] batch, byte[] rest) {
 
         /** Whether the journal has records that still need to be sent. */
         public boolean hasUnsent() {

@@ -37,8 +37,13 @@ final class Archives {
     }
 
     /** Goes on after the last look of an earlier process. */
-    void restore(long millis) {
+    void restore(long millis, Map<String, Long> hidden) {
         lookedMillis = millis;
+        hiddenSince.putAll(hidden);
+    }
+
+    Map<String, Long> hiddenSince() {
+        return Map.copyOf(hiddenSince);
     }
 
     long lookedMillis() {
@@ -50,7 +55,7 @@ final class Archives {
      *
      * @param found all files of this look
      * @param unknown those that the flow does not follow
-     * @param hidden the series whose directories this look could not search
+     * @param hidden the series with a file that this look could not examine
      */
     Set<FoundFile> unread(
             Collection<FoundFile> found, Collection<FoundFile> unknown, Set<String> hidden, long nowMillis) {
@@ -71,6 +76,10 @@ final class Archives {
         }
         hiddenSince.keySet().retainAll(hidden);
         hidden.forEach(series -> hiddenSince.putIfAbsent(series, lookedMillis));
+        // If one file of a series was found, so were its archives, and they must not count as new again.
+        if (!hiddenSince.isEmpty()) {
+            found.forEach(file -> hiddenSince.remove(file.series()));
+        }
         looked(found, nowMillis);
         return unread;
     }

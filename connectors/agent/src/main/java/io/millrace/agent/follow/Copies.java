@@ -62,9 +62,16 @@ final class Copies {
                         && found.series().startsWith(stem, found.series().lastIndexOf('/') + 1));
     }
 
-    /** Whether a file that no longer matches the pattern is still in its directory. */
+    /** Whether a file that no longer matches the pattern is still in its directory, which is listed once for each name. */
     boolean isRenamed(FollowedFile file) throws IOException {
-        return files.beside(file.path).stream().anyMatch(file::mayBe);
+        if (file.renamedTo == null || !files.mayBeAt(file.renamedTo, file.id)) {
+            file.renamedTo = files.beside(file.path).stream()
+                    .filter(file::mayBe)
+                    .map(FoundFile::path)
+                    .findFirst()
+                    .orElse(null);
+        }
+        return file.renamedTo != null;
     }
 
     /** Whether a file that no longer matches the pattern was renamed or compressed, rather than deleted. */

@@ -52,8 +52,12 @@ final class FileScanner {
         archives = new Archives(files, copies, table.all());
     }
 
-    void restore(long lookedMillis) {
-        archives.restore(lookedMillis);
+    void restore(long lookedMillis, Map<String, Long> hiddenSince) {
+        archives.restore(lookedMillis, hiddenSince);
+    }
+
+    Map<String, Long> hiddenSince() {
+        return archives.hiddenSince();
     }
 
     /** The time of the last scan, since the epoch. */

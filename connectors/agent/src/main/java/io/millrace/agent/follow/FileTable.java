@@ -4,6 +4,7 @@ import io.millrace.agent.follow.Follower.Changes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -73,7 +74,7 @@ final class FileTable {
         return !changed.isEmpty();
     }
 
-    Changes takeChanges(long lookedMillis) {
+    Changes takeChanges(long lookedMillis, Map<String, Long> hiddenSince) {
         List<FileState> there = new ArrayList<>();
         List<Long> gone = new ArrayList<>();
         for (long number : changed) {
@@ -86,6 +87,6 @@ final class FileTable {
             }
         }
         changed.clear();
-        return new Changes(there, gone, lookedMillis);
+        return new Changes(there, gone, lookedMillis, hiddenSince);
     }
 }

@@ -64,6 +64,8 @@ final class FollowedFile {
     long unlistedNanos;
     /** When it was last seen to have a name, which need not match the pattern. */
     long namedNanos;
+    /** The name outside the pattern under which it was last seen. */
+    @Nullable String renamedTo;
 
     long changedNanos;
     long lookNanos;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -57,9 +58,10 @@ public final class Follower implements AutoCloseable {
      * Resumes from the checkpoint of an earlier process.
      *
      * @param lookedMillis the time in its last {@link Changes}
+     * @param hiddenSince also from those changes
      */
-    public void restore(List<FileState> states, long lookedMillis) {
-        scanner.restore(lookedMillis);
+    public void restore(List<FileState> states, long lookedMillis, Map<String, Long> hiddenSince) {
+        scanner.restore(lookedMillis, hiddenSince);
         states.forEach(table::restore);
     }
 
@@ -276,7 +278,7 @@ public final class Follower implements AutoCloseable {
 
     /** Returns what must be written to the journal since the last call. */
     public Changes changes() {
-        return table.takeChanges(scanner.lookedMillis());
+        return table.takeChanges(scanner.lookedMillis(), scanner.hiddenSince());
     }
 
     /** Whether {@link #changes} would return any file. */
@@ -289,8 +291,13 @@ public final class Follower implements AutoCloseable {
      *
      * @param gone the numbers of the files that are no longer followed
      * @param lookedMillis the time of the last scan, since the epoch
+     * @param hiddenSince for each series whose directory cannot be searched, the time of the last scan that could
      */
-    public record Changes(List<FileState> there, List<Long> gone, long lookedMillis) {}
+    public record Changes(List<FileState> there, List<Long> gone, long lookedMillis, Map<String, Long> hiddenSince) {
+        public Changes(List<FileState> there, List<Long> gone, long lookedMillis) {
+            this(there, gone, lookedMillis, Map.of());
+        }
+    }
 
     /** Names a file or directory that cannot be read at present, with the reason. */
     public Optional<String> problem() {

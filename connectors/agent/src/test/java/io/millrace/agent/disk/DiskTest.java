@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.agent.flow.Journal.Entry;
 import io.millrace.agent.flow.Journal.Kept;
@@ -24,11 +27,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class DiskTest {
 
@@ -91,6 +96,57 @@ class DiskTest {
                         .readValue(first, DiskJournal.FileChanges.class)
                         .lookedMillis())
                 .isZero();
+    }
+
+    @Test
+    void hiddenSeriesAreKeptWhereEarlierVersionsIgnoreThem() throws IOException {
+        Path file = directory.resolve("app.journal");
+        Map<String, Long> hidden = Map.of("/log/a", 55L);
+        try (DiskJournal journal = new DiskJournal(file)) {
+            journal.append(new Entry(changes(List.of(state(1, 10)), List.of()), null));
+            journal.append(new Entry(new Changes(List.of(), List.of(), 77, hidden), null));
+        }
+        try (DiskJournal journal = new DiskJournal(file)) {
+            assertThat(journal.load().orElseThrow().hiddenSince()).isEqualTo(hidden);
+            assertThat(DiskJournal.read(file).orElseThrow().hiddenSince()).isEqualTo(hidden);
+            byte[] written = Files.readAllBytes(file);
+            assertThat(new ObjectMapper().readValue(written, 20, written.length - 20, DiskJournal.FileChanges.class))
+                    .isEqualTo(new DiskJournal.FileChanges(List.of(state(1, 10)), List.of(), 77));
+            journal.append(new Entry(changes(List.of(), List.of()), null));
+        }
+        assertThat(DiskJournal.read(file).orElseThrow().hiddenSince()).isEmpty();
+    }
+
+    @Test
+    void damageAnywhereInAJournalIsLogged() throws IOException {
+        Path file = directory.resolve("damaged.journal");
+        try (DiskJournal journal = new DiskJournal(file)) {
+            journal.append(new Entry(changes(List.of(state(1, 10)), List.of()), Shipment.NONE));
+            journal.append(new Entry(changes(List.of(state(1, 20)), List.of()), Shipment.NONE));
+        }
+        byte[] whole = Files.readAllBytes(file);
+        Logger log = (Logger) LoggerFactory.getLogger(DiskJournal.class);
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        log.addAppender(events);
+        try {
+            for (int damaged : List.of(-1, 0, 30, whole.length - 1)) {
+                byte[] content = whole.clone();
+                if (damaged >= 0) {
+                    content[damaged]++;
+                }
+                Files.write(file, content);
+                events.list.clear();
+                try (DiskJournal journal = new DiskJournal(file)) {
+                    assertThat(journal.load()).isPresent();
+                }
+                assertThat(events.list)
+                        .filteredOn(event -> event.getFormattedMessage().contains(file.toString()))
+                        .hasSize(damaged >= 0 ? 1 : 0);
+            }
+        } finally {
+            log.detachAppender(events);
+        }
     }
 
     @Test

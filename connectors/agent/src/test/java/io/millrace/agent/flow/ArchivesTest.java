@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.agent.flow.FlowWorld.Rotation;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,6 +79,46 @@ class ArchivesTest {
         world.disk.deny(false);
         world.settle();
         assertThat(world.fault()).isEmpty();
+    }
+
+    /** Another log advances the time of the last scan in the journal, and its own archives must not count as new. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestartRemembersSinceWhenALogCouldNotBeSeen(boolean faultOutlastsRestart) throws IOException {
+        world.write(10);
+        world.settle();
+        world.disk.hidden.add(FlowWorld.LOG);
+        world.run(Duration.ofMinutes(1));
+        writeAndRotate(3, Rotation.RENAME_AND_COMPRESS);
+        world.run(Duration.ofMinutes(1));
+        archiveBetweenScans("/log/app-other.log");
+        world.kill();
+        if (faultOutlastsRestart) {
+            world.run(Duration.ofMinutes(1));
+        }
+        world.disk.hidden.clear();
+        world.settle();
+        world.written.addAll(List.of("live\n", "archived\n"));
+        assertThat(world.stream.stored()).containsExactlyInAnyOrderElementsOf(world.written);
+    }
+
+    /** The hidden file may be a link into a directory that cannot be searched. */
+    @Test
+    void aHiddenFileDoesNotRepeatTheArchivesOfItsSeries() throws IOException {
+        world.disk.write("/log/app2.log", "hidden\n");
+        world.settle();
+        world.disk.hidden.add("/log/app2.log");
+        world.run(Duration.ofMinutes(1));
+        archiveBetweenScans(FlowWorld.LOG);
+        assertThat(world.stream.stored()).containsExactly("hidden\n", "live\n", "archived\n");
+    }
+
+    private void archiveBetweenScans(String log) throws IOException {
+        world.disk.write(log, "live\n");
+        world.run(Duration.ofMinutes(1));
+        world.disk.write(log + ".1", "archived\n");
+        world.disk.compress(log + ".1");
+        world.run(Duration.ofMinutes(1));
     }
 
     @Test

@@ -164,6 +164,9 @@ class ChangedFilesTest {
             few.settle();
         }
         assertThat(few.stats.lag().files()).isEqualTo(2);
+        int listings = few.disk.listings;
+        few.run(Duration.ofMinutes(1));
+        assertThat(few.disk.listings).as("listings while the files wait").isEqualTo(listings);
         few.disk.delete("/log/done-c");
         few.run(Duration.ofMinutes(1));
         assertThat(few.stats.lag().files()).isEqualTo(1);

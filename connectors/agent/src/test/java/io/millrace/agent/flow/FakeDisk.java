@@ -27,6 +27,11 @@ final class FakeDisk implements LogFiles {
     /** Held open: their numbers are not free, although their names may be gone. */
     private final List<Node> open = new ArrayList<>();
 
+    /** Paths that start with one of these cannot be examined. */
+    final Set<String> hidden = new HashSet<>();
+    /** How often a file's directory has been listed, apart from scans. */
+    int listings;
+
     private long device = 1;
     private boolean isDenied;
     private boolean isMounted = true;
@@ -159,22 +164,28 @@ final class FakeDisk implements LogFiles {
 
     @Override
     public Optional<String> problem() {
-        return isDenied ? Optional.of("/log cannot be searched") : Optional.empty();
+        return isDenied || !hidden.isEmpty() ? Optional.of("/log cannot be searched") : Optional.empty();
     }
 
     @Override
     public boolean mayBeAt(String path, FileId id) {
-        return isDenied || (isMounted && has(path) && id(path).equals(id));
+        return isDenied || isHidden(path) || (isMounted && has(path) && id(path).equals(id));
+    }
+
+    private boolean isHidden(String path) {
+        return hidden.stream().anyMatch(path::startsWith);
     }
 
     @Override
     public List<FoundFile> beside(String path) {
+        listings += path.isEmpty() ? 0 : 1;
         if (isDenied || !isMounted) {
             return List.of();
         }
         List<FoundFile> found = new ArrayList<>();
         names.forEach((name, node) ->
                 found.add(new FoundFile(name, new FileId(device, node.inode), node.bytes.size(), node.modifiedMillis)));
+        found.removeIf(file -> isHidden(file.path()));
         return found;
     }
 

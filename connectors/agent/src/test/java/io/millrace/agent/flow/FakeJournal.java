@@ -2,6 +2,7 @@ package io.millrace.agent.flow;
 
 import io.millrace.agent.follow.FileState;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -11,6 +12,7 @@ final class FakeJournal implements Journal {
     private final Crash.Countdown calls;
     private final TreeMap<Long, FileState> files = new TreeMap<>();
     private long lookedMillis;
+    private Map<String, Long> hiddenSince = Map.of();
     private Shipment shipment = Shipment.NONE;
     private boolean isBegun;
 
@@ -26,7 +28,7 @@ final class FakeJournal implements Journal {
     public Optional<Kept> load() {
         calls.call();
         return isBegun
-                ? Optional.of(new Kept(files(), lookedMillis, shipment.batch(), shipment.rest()))
+                ? Optional.of(new Kept(files(), lookedMillis, hiddenSince, shipment.batch(), shipment.rest()))
                 : Optional.empty();
     }
 
@@ -37,6 +39,7 @@ final class FakeJournal implements Journal {
         entry.changes().gone().forEach(files::remove);
         entry.changes().there().forEach(file -> files.put(file.number(), file));
         lookedMillis = entry.changes().lookedMillis();
+        hiddenSince = entry.changes().hiddenSince();
         Shipment next = entry.shipment();
         shipment = next == null ? shipment : next;
         calls.call();
