@@ -19,6 +19,7 @@ import io.millrace.flink.sink.PendingBatch;
 import io.millrace.flink.sink.RecordEncoder;
 import io.millrace.flink.source.MillraceSource;
 import io.millrace.flink.source.RecordDecoder;
+import io.millrace.flink.source.ShardSplit;
 import io.millrace.flink.source.StreamRecord;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.TestCluster;
@@ -50,9 +51,13 @@ import org.apache.flink.api.connector.sink2.CommittingSinkWriter;
 import org.apache.flink.api.connector.sink2.SupportsCommitter;
 import org.apache.flink.api.connector.sink2.WriterInitContext;
 import org.apache.flink.api.connector.sink2.mocks.MockCommitRequest;
+import org.apache.flink.api.connector.source.SourceEvent;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.testutils.source.reader.TestingReaderContext;
+import org.apache.flink.connector.testutils.source.reader.TestingReaderOutput;
+import org.apache.flink.connector.testutils.source.reader.TestingSplitEnumeratorContext;
 import org.apache.flink.core.execution.JobClient;
+import org.apache.flink.core.io.InputStatus;
 import org.apache.flink.runtime.metrics.groups.InternalSinkWriterMetricGroup;
 import org.apache.flink.runtime.metrics.groups.UnregisteredMetricGroups;
 import org.apache.flink.streaming.api.datastream.DataStream;
@@ -305,6 +310,61 @@ class ConnectorIT {
             assertThat(event.missedRecords()).isEqualTo(7);
             assertThat(event.nextOffset()).isEqualTo(10);
         }
+    }
+
+    /** Records that were gone before the job started are no gap. */
+    @ParameterizedTest
+    @ValueSource(strings = {"earliest", "2020-01-01T00:00:00Z"})
+    @Timeout(60)
+    void recordsThatExpireWhileAChildWaitsForItsParentsAreReported(String start) throws Exception {
+        String stream = "waiting-" + start.length();
+        server.streams().create(stream, 2);
+        scale(stream, 1);
+        put(stream, numbered(0, 10));
+        expireAll(stream);
+        put(stream, numbered(10, 17));
+        var source = MillraceSource.of(
+                Map.of(
+                        "endpoint", server.endpoint(),
+                        "stream", stream,
+                        "scan.start", start,
+                        "scan.bounded", "true",
+                        "scan.child-start", "parents"),
+                new SimpleStringSchema());
+        var coordinator = new TestingSplitEnumeratorContext<ShardSplit>(1);
+        var task = new TestingReaderContext();
+        try (var enumerator = source.createEnumerator(coordinator);
+                var reader = source.createReader(task)) {
+            coordinator.registerReader(0, "localhost");
+            enumerator.start();
+            coordinator.triggerAllActions();
+            expireAll(stream);
+
+            assertThatThrownBy(() -> {
+                        int given = 0;
+                        while (reader.pollNext(new TestingReaderOutput<>()) != InputStatus.END_OF_INPUT) {
+                            for (SourceEvent report : task.getSentEvents()) {
+                                enumerator.handleSourceEvent(0, report);
+                                var splits =
+                                        coordinator.getSplitAssignments().get(0).getAssignedSplits();
+                                reader.addSplits(splits.subList(given, splits.size()));
+                                given = splits.size();
+                                var replies = coordinator.getSentEvents().get(0);
+                                reader.handleSourceEvents(replies.get(replies.size() - 1));
+                            }
+                            task.clearSentEvents();
+                            reader.isAvailable().get();
+                        }
+                    })
+                    .hasStackTraceContaining(": 7 records in shardId-000000000002");
+        }
+    }
+
+    private static void expireAll(String stream) {
+        server.client().topics().configure(stream, Map.of("retention.bytes", "0"), List.of());
+        Await.until(
+                "the records have expired", () -> server.streams().read(stream).isEmpty());
+        server.client().topics().configure(stream, Map.of(), List.of("retention.bytes"));
     }
 
     @Test

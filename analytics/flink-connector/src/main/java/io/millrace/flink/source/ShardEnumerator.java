@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import org.apache.flink.api.connector.source.SourceEvent;
 import org.apache.flink.api.connector.source.SplitEnumerator;
 import org.apache.flink.api.connector.source.SplitEnumeratorContext;
@@ -44,7 +45,7 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
     private final Set<String> expiredAndListed = new HashSet<>();
     private final Set<Integer> reporters = new HashSet<>();
 
-    private record Listing(long streamUid, List<ShardLineage.Listed> shards) {}
+    private record Listing(long streamUid, List<ShardLineage.Listed> shards, Map<String, Long> startOffsets) {}
 
     ShardEnumerator(SplitEnumeratorContext<ShardSplit> context, Configuration options, ShardLineage lineage) {
         this.context = context;
@@ -79,17 +80,21 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
             isListing = true;
             ShardFilter filter = lineage.isListed() ? ShardFilter.after(lineage.newest()) : ShardFilter.all();
             Set<String> covered = Set.copyOf(expired);
-            context.callAsync(() -> list(filter), (listing, failure) -> listed(listing, failure, covered));
+            boolean findsStarts = !lineage.isListed()
+                    && options.get(MillraceOptions.CHILD_START) != MillraceOptions.ChildStart.IMMEDIATELY;
+            context.callAsync(() -> list(filter, findsStarts), (listing, failure) -> listed(listing, failure, covered));
         }
     }
 
-    private Listing list(ShardFilter filter) {
+    private Listing list(ShardFilter filter, boolean findsStarts) throws InterruptedException, ExecutionException {
         long uid = client.admin().describeStream(stream).uid();
+        List<ShardLineage.Listed> shards = client.admin().listShards(stream, filter).stream()
+                .map(shard -> new ShardLineage.Listed(shard.shardId(), shard.parents(), shard.isOpen()))
+                .toList();
         return new Listing(
                 uid,
-                client.admin().listShards(stream, filter).stream()
-                        .map(shard -> new ShardLineage.Listed(shard.shardId(), shard.parents(), shard.isOpen()))
-                        .toList());
+                shards,
+                findsStarts ? StartOffsets.find(client, stream, shards, MillraceSource.start(options)) : Map.of());
     }
 
     private void listed(Listing listing, @Nullable Throwable failure, Set<String> covered) {
@@ -107,6 +112,7 @@ final class ShardEnumerator implements SplitEnumerator<ShardSplit, ShardLineage>
         }
         lineage.listed(
                 listing.streamUid, listing.shards, MillraceSource.start(options).kind() == StartPosition.Kind.LATEST);
+        listing.startOffsets.forEach(lineage::startAt);
         expired.removeAll(covered);
         expiredAndListed.addAll(covered);
         assign();

@@ -121,6 +121,12 @@ public final class ShardLineage {
         }
     }
 
+    /** Sets the offset of a shard that has just been listed. */
+    void startAt(String shardId, long offset) {
+        Objects.requireNonNull(nodes.get(shardId)).split =
+                new ShardSplit(streamUid, shardId, offset, Long.MIN_VALUE, false, List.of());
+    }
+
     /** Takes note of a reader's splits. A restarted reader may report one that has been dropped. */
     void reported(int reader, List<ShardSplit> splits) {
         for (ShardSplit split : splits) {
