@@ -2,13 +2,22 @@ package io.millrace.kinesislibs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.cli.Commands;
+import io.millrace.client.MillraceClient;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.mirror.ClusterCalls;
+import io.millrace.mirror.Imports;
 import io.millrace.mirror.kinesis.AwsService;
+import io.millrace.mirror.kinesis.KinesisMigration;
+import io.millrace.proto.api.v1.ImportState;
+import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -101,12 +110,68 @@ class ExpiringKinesisIT {
         assertThat(migrate("--check --kcl-table " + stream)).contains("already has a lease table");
     }
 
+    @Test
+    void twoCopiesAtOnceStoreNoRecordTwice() {
+        try (MillraceClient client = client();
+                KinesisMigration first = follower(client)) {
+            assertThat(first.copy().records()).isEqualTo(10);
+            records.put(110, "copied by the second");
+            assertThat(migrate("--once")).startsWith("0:").contains("copied 1 record");
+
+            first.synchronize(false);
+            records.put(111, "copied by the first");
+            Await.until("the first copy has continued", () -> first.copy().records() > 10);
+
+            assertThat(new Imports(ClusterCalls.of(client)).describe(stream, 0).values())
+                    .extracting(ImportState::getEndOffset)
+                    .containsExactly(12L);
+        }
+        assertThat(migrate("--promote")).startsWith("0:").contains("Verified");
+    }
+
+    @Test
+    void aRunDoesNotContinueInACopyThatWasReplaced() {
+        try (MillraceClient client = client();
+                KinesisMigration run = follower(client)) {
+            assertThat(run.copy().records()).isEqualTo(10);
+            client.admin().deleteStream(stream);
+            Await.until(
+                    "the copy is deleted",
+                    () -> ClusterCalls.of(client).streams(stream::equals).isEmpty());
+
+            assertThatThrownBy(() -> run.synchronize(false))
+                    .isInstanceOfSatisfying(
+                            MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.RESOURCE_NOT_FOUND));
+            assertThat(ClusterCalls.of(client).streams(stream::equals)).isEmpty();
+        }
+        assertThat(migrate("--promote")).startsWith("0:").contains("Verified", "copied 10 records");
+    }
+
+    private MillraceClient client() {
+        return MillraceClient.builder().endpoints(servers.endpoints()).build();
+    }
+
+    /** Returns a run whose steps the test takes. */
+    private KinesisMigration follower(MillraceClient client) {
+        AwsService source = KinesisMigrationIT.service(AwsService.Api.KINESIS, url());
+        KinesisMigration run = new KinesisMigration(
+                new KinesisMigration.Settings(
+                        stream, source, source, 1 << 20, List.of(), (table, items) -> {}, "", notice -> {}),
+                client);
+        run.prepare(true);
+        return run;
+    }
+
+    private String url() {
+        return "http://127.0.0.1:" + mock.getAddress().getPort();
+    }
+
     private AwsService copy() {
         return KinesisMigrationIT.service(AwsService.Api.KINESIS, servers.url(0));
     }
 
     private String migrate(String options) {
-        String url = "http://127.0.0.1:" + mock.getAddress().getPort();
+        String url = url();
         return Commands.run(("migrate --from kinesis://" + stream
                         + " --aws-region us-east-1 --idle-time 0s --timeout 2m --kinesis-url " + url
                         + " --dynamodb-url " + url + " --endpoint "

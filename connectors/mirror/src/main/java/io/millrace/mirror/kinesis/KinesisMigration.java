@@ -69,6 +69,10 @@ public final class KinesisMigration implements Migration {
     private Map<Integer, ImportState> states = new TreeMap<>();
     private List<LayoutShard> shards = List.of();
     private StreamLayout layout = StreamLayout.getDefaultInstance();
+
+    /** The copy that the cursors and comparisons describe, or 0 at first. Another stream of its name needs another run. */
+    private long streamUid;
+
     private List<KclLeases> leases = List.of();
     private final Map<Integer, ShardComparison> comparisons = new HashMap<>();
 
@@ -222,6 +226,9 @@ public final class KinesisMigration implements Migration {
                         .setEncryptionKeyId(keyId(summary))
                         .setMaxRecordSizeKib(summary.path("MaxRecordSizeInKiB").asInt(1024)))
                 .addAllShards(shards);
+        if (streamUid != 0) {
+            request.setStreamUid(streamUid);
+        }
         for (LayoutShard shard : shards) {
             SourceCursor cursor = cursors.get(shard.getNumber());
             // A closed shard cannot store how far it is verified, so it stays open until it is.
@@ -233,13 +240,21 @@ public final class KinesisMigration implements Migration {
             }
         }
         layout = calls.call(MirrorStreamServiceGrpc.getFollowSourceMethod(), request.build());
+        streamUid = streamUid == 0 ? layout.getStreamUid() : streamUid;
         awaitReady();
         if (!keyId(summary).isEmpty()
                 && layout.getSettings().getEncryptionKeyId().isEmpty()) {
             throw new MigrationException("The copy must be encrypted, but is not. Run 'millrace stream encrypt "
                     + settings.stream() + "', and then this command again.");
         }
-        states = imports.describe(settings.stream(), layout.getStreamUid());
+        Map<Integer, ImportState> stored = imports.describe(settings.stream(), streamUid);
+        // Another run, or an import whose outcome was unknown, may have stored the records that a cursor reads next.
+        stored.forEach((number, state) -> {
+            if (state.getEndOffset() != state(number).getEndOffset()) {
+                cursors.remove(number);
+            }
+        });
+        states = stored;
         states.forEach((number, state) -> {
             if (!state.getClosed() && shards.stream().noneMatch(shard -> shard.getNumber() == number)) {
                 throw new MigrationException("The shard " + id(number)
@@ -355,7 +370,7 @@ public final class KinesisMigration implements Migration {
     private ImportBlocksRequest.Builder request(int number, String copied) {
         return ImportBlocksRequest.newBuilder()
                 .setStreamName(settings.stream())
-                .setStreamUid(layout.getStreamUid())
+                .setStreamUid(streamUid)
                 .setShardNumber(number)
                 .setFromOffset(state(number).getEndOffset())
                 .setSourcePosition(position(number, copied));
@@ -388,8 +403,7 @@ public final class KinesisMigration implements Migration {
         cursors.remove(number);
         ImportBlocksRequest request = request(number, page);
         long end = imports.append(request);
-        ImportState stored =
-                imports.describe(settings.stream(), layout.getStreamUid()).getOrDefault(number, state(number));
+        ImportState stored = imports.describe(settings.stream(), streamUid).getOrDefault(number, state(number));
         states.put(number, stored);
         if (end == stored.getEndOffset() && stored.getSourcePosition().equals(request.getSourcePosition())) {
             cursors.put(number, cursor);
@@ -502,7 +516,7 @@ public final class KinesisMigration implements Migration {
                 MirrorStreamServiceGrpc.getPromoteStreamMethod(),
                 PromoteStreamRequest.newBuilder()
                         .setStreamName(settings.stream())
-                        .setStreamUid(layout.getStreamUid())
+                        .setStreamUid(streamUid)
                         .setOwner(OWNER)
                         .setPromotions(layout.getLineage().getPromotions())
                         .build());
