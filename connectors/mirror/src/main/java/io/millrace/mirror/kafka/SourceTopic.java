@@ -22,12 +22,12 @@ import org.apache.kafka.clients.admin.TopicDescription;
  * @param dropped a sentence for each other config
  */
 record SourceTopic(String name, String origin, int partitions, Map<String, String> configs, List<String> dropped) {
-    /** Takes the configs that are set on the topic or its brokers, and the retention in any case. */
+    /** Takes the configs that are set on the topic or its brokers, and the retention and cleanup policy in any case. */
     static SourceTopic of(TopicDescription topic, Collection<ConfigEntry> entries) {
         Map<String, String> configs = new TreeMap<>();
         List<String> dropped = new ArrayList<>();
         for (ConfigEntry entry : entries) {
-            if (entry.value() != null && (!entry.isDefault() || entry.name().equals(TopicConfigs.RETENTION_MS))) {
+            if (entry.value() != null && isNeeded(entry)) {
                 try {
                     configs.putAll(TopicConfigs.checked(Map.of(entry.name(), entry.value())));
                 } catch (MillraceException rejected) {
@@ -37,6 +37,15 @@ record SourceTopic(String name, String origin, int partitions, Map<String, Strin
             }
         }
         return new SourceTopic(topic.name(), origin(topic), topic.partitions().size(), configs, dropped);
+    }
+
+    /** Some brokers, such as Redpanda's, report the settings of their cluster as defaults. */
+    private static boolean isNeeded(ConfigEntry entry) {
+        return switch (entry.name()) {
+            case TopicConfigs.RETENTION_MS -> true;
+            case TopicConfigs.CLEANUP_POLICY -> !entry.isDefault() || !"delete".equals(entry.value());
+            default -> !entry.isDefault();
+        };
     }
 
     /** Returns a sentence for everything that does not carry over, or may not. */
