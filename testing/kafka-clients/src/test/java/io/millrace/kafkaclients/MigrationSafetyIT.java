@@ -31,9 +31,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +52,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -197,6 +200,98 @@ class MigrationSafetyIT {
             source.deleteShareGroups(List.of("workers")).all().get();
             removeConfigs("workers");
         }
+    }
+
+    @Test
+    void aShareGroupGetsTheRecordsAgainThatARehearsalHasAcknowledged() throws Exception {
+        source.createTopics(List.of(new NewTopic("chores", 2, (short) 1))).all().get();
+        for (int i = 0; i < 6; i++) {
+            producer.send(new ProducerRecord<>("chores", i / 3, "k", "v" + i)).get();
+        }
+        ShareRequests.setConfigs(kafka.port(), "helpers", "share.auto.offset.reset=earliest");
+        // The second partition has no start offset in Kafka.
+        source.alterShareGroupOffsets("helpers", Map.of(new TopicPartition("chores", 0), 0L))
+                .all()
+                .get();
+        try {
+            assertThat(migrate("chores", "--once")).startsWith("0:");
+            try (var rehearsal = cluster.kafka()
+                    .shareConsumer("helpers", List.of("chores"), Map.of("share.acknowledgement.mode", "explicit"))) {
+                Set<String> seen = new HashSet<>();
+                Await.until("the rehearsal has all records", () -> {
+                    for (var record : rehearsal.poll(Duration.ofMillis(100))) {
+                        seen.add(record.value());
+                        // The first record keeps the start offset of its partition where Kafka has it.
+                        rehearsal.acknowledge(
+                                record, record.value().equals("v0") ? AcknowledgeType.RENEW : AcknowledgeType.ACCEPT);
+                    }
+                    return seen.size() == 6;
+                });
+                assertThat(rehearsal.commitSync().values()).allMatch(Optional::isEmpty);
+            }
+
+            assertThat(promote("chores")).startsWith("0:");
+
+            try (var consumer = cluster.kafka().shareConsumer("helpers", List.of("chores"), Map.of())) {
+                assertThat(ShareGroupsIT.poll(consumer, 6))
+                        .extracting(ConsumerRecord::value)
+                        .containsExactlyInAnyOrder("v0", "v1", "v2", "v3", "v4", "v5");
+            }
+        } finally {
+            source.deleteShareGroups(List.of("helpers")).all().get();
+            removeConfigs("helpers");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aTruncationIsNoticedAlthoughKafkaEndsAtTheSameOffsetAgain(@TempDir Path home) throws Exception {
+        Path segment = home.resolve("kafka-logs/rewritten-0/00000000000000000000.log");
+        UnaryOperator<String> run;
+        int port;
+        int kept;
+        try (RealKafka before = RealKafka.start(home)) {
+            port = before.port();
+            run = options -> Commands.run(("migrate --idle-time 0s --timeout 2m --from kafka://" + before.bootstrap()
+                            + " --endpoint " + cluster.endpoint() + " --topics intact|rewritten " + options)
+                    .split(" ", -1));
+            send(before, "intact", "first");
+            send(before, "rewritten", "first");
+            kept = (int) Files.size(segment);
+            send(before, "rewritten", "lost");
+            assertThat(run.apply("--once")).startsWith("0:");
+            before.broker().kill();
+        }
+        // A power failure takes the records that Kafka has not synced.
+        Files.write(segment, Arrays.copyOf(Files.readAllBytes(segment), kept));
+        try (RealKafka after = RealKafka.resume(home, port)) {
+            assertThat(send(after, "rewritten", "acknowledged")).isEqualTo(1);
+
+            for (String goal : List.of("--once", "--promote")) {
+                assertThat(run.apply(goal))
+                        .startsWith("1:")
+                        .contains("lost records before offset 2 of partition 0 of topic rewritten");
+            }
+            assertThat(run.apply("--promote --exclude rewritten")).startsWith("0:").contains("Verified");
+        }
+    }
+
+    private long send(RealKafka broker, String topic, String value) throws Exception {
+        try (var writer = cluster.kafka().producer(Map.of("bootstrap.servers", broker.bootstrap()))) {
+            return writer.send(new ProducerRecord<>(topic, value)).get().offset();
+        }
+    }
+
+    @Test
+    void aLateRecordIsNoticedInAPartitionThatWasAddedAfterThePromotion() throws Exception {
+        create("grown", Map.of());
+        assertThat(promote("grown")).startsWith("0:");
+        source.createPartitions(Map.of("grown", NewPartitions.increaseTo(2)))
+                .all()
+                .get();
+        producer.send(new ProducerRecord<>("grown", 1, "k", "late")).get();
+
+        assertThat(promote("grown")).startsWith("1:").contains("lack: grown-1 from offset 0.");
     }
 
     @Test

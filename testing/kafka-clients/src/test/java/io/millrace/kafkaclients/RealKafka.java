@@ -169,6 +169,12 @@ record RealKafka(Program broker, int port) implements AutoCloseable {
                 throw new AssertionError("Kafka's storage was not formatted" + format.logTail());
             }
         }
+        return resume(directory, port, jvmOptions);
+    }
+
+    /** Starts a broker on the settings and data that a directory has already, and waits until it responds. */
+    static RealKafka resume(Path directory, int port, String... jvmOptions) throws IOException {
+        String settings = directory.resolve("kafka.properties").toString();
         RealKafka kafka = new RealKafka(run(directory, List.of(jvmOptions), "kafka.Kafka", settings), port);
         try (RawClient client = new RawClient(port)) {
             Await.until(

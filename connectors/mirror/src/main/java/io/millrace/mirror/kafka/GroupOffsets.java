@@ -9,6 +9,7 @@ import io.millrace.mirror.migration.Names;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.DeleteOffsetsRequest;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
+import io.millrace.proto.api.v1.FetchOffsetsResponse;
 import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.KafkaGroupSummary;
@@ -35,6 +36,9 @@ final class GroupOffsets {
 
     /** As in the controllers, which would reject the offsets only when they are copied. */
     private static final Pattern VALID_NAME = Pattern.compile("\\P{Cc}{1,255}");
+
+    /** The start of a share group in a partition where {@code share.auto.offset.reset} decides. */
+    private static final Position NO_START = new Position(-1, "");
 
     private record Position(long offset, String metadata) {}
 
@@ -189,7 +193,14 @@ final class GroupOffsets {
                 .setGroupName(group)
                 .setGeneration(-1)
                 .setShare(share);
-        wanted.forEach((partition, position) -> {
+        Map<TopicPartition, Position> positions = new HashMap<>(wanted);
+        if (share) {
+            // A share group has a start in every partition of its topics.
+            stored.keySet().forEach(partition -> positions.putIfAbsent(partition, NO_START));
+            // Records after an equal start may have been acknowledged here, and only setting the start brings them back.
+            stored.clear();
+        }
+        positions.forEach((partition, position) -> {
             if (!position.equals(stored.remove(partition))) {
                 commit.addOffsetsBuilder()
                         .setTopicName(partition.topic())
@@ -208,8 +219,7 @@ final class GroupOffsets {
         if (commit.getOffsetsCount() > 0) {
             responses.add(calls.call(KafkaGroupServiceGrpc.getCommitOffsetsMethod(), commit.build()));
         }
-        // A share group has a start in every partition of its topics.
-        if (!share && delete.getOffsetsCount() > 0) {
+        if (delete.getOffsetsCount() > 0) {
             responses.add(calls.call(KafkaGroupServiceGrpc.getDeleteOffsetsMethod(), delete.build()));
         }
         Optional<String> error = responses.stream()
@@ -229,15 +239,16 @@ final class GroupOffsets {
     private Map<TopicPartition, Position> stored(
             String group, boolean share, Map<TopicPartition, PartitionCopy> copies) {
         Map<TopicPartition, Position> stored = new HashMap<>();
-        calls.call(
-                        KafkaGroupServiceGrpc.getFetchOffsetsMethod(),
-                        FetchOffsetsRequest.newBuilder()
-                                .setGroupName(group)
-                                .setAll(true)
-                                .setEpoch(-1)
-                                .setShare(share)
-                                .build())
-                .getOffsetsList()
+        FetchOffsetsResponse response = calls.call(
+                KafkaGroupServiceGrpc.getFetchOffsetsMethod(),
+                FetchOffsetsRequest.newBuilder()
+                        .setGroupName(group)
+                        .setAll(true)
+                        .setEpoch(-1)
+                        .setShare(share)
+                        .build());
+        // A share group's partition is unstable while its leader has not reported its progress.
+        Stream.concat(response.getOffsetsList().stream(), share ? response.getUnstableList().stream() : Stream.empty())
                 .forEach(offset -> stored.put(
                         new TopicPartition(offset.getTopicName(), offset.getPartition()),
                         new Position(offset.getOffset(), offset.getMetadata())));

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads many partitions of Kafka from given offsets, within a limit of decompressed bytes. One thread. */
 final class PartitionReader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(10);
     private static final int POLL_BYTES = 16 << 20;
 
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -69,6 +70,16 @@ final class PartitionReader implements AutoCloseable {
             }
         });
         return fetched;
+    }
+
+    /** Asks Kafka whether its logs still lead to these offsets in their leader epochs. It throws as {@link #read} does. */
+    void validate(Map<TopicPartition, OffsetAndMetadata> ends) {
+        positions.clear();
+        consumer.assign(ends.keySet());
+        // The consumer validates a position only if it knows the partition's leader, which this makes it find.
+        var unused = consumer.endOffsets(ends.keySet(), VALIDATION_TIMEOUT);
+        ends.forEach(consumer::seek);
+        ends.keySet().forEach(partition -> positions.put(partition, consumer.position(partition, VALIDATION_TIMEOUT)));
     }
 
     private static Fetched.Entry convert(ConsumerRecord<byte[], byte[]> record) {

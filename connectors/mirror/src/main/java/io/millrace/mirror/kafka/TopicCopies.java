@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -59,6 +60,7 @@ final class TopicCopies implements AutoCloseable {
     private final AtomicLong records = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean stale = true;
+    private boolean endsAreValidated;
     private long savedAllNanos;
 
     TopicCopies(
@@ -148,6 +150,7 @@ final class TopicCopies implements AutoCloseable {
     void refresh() {
         boolean all = stale;
         stale = false;
+        endsAreValidated = false;
         Map<String, SourceTopic> originals = source.topics(scope.topics());
         originals.forEach((name, topic) -> {
             topics.computeIfAbsent(name, any -> new TopicCopy(name, calls, context));
@@ -212,9 +215,7 @@ final class TopicCopies implements AutoCloseable {
     void copy() {
         long began = context.time().monotonicNanos();
         while (continues(began) && running.values().stream().anyMatch(copy -> copy.behind() > 0)) {
-            Map<TopicPartition, OffsetAndMetadata> from = new HashMap<>();
-            running.forEach((partition, copy) -> from.put(partition, copy.copyFrom()));
-            Map<TopicPartition, Fetched> fetched = ofSameTopics(read(copyReader, from));
+            Map<TopicPartition, Fetched> fetched = ofSameTopics(read(copyReader::read, ends()));
             each(fetched, (copy, more) -> {
                 bytes.addAndGet(copy.append(more));
                 records.addAndGet(more.entries().size());
@@ -222,8 +223,28 @@ final class TopicCopies implements AutoCloseable {
         }
     }
 
+    private Map<TopicPartition, OffsetAndMetadata> ends() {
+        Map<TopicPartition, OffsetAndMetadata> ends = new HashMap<>();
+        running.forEach((partition, copy) -> ends.put(partition, copy.copyFrom()));
+        return ends;
+    }
+
+    /** A partition that has lost records and got as many others seems to have nothing to read, so no read would reveal that. */
+    private void validateEnds() {
+        var unused = read(
+                ends -> {
+                    copyReader.validate(ends);
+                    return Map.of();
+                },
+                ends());
+        endsAreValidated = true;
+    }
+
     /** Verifies for a moment, and returns the number of offsets that remain. */
     long verify(boolean all) {
+        if (!stale && !endsAreValidated) {
+            validateEnds();
+        }
         long began = context.time().monotonicNanos();
         while (continues(began)) {
             Map<TopicPartition, OffsetAndMetadata> from = new HashMap<>();
@@ -232,7 +253,7 @@ final class TopicCopies implements AutoCloseable {
                 running.keySet().forEach(partition -> attempt(partition, PartitionCopy::conclude));
                 break;
             }
-            each(read(verifyReader, from), PartitionCopy::verify);
+            each(read(verifyReader::read, from), PartitionCopy::verify);
         }
         return Math.max(
                 stale ? 1 : 0,
@@ -258,9 +279,11 @@ final class TopicCopies implements AutoCloseable {
         return !stale && context.time().monotonicNanos() - beganNanos < STEP_NANOS;
     }
 
-    private Map<TopicPartition, Fetched> read(PartitionReader reader, Map<TopicPartition, OffsetAndMetadata> from) {
+    private Map<TopicPartition, Fetched> read(
+            Function<Map<TopicPartition, OffsetAndMetadata>, Map<TopicPartition, Fetched>> reader,
+            Map<TopicPartition, OffsetAndMetadata> from) {
         try {
-            return reader.read(from);
+            return reader.apply(from);
         } catch (LogTruncationException e) {
             e.partitions()
                     .forEach(partition -> attempt(partition, copy -> {

@@ -151,12 +151,22 @@ final class TopicCopy {
                 0);
     }
 
-    /** Returns the offsets at which the migration has promoted the partitions, as far as the stream still knows them. */
+    /**
+     * Returns the offsets at which the migration has promoted the partitions, as far as the stream still knows them.
+     * A partition that Kafka has got since then has 0.
+     */
     Map<TopicPartition, Long> promotedEnds() {
         Map<TopicPartition, Long> ends = new HashMap<>();
+        Map<Integer, Long> promotedAt = layout.getLineage().getPromotedAtMap();
+        if (followed.isEmpty() || promotedAt.isEmpty() || layout.getLineage().getPromotions() != 1) {
+            return ends;
+        }
+        for (int added = promotedAt.size(); added < followed.get().partitions(); added++) {
+            ends.put(new TopicPartition(name, added), 0L);
+        }
         for (LayoutShard shard : layout.getShardsList()) {
-            Long end = layout.getLineage().getPromotedAtMap().get(shard.getNumber());
-            if (end != null && followed.isPresent() && layout.getLineage().getPromotions() == 1) {
+            Long end = promotedAt.get(shard.getNumber());
+            if (end != null) {
                 ends.put(new TopicPartition(name, shard.getPartition()), shard.getBaseOffset() + end);
             }
         }
