@@ -236,12 +236,14 @@ final class Positions {
                 .call(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), fetch)
                 .getOffsetsList()
                 .forEach(offset -> stored.put(partition(offset), offset.getOffset()));
+        // A share group may have acknowledged records here after an equal start, and only setting the start brings them back.
+        boolean all = last && fetch.getShare();
         List<KafkaOffset> changes = new ArrayList<>();
         for (KafkaOffset offset : original.getOffsetsList()) {
             Long end = ends.getOrDefault(offset.getTopicName(), Map.of()).get(offset.getPartition());
             long present = stored.getOrDefault(partition(offset), -1L);
             // An offset moves back only if the source's has, and not because another copier has come further.
-            if (end != null && (Math.min(offset.getOffset(), end) > present || offset.getOffset() < present)) {
+            if (end != null && (all || Math.min(offset.getOffset(), end) > present || offset.getOffset() < present)) {
                 changes.add(offset.toBuilder()
                         .setOffset(Math.min(offset.getOffset(), end))
                         .setLeaderEpoch(-1)

@@ -79,6 +79,35 @@ class PositionsTest {
         assertThat(written).isEmpty();
     }
 
+    @Test
+    void aPromotionSetsAnEqualStartOfAShareGroupToUndoLaterAcknowledgments() {
+        FetchOffsetsResponse start = FetchOffsetsResponse.newBuilder()
+                .addOffsets(KafkaOffset.newBuilder().setTopicName("s").setOffset(50))
+                .build();
+        ListGroupsResponse groups = ListGroupsResponse.newBuilder()
+                .addGroups(GroupSummary.newBuilder()
+                        .setGroupName("g")
+                        .addStreamNames("s")
+                        .setKafkaProtocol("share"))
+                .build();
+        ClusterCalls both = cluster(request -> {
+            if (request instanceof CommitOffsetsRequest) {
+                written.add(request);
+            }
+            return request instanceof ListGroupsRequest
+                    ? groups
+                    : request instanceof FetchOffsetsRequest ? start : ofSource(request, COPY);
+        });
+        List<StreamState> copies = List.of(new StreamState(COPY, Map.of(), Map.of()));
+
+        for (boolean last : List.of(false, true)) {
+            assertThat(new Positions(new Site(both), new Site(both), Map.of(), copies, last)
+                            .store(copies, new GroupConfigMirror(both, both), notice -> {}))
+                    .isEmpty();
+            assertThat(written).hasSize(last ? 1 : 0);
+        }
+    }
+
     private void copyFrom(StreamLayout original, StreamLayout later) {
         ClusterCalls source = cluster(request -> ofSource(request, original));
         ClusterCalls destination = cluster(request -> {
