@@ -10,6 +10,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.Retry;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
+import io.millrace.proto.api.v1.DeleteOffsetsRequest;
 import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.KafkaOffset;
@@ -119,17 +120,32 @@ public final class ClusterCalls {
     public void commit(CommitOffsetsRequest all) {
         CommitOffsetsRequest none = all.toBuilder().clearOffsets().build();
         for (List<KafkaOffset> offsets : Lists.partition(all.getOffsetsList(), MAX_OFFSETS)) {
-            KafkaGroupResponse response = call(
+            requireAccepted(call(
                     KafkaGroupServiceGrpc.getCommitOffsetsMethod(),
-                    none.toBuilder().addAllOffsets(offsets).build());
-            Optional<String> rejection = response.hasError()
-                    ? Optional.of(response.getError().getMessage())
-                    : response.getResultsList().stream()
-                            .filter(result -> !result.equals("NONE"))
-                            .findFirst();
-            if (rejection.isPresent()) {
-                throw new MillraceException(ErrorCode.RESOURCE_IN_USE, rejection.get());
-            }
+                    none.toBuilder().addAllOffsets(offsets).build()));
+        }
+    }
+
+    /** Deletes any number of a Kafka consumer group's offsets. It fails as {@link #commit} does. */
+    public void deleteOffsets(String group, List<KafkaOffset> all) {
+        for (List<KafkaOffset> offsets : Lists.partition(all, MAX_OFFSETS)) {
+            requireAccepted(call(
+                    KafkaGroupServiceGrpc.getDeleteOffsetsMethod(),
+                    DeleteOffsetsRequest.newBuilder()
+                            .setGroupName(group)
+                            .addAllOffsets(offsets)
+                            .build()));
+        }
+    }
+
+    private static void requireAccepted(KafkaGroupResponse response) {
+        Optional<String> rejection = response.hasError()
+                ? Optional.of(response.getError().getMessage())
+                : response.getResultsList().stream()
+                        .filter(result -> !result.equals("NONE"))
+                        .findFirst();
+        if (rejection.isPresent()) {
+            throw new MillraceException(ErrorCode.RESOURCE_IN_USE, rejection.get());
         }
     }
 

@@ -441,6 +441,68 @@ class MirrorIT {
     }
 
     @Test
+    void aForcedPromotionForgetsWhatARehearsalOfAShareGroupHasAcknowledged() throws Exception {
+        east.streams().create("errands");
+        put(east, "errands", "a");
+        put(east, "errands", "b");
+        try (Admin source = east.kafka().admin(Map.of())) {
+            source.alterShareGroupOffsets("runners", Map.of(new TopicPartition("errands", 0), 0L))
+                    .all()
+                    .get();
+        }
+        assertThat(toWest("run", "errands", "--once")).startsWith("0:");
+        int port = west.config(0).kafka().port();
+        try (RawShareConsumer rehearsal = new RawShareConsumer(new RawClient(port), "runners", "errands")) {
+            rehearsal.join();
+            // The first record stays unfinished, so the start does not move.
+            var unused = rehearsal.take(1);
+            rehearsal.acknowledge(rehearsal.take(1), RawShareConsumer.ACCEPT);
+            rehearsal.client.send(ShareRequests.heartbeat("runners", rehearsal.member, -1, "errands"), 1);
+        }
+
+        assertThat(toWest("run", "errands", "--once")).startsWith("0:").doesNotContain("while it runs");
+        assertThat(force(west, "errands")).startsWith("0:");
+
+        put(west, "errands", "c");
+        try (var consumer = west.kafka().shareConsumer("runners", List.of("errands"), Map.of())) {
+            List<String> values = new ArrayList<>();
+            Await.until("the last record has arrived", LIMIT, () -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                return values.contains("c");
+            }, values::toString);
+            assertThat(values).contains("b");
+        }
+    }
+
+    @Test
+    void aGroupLosesTheOffsetsOfARehearsalInPartitionsWhereItHasNoneAtTheSource() throws Exception {
+        TopicPartition read = new TopicPartition("tried", 0);
+        TopicPartition unread = new TopicPartition("tried", 1);
+        try (Admin source = east.kafka().admin(Map.of());
+                Admin copy = west.kafka().admin(Map.of());
+                var producer = east.kafka().producer(Map.of())) {
+            source.createTopics(List.of(new NewTopic("tried", 2, (short) 1)))
+                    .all()
+                    .get();
+            producer.send(new ProducerRecord<>("tried", 1, "k", "unread")).get();
+            source.alterConsumerGroupOffsets("trial", Map.of(read, new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            assertThat(toWest("run", "tried", "--once")).startsWith("0:");
+            copy.alterConsumerGroupOffsets("trial", Map.of(unread, new OffsetAndMetadata(1)))
+                    .all()
+                    .get();
+
+            assertThat(toWest("promote", "tried")).startsWith("0:");
+
+            assertThat(copy.listConsumerGroupOffsets("trial")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .containsOnlyKeys(read);
+        }
+    }
+
+    @Test
     void groupsKeepTheirConfigsEvenWithoutOffsets() {
         east.streams().create("chores");
         east.streams().create("elsewhere");

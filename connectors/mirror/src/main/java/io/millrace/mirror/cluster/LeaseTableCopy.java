@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Copies the leases of a KCL application without their owners. An instance serves one pass, on one thread. */
 final class LeaseTableCopy {
@@ -66,6 +67,10 @@ final class LeaseTableCopy {
         }
         Map<String, LeaseItem> stored = leases(items(destination, table));
         Map<String, LeaseItem> wanted = leases(originals);
+        // By stream, the last shard that the source reads and the copy lacks.
+        Map<String, Integer> ahead = wanted.values().stream()
+                .filter(lease -> !lease.copy().has(lease.shard()))
+                .collect(Collectors.toMap(lease -> lease.copy().name(), LeaseItem::shard, Math::max));
         wanted.values().removeIf(lease -> !lease.copy().has(lease.shard()));
         List<ItemWrite> writes = new ArrayList<>();
         wanted.forEach((key, lease) -> {
@@ -78,8 +83,10 @@ final class LeaseTableCopy {
             }
         });
         // The KCL deletes the lease of a finished shard, but the copy needs it for as long as the shard is open there.
+        // Unless the source may be reading a child of that shard, the lease is from a rehearsal, and would skip records.
         stored.forEach((key, lease) -> {
-            if (!lease.copy().has(lease.shard())
+            if (ahead.getOrDefault(lease.copy().name(), -1) < lease.shard()
+                    || !lease.copy().has(lease.shard())
                     || lease.copy().shard(lease.shard()).getClosed()) {
                 writes.add(ifUnchanged(lease.item())
                         .setDelete(ItemKey.newBuilder()

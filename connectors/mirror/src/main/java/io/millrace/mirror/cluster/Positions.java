@@ -231,38 +231,72 @@ final class Positions {
     private void storeOffsets(FetchOffsetsRequest fetch, FetchOffsetsResponse original, List<StreamState> read) {
         Map<String, Map<Integer, Long>> ends =
                 read.stream().collect(Collectors.toMap(StreamState::name, StreamState::partitionEnds));
+        FetchOffsetsResponse own = destination.call(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), fetch);
         Map<String, Long> stored = new HashMap<>();
-        destination
-                .call(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), fetch)
-                .getOffsetsList()
-                .forEach(offset -> stored.put(partition(offset), offset.getOffset()));
-        // A share group may have acknowledged records here after an equal start, and only setting the start brings them back.
-        boolean all = last && fetch.getShare();
+        own.getOffsetsList().forEach(offset -> stored.put(partition(offset), offset.getOffset()));
         List<KafkaOffset> changes = new ArrayList<>();
         for (KafkaOffset offset : original.getOffsetsList()) {
             Long end = ends.getOrDefault(offset.getTopicName(), Map.of()).get(offset.getPartition());
             long present = stored.getOrDefault(partition(offset), -1L);
             // An offset moves back only if the source's has, and not because another copier has come further.
-            if (end != null && (all || Math.min(offset.getOffset(), end) > present || offset.getOffset() < present)) {
+            // A share group may have acknowledged records here after an equal start, and only setting it brings them back.
+            if (end != null
+                    && (fetch.getShare()
+                            || Math.min(offset.getOffset(), end) > present
+                            || offset.getOffset() < present)) {
                 changes.add(offset.toBuilder()
                         .setOffset(Math.min(offset.getOffset(), end))
-                        .setLeaderEpoch(-1)
-                        .setStreamUid(copy(offset.getTopicName()).getStreamUid())
                         .build());
             }
         }
-        Set<String> obsolete = changes.stream()
-                .map(KafkaOffset::getTopicName)
-                .distinct()
-                .filter(this::areObsolete)
-                .collect(Collectors.toSet());
-        changes.removeIf(offset -> obsolete.contains(offset.getTopicName()));
+        List<KafkaOffset> surplus = missing(all(own), original).stream()
+                .filter(offset -> ends.containsKey(offset.getTopicName()))
+                .toList();
+        if (!surplus.isEmpty()) {
+            // Another copier may have stored offsets that the source has got since these were read.
+            surplus = missing(surplus, source.call(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), fetch));
+        }
+        if (fetch.getShare()) {
+            // A share group reads a partition that was added later from its beginning.
+            surplus.forEach(offset -> changes.add(offset.toBuilder().setOffset(0).build()));
+        } else {
+            destination.deleteOffsets(fetch.getGroupName(), forCopies(surplus));
+        }
         destination.commit(CommitOffsetsRequest.newBuilder()
                 .setGroupName(fetch.getGroupName())
                 .setGeneration(-1)
                 .setShare(fetch.getShare())
-                .addAllOffsets(changes)
+                .addAllOffsets(forCopies(changes))
                 .build());
+    }
+
+    /** Returns those offsets in whose partitions the source's group has none. */
+    private static List<KafkaOffset> missing(List<KafkaOffset> offsets, FetchOffsetsResponse original) {
+        Set<String> known = all(original).stream().map(Positions::partition).collect(Collectors.toSet());
+        return offsets.stream()
+                .filter(offset -> !known.contains(partition(offset)))
+                .toList();
+    }
+
+    private static List<KafkaOffset> all(FetchOffsetsResponse response) {
+        return Stream.concat(response.getOffsetsList().stream(), response.getUnstableList().stream())
+                .toList();
+    }
+
+    /** Ties offsets to the copies for which they were read, and leaves out obsolete ones. */
+    private List<KafkaOffset> forCopies(List<KafkaOffset> offsets) {
+        Set<String> obsolete = offsets.stream()
+                .map(KafkaOffset::getTopicName)
+                .distinct()
+                .filter(this::areObsolete)
+                .collect(Collectors.toSet());
+        return offsets.stream()
+                .filter(offset -> !obsolete.contains(offset.getTopicName()))
+                .map(offset -> offset.toBuilder()
+                        .setLeaderEpoch(-1)
+                        .setStreamUid(copy(offset.getTopicName()).getStreamUid())
+                        .build())
+                .toList();
     }
 
     private StreamLayout copy(String stream) {

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
+import io.millrace.proto.api.v1.DeleteOffsetsRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupResponse;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
@@ -80,32 +81,30 @@ class PositionsTest {
     }
 
     @Test
-    void aPromotionSetsAnEqualStartOfAShareGroupToUndoLaterAcknowledgments() {
-        FetchOffsetsResponse start = FetchOffsetsResponse.newBuilder()
-                .addOffsets(KafkaOffset.newBuilder().setTopicName("s").setOffset(50))
-                .build();
-        ListGroupsResponse groups = ListGroupsResponse.newBuilder()
-                .addGroups(GroupSummary.newBuilder()
-                        .setGroupName("g")
-                        .addStreamNames("s")
-                        .setKafkaProtocol("share"))
-                .build();
-        ClusterCalls both = cluster(request -> {
-            if (request instanceof CommitOffsetsRequest) {
-                written.add(request);
+    void anOffsetThatAnotherCopierHasStoredSinceTheyWereReadIsNotDeleted() {
+        FetchOffsetsResponse.Builder original = FetchOffsetsResponse.newBuilder();
+        KafkaOffset newer = KafkaOffset.newBuilder().setTopicName("s").build();
+        KafkaOffset rehearsed = newer.toBuilder().setPartition(1).build();
+        ClusterCalls source =
+                cluster(request -> request instanceof FetchOffsetsRequest ? original.build() : ofSource(request, COPY));
+        ClusterCalls destination = cluster(request -> {
+            if (request instanceof DeleteOffsetsRequest deletion) {
+                deletion.getOffsetsList().forEach(offset -> written.add(offset.getPartition()));
             }
-            return request instanceof ListGroupsRequest
-                    ? groups
-                    : request instanceof FetchOffsetsRequest ? start : ofSource(request, COPY);
+            return request instanceof FetchOffsetsRequest
+                    ? FetchOffsetsResponse.newBuilder()
+                            .addOffsets(newer)
+                            .addOffsets(rehearsed)
+                            .build()
+                    : null;
         });
         List<StreamState> copies = List.of(new StreamState(COPY, Map.of(), Map.of()));
+        Positions positions = new Positions(new Site(source), new Site(destination), Map.of(), copies, false);
+        original.addOffsets(newer);
 
-        for (boolean last : List.of(false, true)) {
-            assertThat(new Positions(new Site(both), new Site(both), Map.of(), copies, last)
-                            .store(copies, new GroupConfigMirror(both, both), notice -> {}))
-                    .isEmpty();
-            assertThat(written).hasSize(last ? 1 : 0);
-        }
+        assertThat(positions.store(copies, new GroupConfigMirror(source, destination), notice -> {}))
+                .isEmpty();
+        assertThat(written).containsExactly(1);
     }
 
     private void copyFrom(StreamLayout original, StreamLayout later) {
