@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -44,7 +46,9 @@ class ExpiringKinesisIT {
     private final String stream = "expiring-" + UUID.randomUUID();
     private final NavigableMap<Integer, String> records = new ConcurrentSkipListMap<>();
     private final Set<Integer> served = ConcurrentHashMap.newKeySet();
-    private final long arrivalSeconds = Instant.now().getEpochSecond();
+    private final List<String> notices = new ArrayList<>();
+    private volatile long arrivalSeconds = Instant.now().getEpochSecond();
+    private volatile long millisBehind;
     private HttpServer mock;
 
     @BeforeEach
@@ -111,6 +115,36 @@ class ExpiringKinesisIT {
     }
 
     @Test
+    void anExpiryIsReportedAlthoughNoRecordFollowsIt() {
+        assertThat(migrate("--once")).startsWith("0:");
+        records.clear();
+
+        assertThat(migrate("--promote"))
+                .startsWith("0:")
+                .contains("has expired at the source", "Apart from")
+                .doesNotContain("Verified");
+    }
+
+    @Test
+    void anExpiryIsReportedAlthoughTheIteratorStaysValid() {
+        arrivalSeconds = Instant.now().minus(Duration.ofHours(24).minusMinutes(10)).getEpochSecond();
+        millisBehind = Duration.ofHours(23).toMillis();
+        try (MillraceClient client = client();
+                KinesisMigration run = follower(client)) {
+            assertThat(run.copy().records()).isEqualTo(10);
+            records.put(110, "kept");
+            Await.until("the copy has continued", () -> run.copy().records() == 11);
+            assertThat(notices).isEmpty();
+
+            records.clear();
+            records.put(120, "after the expired ones");
+            Await.until("the copy has continued again", () -> run.copy().records() == 12);
+
+            assertThat(notices).singleElement().asString().contains("has expired at the source");
+        }
+    }
+
+    @Test
     void twoCopiesAtOnceStoreNoRecordTwice() {
         try (MillraceClient client = client();
                 KinesisMigration first = follower(client)) {
@@ -156,7 +190,7 @@ class ExpiringKinesisIT {
         AwsService source = KinesisMigrationIT.service(AwsService.Api.KINESIS, url());
         KinesisMigration run = new KinesisMigration(
                 new KinesisMigration.Settings(
-                        stream, source, source, 1 << 20, List.of(), (table, items) -> {}, "", notice -> {}),
+                        stream, source, source, 1 << 20, List.of(), (table, items) -> {}, "", notices::add),
                 client);
         run.prepare(true);
         return run;
@@ -208,7 +242,9 @@ class ExpiringKinesisIT {
                 served.addAll(page.keySet());
                 yield Map.of(
                         "NextShardIterator",
-                        String.valueOf(records.lastKey() + 1),
+                        records.isEmpty() ? request.get("ShardIterator").asText() : String.valueOf(records.lastKey() + 1),
+                        "MillisBehindLatest",
+                        millisBehind,
                         "Records",
                         page.entrySet().stream()
                                 .map(entry -> Map.of(

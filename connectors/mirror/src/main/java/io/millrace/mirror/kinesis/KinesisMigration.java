@@ -79,6 +79,9 @@ public final class KinesisMigration implements Migration {
     /** The shards that were polled since their last comparison. The two take turns, because they share the read rate. */
     private final Set<Integer> polled = new HashSet<>();
 
+    /** By shard ID, the last record that this run has found expired before it had copied the next one. */
+    private final Map<String, String> expired = new TreeMap<>();
+
     private List<String> runningApplications;
     private Duration retention = Duration.ZERO;
     private boolean verifies;
@@ -390,14 +393,17 @@ public final class KinesisMigration implements Migration {
         SourceCursor cursor = cursor(number);
         List<SourceRecord> page = cursor.next();
         polled.add(number);
-        if (page.isEmpty()) {
-            return;
-        }
-        if (cursor.takeJump()) {
+        if (cursor.takeJump() && !copied(number).equals(expired.put(id(number), copied(number)))) {
             settings.notices()
                     .accept(
                             "The last copied record of " + id(number)
                                     + " has expired at the source, and later ones may have too. The copy continues with the oldest record that the source has.");
+        }
+        if (page.isEmpty()) {
+            return;
+        }
+        if (!cursor.isCaughtUp() && page.get(page.size() - 1).arrivalMillis() < expiringMillis()) {
+            cursor.recheck();
         }
         // Unless the import is confirmed, the next cursor starts from what the copy is known to have.
         cursors.remove(number);
@@ -454,9 +460,14 @@ public final class KinesisMigration implements Migration {
                 .toList();
     }
 
+    /** Returns the arrival time before which records may expire while they are read. */
+    private long expiringMillis() {
+        return source.time().wallMillis() - retention.toMillis() + EXPIRY_MARGIN.toMillis();
+    }
+
     @Override
     public long verify() {
-        long expiring = source.time().wallMillis() - retention.toMillis() + EXPIRY_MARGIN.toMillis();
+        long expiring = expiringMillis();
         long remaining = 0;
         boolean ended = false;
         for (LayoutShard shard : shards) {
@@ -522,10 +533,17 @@ public final class KinesisMigration implements Migration {
                         .build());
         layout = StreamLayout.getDefaultInstance();
         awaitReady();
-        return Optional.of(List.of(
+        List<String> summary = new ArrayList<>();
+        if (!expired.isEmpty()) {
+            summary.add("Records of " + Names.some("shard", expired.keySet())
+                    + " may have expired at the source before they were copied.");
+        }
+        summary.add(
                 verifies
-                        ? "Verified the partition keys, data and order of the records."
-                        : "The records were not compared."));
+                        ? (summary.isEmpty() ? "Verified" : "Apart from that, verified")
+                                + " the partition keys, data and order of the records."
+                        : "The records were not compared.");
+        return Optional.of(summary);
     }
 
     /**

@@ -90,6 +90,11 @@ final class SourceCursor {
         return result;
     }
 
+    /** Makes the next read check that the source still has the last record, because a valid iterator skips expired ones too. */
+    void recheck() {
+        iterator = "";
+    }
+
     private long waitNanos() {
         return Math.max(dueNanos - source.time().monotonicNanos(), source.debtNanos(shardId));
     }
