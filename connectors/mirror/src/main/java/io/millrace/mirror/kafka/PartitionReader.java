@@ -4,7 +4,6 @@ import io.millrace.common.batch.BatchRecord;
 import io.millrace.common.batch.RecordHeader;
 import io.millrace.common.batch.RecordHeaders;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,9 +83,7 @@ final class PartitionReader implements AutoCloseable {
 
     private static Fetched.Entry convert(ConsumerRecord<byte[], byte[]> record) {
         List<RecordHeader> headers = new ArrayList<>();
-        record.headers()
-                .forEach(header -> headers.add(
-                        new RecordHeader(StandardCharsets.UTF_8.encode(header.key()), wrap(header.value()))));
+        record.headers().forEach(header -> headers.add(new RecordHeader(HeaderNames.of(header), wrap(header.value()))));
         return new Fetched.Entry(
                 record.offset(),
                 new BatchRecord(
@@ -128,7 +125,7 @@ final class PartitionReader implements AutoCloseable {
             }
             long size = data.length;
             for (Header header : headers) {
-                size += header.key().length() + (header.value() == null ? 0 : header.value().length);
+                size += HeaderNames.of(header).remaining() + (header.value() == null ? 0 : header.value().length);
             }
             polledBytes += keys ? Math.min(size, POLL_BYTES) : size;
             return data;
