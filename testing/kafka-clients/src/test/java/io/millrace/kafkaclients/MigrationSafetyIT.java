@@ -1,5 +1,6 @@
 package io.millrace.kafkaclients;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -63,13 +64,18 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -276,6 +282,38 @@ class MigrationSafetyIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void aGroupWhoseCoordinatorIsDownDoesNotCountAsDeleted(@TempDir Path home, @TempDir Path other) throws Exception {
+        TopicPartition partition = new TopicPartition("coordinated", 0);
+        try (RealKafka first = RealKafka.start(home);
+                RealKafka second = first.startSecond(other);
+                Admin admin = cluster.kafka().admin(Map.of("bootstrap.servers", first.bootstrap()))) {
+            admin.createTopics(List.of(
+                            new NewTopic("coordinated", Map.of(0, List.of(1))),
+                            new NewTopic("__consumer_offsets", Map.of(0, List.of(2)))))
+                    .all()
+                    .get();
+            commit(admin, "stranded", partition, 0);
+            String[] once = ("migrate --once --timeout 2m --from kafka://" + first.bootstrap() + " --endpoint "
+                            + cluster.endpoint() + " --topics coordinated")
+                    .split(" ", -1);
+            assertThat(Commands.run(once)).startsWith("0:").contains("were copied: stranded");
+            second.broker().kill();
+            Await.until(
+                    "Kafka has given up the second broker",
+                    LIMIT,
+                    () -> admin.describeCluster().nodes().toCompletionStage().toCompletableFuture().join().size() == 1,
+                    () -> "");
+
+            assertThat(Commands.run(once)).contains("offsets of groups are not final", "__consumer_offsets");
+            assertThat(copy.listConsumerGroupOffsets("stranded")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .containsOnlyKeys(partition);
+        }
+    }
+
     private long send(RealKafka broker, String topic, String value) throws Exception {
         try (var writer = cluster.kafka().producer(Map.of("bootstrap.servers", broker.bootstrap()))) {
             return writer.send(new ProducerRecord<>(topic, value)).get().offset();
@@ -292,6 +330,45 @@ class MigrationSafetyIT {
         producer.send(new ProducerRecord<>("grown", 1, "k", "late")).get();
 
         assertThat(promote("grown")).startsWith("1:").contains("lack: grown-1 from offset 0.");
+    }
+
+    @Test
+    void aFailureAfterThePromotionDoesNotHideWhatTheCopyLacks() throws Exception {
+        create("failing-late", Map.of());
+        assertThat(promote("failing-late")).startsWith("0:");
+        write("failing-late", 1);
+        create("failing-deleted", Map.of());
+        assertThat(migrate("failing-deleted", "--once")).startsWith("0:");
+        source.deleteTopics(List.of("failing-deleted")).all().get();
+
+        assertThat(promote("failing-.*", "--keep-deleted", ".*"))
+                .startsWith("1:")
+                .contains("Kafka has later records", "failing-deleted was promoted as it was");
+    }
+
+    @Test
+    void aHeaderNameKeepsBytesThatAreNotUtf8() throws Exception {
+        create("latin", Map.of("compression.type", "uncompressed"));
+        write("latin", 1);
+        Header[] headers = {new RecordHeader("cafe", new byte[] {'v'})};
+        MemoryRecords batch = Requests.edited(
+                Requests.batch(new SimpleRecord(System.currentTimeMillis(), null, new byte[1], headers)),
+                bytes -> bytes.put(bytes.limit() - 3, (byte) 0xe9));
+        try (RawClient client = new RawClient(kafka.port())) {
+            client.send(Requests.produce("latin", 0, batch), 9);
+        }
+
+        assertThat(promote("latin")).startsWith("0:").contains("copied 2 records");
+
+        try (RawClient client = new RawClient(cluster.config(0).kafka().port())) {
+            MemoryRecords stored = (MemoryRecords) client.call(Requests.fetch("latin", 0, 1), 12, FetchResponseData.class)
+                    .responses()
+                    .get(0)
+                    .partitions()
+                    .get(0)
+                    .records();
+            assertThat(ISO_8859_1.decode(stored.buffer()).toString()).contains("caf\u00e9");
+        }
     }
 
     @Test
@@ -762,6 +839,7 @@ class MigrationSafetyIT {
                         "does not show the configs of these groups",
                         "do not exist yet are not copied",
                         "does not show its quotas",
+                        "Allow Describe on topic __consumer_offsets",
                         "brokers were not checked");
     }
 

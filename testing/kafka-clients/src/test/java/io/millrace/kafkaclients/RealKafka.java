@@ -131,6 +131,17 @@ record RealKafka(Program broker, int port) implements AutoCloseable {
                         port, port + 1, port + 2, Files.write(directory.resolve("kafka.keytab"), new byte[] {5, 2})));
     }
 
+    /** Adds broker 2 to this one's cluster. */
+    RealKafka startSecond(Path directory) throws IOException {
+        int own = TestPorts.row(2);
+        return start(directory, own, """
+                process.roles=broker
+                node.id=2
+                controller.quorum.voters=1@127.0.0.1:%d
+                listeners=PLAINTEXT://127.0.0.1:%d
+                """.formatted(port + 1, own));
+    }
+
     private static RealKafka start(Path directory, int port, String moreSettings, String... jvmOptions)
             throws IOException {
         String settings = Files.writeString(

@@ -86,8 +86,12 @@ final class GroupOffsets {
      * @return what prevents a promotion, or empty
      */
     String copy(Map<TopicPartition, PartitionCopy> copies, boolean thorough) {
+        List<Integer> coordinators = source.coordinators().orElse(List.of());
         SourceGroups groups = source.groups(
                 copies.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet())::contains, thorough);
+        // Each broker lists the groups that it coordinates, and Kafka reports no error for those that have no such broker.
+        boolean complete = !coordinators.contains(-1)
+                && coordinators.equals(source.coordinators().orElse(List.of()));
         written.keySet()
                 .retainAll(thorough ? Set.<String>of() : groups.offsets().keySet());
         // After a promotion, the groups belong to this cluster.
@@ -100,7 +104,9 @@ final class GroupOffsets {
         if (!groups.active().isEmpty()) {
             obstacles.add(0, "Kafka still has members of " + Names.some("group", groups.active()));
         }
-        if (thorough) {
+        if (!complete) {
+            obstacles.add("Kafka may hide groups while a partition of " + KafkaSource.OFFSETS_TOPIC + " has no stable leader");
+        } else if (thorough) {
             List<Finding> findings = leftBehind(groups);
             Finding.requireNoError(findings);
             findings.add(0, Finding.note("Groups whose offsets were copied: " + Names.all(groups.withOffsets()) + "."));
@@ -134,6 +140,10 @@ final class GroupOffsets {
                     "Kafka does not say whether this user may see all groups. Check that the list is complete."));
         } else if (!complete.get()) {
             hidden.accept("Kafka may hide groups from this user, and those are not copied.");
+        }
+        if (source.coordinators().isEmpty()) {
+            findings.add(Finding.warning("Groups whose coordinator is down would be left out unnoticed. Allow Describe on topic "
+                    + KafkaSource.OFFSETS_TOPIC + ", or check that the list is complete."));
         }
         if (!groups.denied().isEmpty()) {
             hidden.accept("This user may not read the offsets of these groups, which are not copied: "

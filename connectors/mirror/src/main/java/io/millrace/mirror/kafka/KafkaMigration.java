@@ -20,6 +20,7 @@ import io.millrace.proto.api.v1.CreateAclsRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,9 @@ public final class KafkaMigration implements Migration {
     private final TopicCopies copies;
     private final GroupOffsets groups;
     private final QuotaCopy quotas;
+
+    /** What the copies lack, according to all attempts at the promotion, of which each may have promoted some. */
+    private final Set<String> shortfalls = new LinkedHashSet<>();
 
     private List<String> schemaProblems = List.of();
     private List<String> skippedSubjects = List.of();
@@ -333,10 +337,17 @@ public final class KafkaMigration implements Migration {
                 findings.addAll(copyAcls());
                 findings.addAll(scope.quotas() ? quotas.copy() : List.of());
             }
+            shortfalls.addAll(shortfalls(findings));
             List<String> summary = summary(findings);
-            Parallel.each(mirrors, importers, TopicCopy::promote);
-            Parallel.each(copies.topics(), importers, TopicCopy::awaitWritable);
-            requireNoLateRecords();
+            try {
+                Parallel.each(mirrors, importers, TopicCopy::promote);
+                Parallel.each(copies.topics(), importers, TopicCopy::awaitWritable);
+                requireNoLateRecords();
+            } catch (RuntimeException e) {
+                // A later run cannot tell what the streams that are promoted by now lack.
+                shortfalls.forEach(notices);
+                throw e;
+            }
             return Optional.of(summary);
         });
     }
@@ -356,10 +367,8 @@ public final class KafkaMigration implements Migration {
         }
     }
 
-    /** Everything that the copy lacks precedes the verdict, and qualifies it. */
-    private List<String> summary(List<Finding> findings) {
+    private List<String> shortfalls(List<Finding> findings) {
         List<String> lines = new ArrayList<>();
-        List<String> earlier = new ArrayList<>();
         for (TopicCopy topic : copies.topics()) {
             long skipped = topic.partitions().values().stream()
                     .mapToLong(PartitionCopy::skipped)
@@ -371,16 +380,20 @@ public final class KafkaMigration implements Migration {
                 lines.add(
                         "Stream " + topic.name()
                                 + " was promoted as it was, without a verification or a retention limit. A new topic of that name is not copied.");
-            } else if (!topic.isMirror()) {
-                earlier.add(topic.name());
-            } else {
+            } else if (topic.isMirror()) {
                 lines.addAll(topic.droppedConfigs());
             }
         }
         contexts().ifPresent(lines::add);
         retention.forEach(finding -> lines.add(finding.text()));
-        Set<TopicPartition> partitions = copies.running().keySet();
         lines.addAll(texts(findings, Finding.Kind.WARNING));
+        return lines;
+    }
+
+    /** Everything that the copy lacks precedes the verdict, and qualifies it. */
+    private List<String> summary(List<Finding> findings) {
+        List<String> lines = new ArrayList<>(shortfalls);
+        Set<TopicPartition> partitions = copies.running().keySet();
         if (!partitions.isEmpty()) {
             lines.add(
                     verifiesAll
@@ -390,6 +403,10 @@ public final class KafkaMigration implements Migration {
                             : "The first and end offsets are equal to Kafka's. The records were not compared.");
             lines.addAll(texts(findings, Finding.Kind.NOTE));
         }
+        List<String> earlier = copies.topics().stream()
+                .filter(topic -> !topic.isMirror())
+                .map(TopicCopy::name)
+                .toList();
         if (!earlier.isEmpty()) {
             lines.add("Topics that were promoted earlier: " + Names.all(earlier) + ".");
         }

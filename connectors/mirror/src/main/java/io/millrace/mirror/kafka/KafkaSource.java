@@ -47,6 +47,8 @@ import org.apache.kafka.common.serialization.Deserializer;
 
 /** Reads from the Kafka cluster. It changes nothing there, and joins no group. One thread. */
 final class KafkaSource implements AutoCloseable {
+    static final String OFFSETS_TOPIC = "__consumer_offsets";
+
     /** Kafka's client keeps asking for the offsets of a deleted topic until this has passed. */
     private static final int OFFSETS_TIMEOUT_MILLIS = 10_000;
 
@@ -209,6 +211,18 @@ final class KafkaSource implements AutoCloseable {
     /** @param thorough as in {@link SourceGroupConfigs#read} */
     SourceGroups groups(Predicate<String> topics, boolean thorough) {
         return SourceGroups.read(admin, get(admin.listGroups().all()), topics, thorough);
+    }
+
+    /** Returns the broker that lists the groups of each partition of Kafka's offsets, or -1. It is empty if Kafka does not tell this user. */
+    Optional<List<Integer>> coordinators() {
+        try {
+            return Optional.of(describe(List.of(OFFSETS_TOPIC)).values().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .map(partition -> partition.leader() == null ? -1 : partition.leader().id())
+                    .toList());
+        } catch (MigrationException notTold) {
+            return Optional.empty();
+        }
     }
 
     Optional<Boolean> listsAllGroups() {
