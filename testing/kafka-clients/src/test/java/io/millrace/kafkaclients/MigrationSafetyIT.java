@@ -655,22 +655,67 @@ class MigrationSafetyIT {
                         "0"));
         producer.send(new ProducerRecord<>("table", "deleted", "old")).get();
         assertThat(migrate("table", "--once")).startsWith("0:");
-        producer.send(new ProducerRecord<>("table", "deleted", null)).get();
-        Await.until(
-                "the tombstone is gone",
-                LIMIT,
-                () -> {
-                    write("table", 1);
-                    return TopicContents.read(kafka.bootstrap(), "table").stream()
-                            .noneMatch(line -> line.contains("deleted"));
-                },
-                () -> "");
+        deleteWithoutATrace("table");
 
         assertThat(promote("table", "--skip-verification"))
                 .startsWith("1:")
                 .contains("missed the tombstones", "offset 0");
         producer.send(new ProducerRecord<>("table", "deleted", null)).get();
         assertThat(promote("table")).startsWith("0:");
+    }
+
+    @Test
+    void aTombstoneThatExpiresUnderTemporaryConfigsIsNoticed() throws Exception {
+        create("purged", Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0"));
+        producer.send(new ProducerRecord<>("purged", "deleted", "old")).get();
+        assertThat(migrate("purged", "--once")).startsWith("0:");
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "purged");
+        ConfigEntry brief = new ConfigEntry("delete.retention.ms", "1");
+        source.incrementalAlterConfigs(Map.of(topic, List.of(new AlterConfigOp(brief, AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+        deleteWithoutATrace("purged");
+        source.incrementalAlterConfigs(Map.of(topic, List.of(new AlterConfigOp(brief, AlterConfigOp.OpType.DELETE))))
+                .all()
+                .get();
+
+        assertThat(promote("purged")).startsWith("1:").contains("missed the tombstones", "offset 0");
+    }
+
+    @Test
+    void theGapsOfTransactionsCauseNoSecondVerification() throws Exception {
+        create("ledger", Map.of());
+        write("ledger", 2);
+        assertThat(migrate("ledger", "--once")).startsWith("0:");
+        try (var writer =
+                cluster.kafka().producer(Map.of("bootstrap.servers", kafka.bootstrap(), "transactional.id", "ledger"))) {
+            writer.initTransactions();
+            for (int i = 0; i < 2; i++) {
+                writer.beginTransaction();
+                writer.send(new ProducerRecord<>("ledger", "v")).get();
+                writer.commitTransaction();
+            }
+        }
+
+        assertThat(migrate("ledger", "--once", "--skip-verification")).startsWith("0:");
+
+        // The fourth field is the offset up to which the copy is verified.
+        assertThat(new Imports(ClusterCalls.of(cluster.client())).describe("ledger", 0).values())
+                .extracting(state -> state.getSourcePosition().split(" ", -1)[3])
+                .containsExactly("2");
+    }
+
+    private void deleteWithoutATrace(String topic) throws Exception {
+        producer.send(new ProducerRecord<>(topic, "deleted", null)).get();
+        Await.until(
+                "the tombstone is gone",
+                LIMIT,
+                () -> {
+                    write(topic, 1);
+                    return TopicContents.read(kafka.bootstrap(), topic).stream()
+                            .noneMatch(line -> line.contains("deleted"));
+                },
+                () -> "");
     }
 
     @Test

@@ -185,17 +185,28 @@ final class KafkaSource implements AutoCloseable {
         }
     }
 
+    /** Returns whether a transaction has recently written to a partition, or Kafka does not tell this user. */
+    boolean mayHaveTransactions(TopicPartition partition) {
+        try {
+            return producers(partition).stream()
+                    .anyMatch(producer -> producer.coordinatorEpoch().isPresent());
+        } catch (MigrationException notTold) {
+            return true;
+        }
+    }
+
+    private List<ProducerState> producers(TopicPartition partition) {
+        return get(admin.describeProducers(List.of(partition)).partitionResult(partition))
+                .activeProducers();
+    }
+
     /** Returns the IDs of a partition's open transactions, as far as Kafka tells this user. */
     List<String> transactions(TopicPartition partition) {
         try {
-            List<Long> producers =
-                    get(admin.describeProducers(List.of(partition)).partitionResult(partition))
-                            .activeProducers()
-                            .stream()
-                            .filter(producer ->
-                                    producer.currentTransactionStartOffset().isPresent())
-                            .map(ProducerState::producerId)
-                            .toList();
+            List<Long> producers = producers(partition).stream()
+                    .filter(producer -> producer.currentTransactionStartOffset().isPresent())
+                    .map(ProducerState::producerId)
+                    .toList();
             return producers.isEmpty()
                     ? List.of()
                     : get(admin.listTransactions(new ListTransactionsOptions().filterProducerIds(producers))

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
@@ -175,13 +176,27 @@ final class PartitionCopy {
                 : (long) ((double) bytes * (double) (end() - offset) / (double) (end() - first()));
     }
 
+    private boolean hasGap(Fetched fetched) {
+        return fetched.entries().size() < fetched.end() - end();
+    }
+
+    /**
+     * Begins the verification again if Kafka has compacted records away before they were copied. They may include tombstones whatever
+     * the topic's configs are now, because those may have been different meanwhile.
+     *
+     * @param transactional tells whether transactions explain the gaps in the offsets
+     */
+    void noteCompaction(Fetched fetched, BooleanSupplier transactional) {
+        if (hasGap(fetched) && verifier.position() > first() && !transactional.getAsBoolean()) {
+            verifier.restartAt(first());
+        }
+    }
+
     /** Imports records that were read from the copy's end on. Returns the size of the blocks. */
     long append(Fetched fetched) {
         long now = context.time().wallMillis();
         List<Fetched.Entry> entries = fetched.entries();
-        if (topic.isCompacted()
-                && entries.size() < fetched.end() - end()
-                && now - completeMillis >= topic.deleteRetentionMillis()) {
+        if (topic.isCompacted() && hasGap(fetched) && now - completeMillis >= topic.deleteRetentionMillis()) {
             // A gap may have held the tombstone of a record that has been verified already.
             doubted = true;
             verifier.restartAt(first());

@@ -56,6 +56,7 @@ final class TopicCopies implements AutoCloseable {
     /** A first failure may come from a change in Kafka that is not known yet, so it counts only if it outlasts a refresh. */
     private final Map<PartitionCopy, String> suspected = new ConcurrentHashMap<>();
 
+    private final Set<TopicPartition> transactional = new HashSet<>();
     private final Set<String> warned = new HashSet<>();
     private final AtomicLong records = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
@@ -216,11 +217,20 @@ final class TopicCopies implements AutoCloseable {
         long began = context.time().monotonicNanos();
         while (continues(began) && running.values().stream().anyMatch(copy -> copy.behind() > 0)) {
             Map<TopicPartition, Fetched> fetched = ofSameTopics(read(copyReader::read, ends()));
+            fetched.forEach((partition, more) ->
+                    attempt(partition, copy -> copy.noteCompaction(more, () -> isTransactional(partition))));
             each(fetched, (copy, more) -> {
                 bytes.addAndGet(copy.append(more));
                 records.addAndGet(more.entries().size());
             });
         }
+    }
+
+    private boolean isTransactional(TopicPartition partition) {
+        if (!transactional.contains(partition) && source.mayHaveTransactions(partition)) {
+            transactional.add(partition);
+        }
+        return transactional.contains(partition);
     }
 
     private Map<TopicPartition, OffsetAndMetadata> ends() {
