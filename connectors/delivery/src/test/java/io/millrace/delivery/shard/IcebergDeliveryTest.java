@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.client.ConsumerRecord;
+import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.TableException;
@@ -44,6 +45,7 @@ import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.catalog.Namespace;
+import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.expressions.Literal;
 import org.apache.iceberg.types.Types;
@@ -325,6 +327,63 @@ class IcebergDeliveryTest {
         environment.runFor(Duration.ofMinutes(1));
         assertThat(shard.stall()).isEmpty();
         assertThat(lake.values("id")).containsExactly("1");
+    }
+
+    @Test
+    void aRenamedTableKeepsItsFilesWhenItsSuccessorHasItsLocation() {
+        start();
+        deliver("{'id': 1}");
+        Set<String> used = lake.usedKeys();
+        String location = lake.metadata().location();
+        lake.catalog.tables.renameTable(TestLake.NAME, TableIdentifier.parse("shop.eu.archive"));
+        writer.close();
+        environment.runFor(Duration.ofHours(2));
+
+        start();
+        assertThat(lake.metadata().location()).isEqualTo(location);
+        deliver("{'id': 2}");
+        environment.runFor(Duration.ofHours(2));
+        assertThat(lake.objects.keySet()).containsAll(used);
+    }
+
+    /** The gap of a restore grows with the age of its backup, so the second restore continues below the first. */
+    @Test
+    void aNewerBackupMayBeRestoredAfterAnOlderOne() {
+        start();
+        deliver("{'id': 1}");
+        offset = 5 * RestoreInfo.MIN_SKIPPED_OFFSETS;
+        deliver("{'id': 2}");
+
+        for (int repetition = 0; repetition < 2; repetition++) {
+            writer.close();
+            start();
+            offset = 0;
+            deliver("{'id': 1}", "{'id': 3}");
+            offset = 2 * RestoreInfo.MIN_SKIPPED_OFFSETS;
+            deliver("{'id': 4}");
+            assertThat(lake.values("id")).containsExactlyInAnyOrder("1", "2", "3", "4");
+        }
+    }
+
+    @Test
+    void aServerThatFrozeWhilePublishingErrorsRepeatsNoRetriedRecord() {
+        lake = new TestLake("id tinyint");
+        start();
+        AtomicBoolean hasFrozen = new AtomicBoolean();
+        storeStep = () -> {
+            if (lake.table().currentSnapshot() != null && !hasFrozen.getAndSet(true)) {
+                server().sink().append(List.of());
+                lake.columns("id smallint");
+                assertThat(server().retryErrors()).isOne();
+            }
+        };
+        deliver("{'id': 1}", "{'id': 1000}", "{'id': 100000}");
+        assertThat(hasFrozen).isTrue();
+
+        assertThat(server().retryErrors()).isOne();
+        lake.columns("id int");
+        assertThat(server().retryErrors()).isZero();
+        assertThat(lake.values("id")).containsExactlyInAnyOrder("1", "1000", "100000");
     }
 
     @Test

@@ -109,8 +109,22 @@ class IcebergSimTest {
 
         @Nullable Holder holder;
 
+        /** Each restore has continued in another of the sections into which the offsets are divided. */
+        final Set<Long> sections = new HashSet<>();
+
         Shard(int number) {
             this.number = number;
+        }
+
+        void skipOffsets(RandomSource random) {
+            long size = 2 * RestoreInfo.MIN_SKIPPED_OFFSETS;
+            long section = records.isEmpty()
+                    ? 0
+                    : records.get(records.size() - 1).sequenceNumber().offset() / size;
+            do {
+                section += 1 + random.nextInt(8);
+            } while (!sections.add(section));
+            nextOffset = section * size;
         }
     }
 
@@ -313,7 +327,7 @@ class IcebergSimTest {
                 reshard(any(shards));
             } else if (choice < 197) {
                 compact();
-            } else if (choice == 199 && chance(2)) {
+            } else if (choice >= 198) {
                 restore();
             }
         }
@@ -395,7 +409,7 @@ class IcebergSimTest {
             }
         }
 
-        /** Shards lose their last records, checkpoints go back, and offsets skip. */
+        /** Shards lose their last records, checkpoints go back, and offsets skip, possibly less far than at an earlier restore. */
         private void restore() {
             List.copyOf(servers).forEach(this::crash);
             for (Shard shard : shards) {
@@ -405,7 +419,7 @@ class IcebergSimTest {
                         record -> optional.add(json(record.data()).path("id").asInt()));
                 lost.clear();
                 shard.checkpoint = Math.max(0, Math.min(shard.checkpoint, shard.records.size()) - random.nextInt(6));
-                shard.nextOffset += RestoreInfo.MIN_SKIPPED_OFFSETS;
+                shard.skipOffsets(random);
                 shard.isClosed = false;
                 shard.holder = null;
             }
@@ -451,7 +465,8 @@ class IcebergSimTest {
             servers.get(0).parts.sink().deleteOrphans();
             assertThat(lake.objects.keySet()).as("files in use").containsAll(lake.usedKeys());
             assertThat(lake.objects.keySet().stream()
-                            .filter(key -> key.contains("/millrace-d-1/") || key.contains(OWN_MANIFESTS)))
+                            .filter(key -> key.contains("/millrace-d-1/") || key.contains(OWN_MANIFESTS))
+                            .filter(key -> !key.endsWith("/table-" + lake.metadata().uuid())))
                     .as("the delivery's files")
                     .isSubsetOf(lake.usedKeys());
             check();

@@ -8,6 +8,7 @@ import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.destination.TableSink.Entry;
 import io.millrace.delivery.destination.TableSink.Segment;
+import io.millrace.delivery.destination.iceberg.PendingErrors.Version;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
@@ -63,7 +64,7 @@ final class IcebergSink implements TableSink {
             TableMetadata base,
             long millis,
             List<DataFile> files,
-            Map<String, Position> ends,
+            Map<String, ShardProgress> ends,
             Optional<String> errors,
             long acceptedRecords,
             long rejectedRecords,
@@ -189,38 +190,46 @@ final class IcebergSink implements TableSink {
     /** Uploads the records that a version does not have, as far as they fit into one commit. */
     private Upload upload(TableMetadata base, List<Segment> segments) {
         PartitionedRows rows = new PartitionedRows(base, layout().rows());
-        Map<String, Position> ends = new HashMap<>();
+        Progress progress = progress(base);
+        Map<String, ShardProgress> ends = new HashMap<>();
         for (Segment segment : segments) {
             // A server that has lost and regained a shard can have two segments of it.
-            Position end = ends.get(segment.last().shardId());
-            Predicate<Position> delivered =
-                    end == null ? progress(base).delivered(segment.last()) : record -> !record.isAfter(end);
+            String shardId = segment.last().shardId();
+            ShardProgress shard = Objects.requireNonNullElseGet(ends.get(shardId), () -> progress.of(shardId));
+            Predicate<Position> delivered = progress.delivered(segment.last()).or(shard::contains);
             if (rows.partitionCount() < MAX_FILES && !delivered.test(Position.of(segment.last()))) {
-                ends.put(segment.last().shardId(), add(segment, delivered, rows));
+                add(segment, delivered, shard, rows);
+                ends.put(shardId, shard);
             }
         }
         return write(base, rows, ends, Optional.empty());
     }
 
-    /** Adds whole records, and returns the position of the last one. */
-    private static Position add(Segment segment, Predicate<Position> delivered, PartitionedRows rows) {
+    /** Adds whole records to the rows, and to the progress of their shard. */
+    private static void add(Segment segment, Predicate<Position> delivered, ShardProgress shard, PartitionedRows rows) {
         Entry previous = null;
         for (Entry entry : segment.entries()) {
-            if (previous == null && delivered.test(Position.of(entry))) {
-                continue;
-            }
-            if (previous != null && rows.partitionCount() >= MAX_FILES && !entry.sharesRecordWith(previous)) {
-                return Position.of(previous);
+            if (previous == null || !entry.sharesRecordWith(previous)) {
+                if (delivered.test(Position.of(entry))) {
+                    continue;
+                }
+                if (rows.partitionCount() >= MAX_FILES) {
+                    return;
+                }
+                shard.add(Position.of(entry));
             }
             rows.add(entry);
             previous = entry;
         }
-        return Position.of(segment.last());
+        if (!shard.contains(Position.of(segment.last()))) {
+            shard.add(Position.of(segment.last()));
+        }
     }
 
     /** @param replaced the object of the error output that the rejected records replace */
     private Upload write(
-            TableMetadata base, PartitionedRows rows, Map<String, Position> ends, Optional<String> replaced) {
+            TableMetadata base, PartitionedRows rows, Map<String, ShardProgress> ends, Optional<Version> replaced) {
+        orphans.register(base);
         long millis = fileTime(base);
         String name = newName(millis);
         List<DataFile> written =
@@ -229,11 +238,12 @@ final class IcebergSink implements TableSink {
                     steps.incrementAndGet();
                 });
         List<Entry> rejected = rows.rejected();
-        Optional<String> key = replaced.or(
+        Optional<String> key = replaced.map(Version::key).or(
                 () -> rejected.stream().findFirst().map(first -> errors.newKey(definition.stream(), first, name)));
         String suffix =
                 definition.delivery().getSpec().getTypedTables() ? PendingErrors.SUFFIX : PendingErrors.LEGACY_SUFFIX;
-        Optional<String> staged = key.map(it -> errors.stage(base, name + suffix, it, rejected));
+        Optional<String> staged = key.map(it -> errors.stage(
+                base, name + replaced.map(PendingErrors::replacing).orElse("") + suffix, it, rejected));
         long newlyRejected = replaced.isPresent() ? 0 : rejected.size();
         return new Upload(base, millis, written, ends, staged, rows.acceptedRecords(), newlyRejected, new HashSet<>());
     }
@@ -318,13 +328,21 @@ final class IcebergSink implements TableSink {
         for (int conflicts = 1; ; conflicts++) {
             TableMetadata base = load();
             requireLayout(base);
+            Optional<Version> version = errors.current(base, object);
+            if (version.isEmpty()) {
+                return List.of();
+            }
             List<Entry> entries = read.get();
+            if (!version.equals(errors.current(base, object))) {
+                pauseAfterConflict(conflicts);
+                continue;
+            }
             PartitionedRows rows = new PartitionedRows(base, layout().rows());
             entries.forEach(rows::add);
             if (!entries.isEmpty() && rows.rejected().size() == entries.size()) {
                 return entries;
             }
-            Upload upload = write(base, rows, Map.of(), Optional.of(object));
+            Upload upload = write(base, rows, Map.of(), version);
             if (commit(base, upload)) {
                 count(upload);
                 var unused = load();

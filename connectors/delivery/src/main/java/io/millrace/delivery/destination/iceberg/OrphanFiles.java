@@ -1,12 +1,15 @@
 package io.millrace.delivery.destination.iceberg;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.delivery.destination.TableException;
+import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.sink.Stores;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -17,13 +20,21 @@ import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotParser;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.io.CloseableIterable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes a delivery's files that no snapshot uses: those of failed commits, of expired snapshots, and those that another
  * engine has compacted. It considers only files from before {@link Progress#oldestUpload}, which no server can commit any
- * more, whatever its clock says. Not thread-safe.
+ * more, whatever its clock says. Not thread-safe, except for {@link #register}.
+ *
+ * <p>A table that was renamed keeps its location, which a new table of the old name can get too. Each table therefore has an empty file
+ * in the delivery's folder, and nothing is deleted while another table has one there.
  */
 final class OrphanFiles {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OrphanFiles.class);
+    private static final String TABLE_MARKER = "table-";
 
     /** The limit for each folder and run. The next run continues after these. */
     private static final int MAX_CANDIDATES = 50_000;
@@ -33,12 +44,36 @@ final class OrphanFiles {
     private final TableFiles files;
     private final Map<String, String> continuations = new HashMap<>();
 
+    private volatile String registered = "";
+
     OrphanFiles(TableFiles files) {
         this.files = files;
     }
 
+    /** Notes that a table uses the delivery's folder. This must precede its first file. */
+    void register(TableMetadata table) {
+        String marker = files.ownDataFolder(table) + TABLE_MARKER + table.uuid();
+        if (!files.isManaged() && !marker.equals(registered)) {
+            files.write(marker, new ObjectBytes());
+            registered = marker;
+        }
+    }
+
+    private boolean isShared(TableMetadata table) {
+        registered = ""; // The cleanup of another engine may have deleted the marker.
+        register(table);
+        Stores.Located folder = files.locate(files.ownDataFolder(table));
+        Optional<String> other = folder.store().list(folder.key() + TABLE_MARKER, "", 2).stream()
+                .filter(key -> !key.endsWith(table.uuid()))
+                .findFirst();
+        other.ifPresent(key -> LOG.warn(
+                "Unused files are kept, because another table has had the same location; delete {} once that table is gone",
+                SafeText.of(key)));
+        return other.isPresent();
+    }
+
     void delete(TableMetadata table, Progress progress) {
-        if (files.isManaged() || !SnapshotExpiry.isAllowed(table)) {
+        if (files.isManaged() || !SnapshotExpiry.isAllowed(table) || isShared(table)) {
             return;
         }
         // Files are compared by name, because engines may write one location in several ways.

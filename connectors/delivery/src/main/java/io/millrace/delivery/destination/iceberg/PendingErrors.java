@@ -1,6 +1,7 @@
 package io.millrace.delivery.destination.iceberg;
 
 import com.google.common.primitives.Bytes;
+import io.millrace.common.hash.MessageDigests;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink.Entry;
@@ -10,8 +11,15 @@ import io.millrace.delivery.sink.Stores;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.iceberg.TableMetadata;
 
 /**
@@ -20,6 +28,9 @@ import org.apache.iceberg.TableMetadata;
  * A catalog that manages its tables would delete that file as unused during a long stall, so it then lies in the error bucket instead.
  *
  * <p>A staged file has the key of the object on its first line. The object's contents follow, or nothing if it is to be deleted.
+ *
+ * <p>A server that froze while it moved a file can bring back records that have been retried since. The staged file of a retry is
+ * therefore kept as a <em>receipt</em>, under the hash of the contents that it replaces, and is applied again if they return.
  */
 final class PendingErrors {
 
@@ -27,6 +38,13 @@ final class PendingErrors {
     static final String SUFFIX = "-errors";
     /** Ends the name of a file in the delivery's metadata folder, which is where servers before feature level 8 look. */
     static final String LEGACY_SUFFIX = ".errors";
+
+    private static final String RECEIPT = "retried-";
+    private static final int HASH_BYTES = 16;
+    private static final Pattern REPLACING = Pattern.compile("-(" + RECEIPT + "\\p{XDigit}+)[-.]errors$");
+
+    /** An object of the error output, with a hash of its key and its contents. */
+    record Version(String key, String hash) {}
 
     private final TableFiles files;
     private final Route route;
@@ -60,32 +78,90 @@ final class PendingErrors {
             rejected.forEach(entry -> lines.write(entry.bytes()));
             staged.take(route.compression().compress(lines, key));
         }
-        String name = files.isManaged()
-                ? route.bucket() + "/" + key.substring(0, key.lastIndexOf('/') + 1) + ownPrefix + fileName
-                : fileName;
+        String name = name(key, fileName);
         Stores.Located file = locate(table, name);
         file.store().write(file.key(), staged, ObjectStore.Traits.NONE);
         return name;
+    }
+
+    private String name(String key, String fileName) {
+        return files.isManaged()
+                ? route.bucket() + "/" + key.substring(0, key.lastIndexOf('/') + 1) + ownPrefix + fileName
+                : fileName;
+    }
+
+    /** Returns what precedes the suffix in the name of a file that replaces a version. */
+    static String replacing(Version version) {
+        return "-" + RECEIPT + version.hash();
     }
 
     /** Moves a staged file to the error output, unless another server has done so. */
     void publish(TableMetadata table, String name) {
         Stores.Located file = locate(table, name);
         TableFiles.read(file).ifPresent(staged -> {
-            int end = Bytes.indexOf(staged, (byte) '\n');
-            String key = new String(staged, 0, Math.max(0, end), StandardCharsets.UTF_8);
-            // Others can write to the table's folders, and must not choose which objects are replaced.
-            if (route.names().idOfErrors(key).isEmpty()) {
-                throw new TableException("the file " + file.key() + " is corrupt; move it elsewhere to continue");
+            String key = key(file, staged);
+            Matcher replacing = REPLACING.matcher(name);
+            if (replacing.find()) {
+                Stores.Located receipt = locate(table, name(key, replacing.group(1)));
+                receipt.store().write(receipt.key(), Content.of(staged), ObjectStore.Traits.NONE);
             }
-            ObjectStore errors = places.sink(route.bucket());
-            if (end + 1 == staged.length) {
-                errors.delete(key);
-            } else {
-                errors.write(key, Content.of(Arrays.copyOfRange(staged, end + 1, staged.length)), route.traits());
-            }
+            apply(key, staged);
             file.store().delete(file.key());
         });
+    }
+
+    /** Returns the version of an object that has only records which were not retried, or empty if it has none. */
+    Optional<Version> current(TableMetadata table, String key) {
+        Set<String> seen = new HashSet<>();
+        while (true) {
+            Optional<String> hash = hash(key);
+            if (hash.isEmpty()) {
+                return Optional.empty();
+            }
+            Stores.Located receipt = locate(table, name(key, RECEIPT + hash.get()));
+            // Without the permission to list, S3 denies reading a missing object.
+            Optional<byte[]> staged =
+                    receipt.store().exists(receipt.key()) ? TableFiles.read(receipt) : Optional.empty();
+            if (staged.isEmpty()) {
+                return Optional.of(new Version(key, hash.get()));
+            }
+            if (!seen.add(hash.get()) || !key(receipt, staged.get()).equals(key)) {
+                throw corrupt(receipt);
+            }
+            apply(key, staged.get());
+        }
+    }
+
+    private Optional<String> hash(String key) {
+        return TableFiles.read(new Stores.Located(places.sink(route.bucket()), key))
+                .map(contents -> {
+                    MessageDigest hash = MessageDigests.sha256();
+                    hash.update((key + "\n").getBytes(StandardCharsets.UTF_8));
+                    return HexFormat.of().formatHex(hash.digest(contents), 0, HASH_BYTES);
+                });
+    }
+
+    private String key(Stores.Located file, byte[] staged) {
+        String key = new String(staged, 0, Math.max(0, Bytes.indexOf(staged, (byte) '\n')), StandardCharsets.UTF_8);
+        // Others can write to the table's folders, and must not choose which objects are replaced.
+        if (route.names().idOfErrors(key).isEmpty()) {
+            throw corrupt(file);
+        }
+        return key;
+    }
+
+    private static TableException corrupt(Stores.Located file) {
+        return new TableException("the file " + file.key() + " is corrupt; move it elsewhere to continue");
+    }
+
+    private void apply(String key, byte[] staged) {
+        int start = Bytes.indexOf(staged, (byte) '\n') + 1;
+        ObjectStore errors = places.sink(route.bucket());
+        if (start == staged.length) {
+            errors.delete(key);
+        } else {
+            errors.write(key, Content.of(Arrays.copyOfRange(staged, start, staged.length)), route.traits());
+        }
     }
 
     /** The name tells where the file is, so a change of the settings does not hide it. */

@@ -21,6 +21,9 @@ import org.apache.iceberg.TableMetadata;
 final class Progress {
 
     private static final String SHARD = "shardId-";
+
+    /** Precedes the ID of a shard whose offsets a restore has skipped. Earlier versions read only its last position. */
+    private static final String GAPS = "gaps.";
     /** The numbers of the shards whose positions were removed, as in {@code 0-17,19-19}. */
     private static final String EXPIRED_SHARDS = "expired-shards";
     /** The table has all records of those shards that arrived up to this time. A restore can bring a shard back with later ones. */
@@ -45,11 +48,19 @@ final class Progress {
         return get(name).map(Long::parseLong).orElse(0L);
     }
 
+    /** Returns a copy of what the table has of a shard. */
+    ShardProgress of(String shardId) {
+        return get(shardId)
+                .map(last -> ShardProgress.parse(
+                        Position.parse(last), get(GAPS + shardId).orElse("")))
+                .orElseGet(ShardProgress::new);
+    }
+
     /** Returns a test for whether a record of a shard has been delivered. */
     Predicate<Position> delivered(ConsumerRecord ofShard) {
-        Optional<Position> position = get(ofShard.shardId()).map(Position::parse);
-        if (position.isPresent()) {
-            return record -> !record.isAfter(position.get());
+        ShardProgress shard = of(ofShard.shardId());
+        if (!shard.isEmpty()) {
+            return shard::contains;
         }
         long until = millis(EXPIRED_UNTIL);
         boolean hasExpired = expiredShards().contains(ofShard.sequenceNumber().shardNumber());
@@ -58,8 +69,12 @@ final class Progress {
 
     /** Returns whether {@link #delivered} gives the same results for some shards as in another version. */
     boolean agreesWith(Progress other, Set<String> shardIds) {
-        return Stream.concat(shardIds.stream(), Stream.of(EXPIRED_SHARDS, EXPIRED_UNTIL))
+        return Stream.concat(names(shardIds), Stream.of(EXPIRED_SHARDS, EXPIRED_UNTIL))
                 .allMatch(name -> get(name).equals(other.get(name)));
+    }
+
+    private static Stream<String> names(Set<String> shardIds) {
+        return shardIds.stream().flatMap(id -> Stream.of(id, GAPS + id));
     }
 
     /** Returns the time before which files may no longer be committed, so that unused ones can be deleted. */
@@ -76,7 +91,7 @@ final class Progress {
     Map<String, Position> positionsBefore(long millis) {
         Map<String, Position> positions = new TreeMap<>();
         properties.forEach((key, value) -> {
-            if (key.startsWith(prefix + SHARD) && Position.parse(value).arrivalMillis() < millis) {
+            if (key.startsWith(prefix + SHARD) && of(key.substring(prefix.length())).latestArrivalMillis() < millis) {
                 positions.put(key.substring(prefix.length()), Position.parse(value));
             }
         });
@@ -84,9 +99,14 @@ final class Progress {
     }
 
     /** Records a commit. The previous commit's errors must have been published. */
-    void advance(TableMetadata.Builder next, Map<String, Position> ends, long oldestUpload, Optional<String> errors) {
+    void advance(TableMetadata.Builder next, Map<String, ShardProgress> ends, long oldestUpload, Optional<String> errors) {
         Map<String, String> changed = new HashMap<>();
-        ends.forEach((shardId, end) -> changed.put(prefix + shardId, end.toString()));
+        ends.forEach((shardId, shard) -> {
+            changed.put(prefix + shardId, shard.last().toString());
+            if (!shard.gaps().equals(get(GAPS + shardId).orElse(""))) {
+                changed.put(prefix + GAPS + shardId, shard.gaps());
+            }
+        });
         changed.put(prefix + OLDEST_UPLOAD, Long.toString(Math.max(oldestUpload(), oldestUpload)));
         changed.put(prefix + PENDING_ERRORS, errors.orElse(""));
         next.setProperties(changed);
@@ -109,7 +129,7 @@ final class Progress {
         String ranges = numbers.asRanges().stream()
                 .map(range -> range.lowerEndpoint() + "-" + (range.upperEndpoint() - 1))
                 .collect(Collectors.joining(","));
-        next.removeProperties(expired.keySet().stream().map(id -> prefix + id).collect(Collectors.toSet()));
+        next.removeProperties(names(expired.keySet()).map(name -> prefix + name).filter(properties::containsKey).collect(Collectors.toSet()));
         next.setProperties(Map.of(
                 prefix + EXPIRED_SHARDS,
                 ranges,
