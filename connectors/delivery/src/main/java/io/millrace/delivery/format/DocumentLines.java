@@ -47,6 +47,11 @@ public final class DocumentLines {
                 Integer.toString(number));
     }
 
+    /** Returns the ID of a whole record from that of any of its documents. */
+    public static String recordId(String documentId) {
+        return documentId.substring(0, documentId.lastIndexOf('-'));
+    }
+
     /** A buffered document. Its strings hold bytes, decoded with {@link #BYTES}. */
     public record Line(String written, long arrivalMillis, String id, String json) {
 

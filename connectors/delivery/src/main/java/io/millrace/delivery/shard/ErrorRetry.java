@@ -257,7 +257,7 @@ public final class ErrorRetry {
         parts.memory().resize(0, allocated);
         try {
             RangeWriter writer = new RangeWriter(parts);
-            writer.give(range);
+            writer.give(range, true);
             ObjectBytes left = range.leave();
             Optional<RangeLoader> loader = RangeLoader.of(parts);
             loader.ifPresent(it -> it.identify(range, origin));

@@ -1,12 +1,15 @@
 package io.millrace.delivery.shard;
 
 import io.millrace.client.ConsumerRecord;
+import io.millrace.delivery.format.DocumentLines;
 import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
 import io.millrace.delivery.format.RecordContents;
 import io.millrace.delivery.format.RecordStep;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,9 @@ final class Range {
     private boolean answered;
     private boolean awaitsLoad;
     private final Attempts attempts = new Attempts();
+
+    /** Kept only for a recipient. */
+    private final List<String> deadLetterIds = new ArrayList<>();
     /** Objects by their names, when partition keys say which record is where; {@link #records} is empty then. */
     private Map<String, ObjectBytes> partitions = new LinkedHashMap<>();
 
@@ -70,12 +76,25 @@ final class Range {
         boolean dead = entry.contents().isDeadLetter();
         (dead ? deadLetters : records).write(entry.contents().pieces());
         deadLetterCount += dead ? 1 : 0;
+        if (dead) {
+            noteDeadLetter(DocumentLines.recordId(DocumentLines.id(entry.record(), 0)));
+        }
         payloads += dead ? 0 : entry.contents().pieces().size();
         if (plan.backup() != null) {
             originals.write(plan.format().original(entry.record().data()));
         }
         last = entry.record().withData(NO_DATA);
         count++;
+    }
+
+    void noteDeadLetter(String id) {
+        if (plan.requestId() != null) {
+            deadLetterIds.add(id);
+        }
+    }
+
+    List<String> deadLetterIds() {
+        return deadLetterIds;
     }
 
     /** Returns whether the record must go into the next range. */

@@ -2,6 +2,7 @@ package io.millrace.delivery.shard;
 
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
+import io.millrace.delivery.format.DocumentLines;
 import io.millrace.delivery.format.Failure;
 import io.millrace.delivery.format.LastSteps;
 import io.millrace.delivery.format.LastSteps.Placed;
@@ -37,6 +38,7 @@ final class RangeSorter {
             "the records of its file have grown by more than delivery.memory while they were"
                     + " processed; make the files smaller, or raise that setting";
 
+    private final Range range;
     private final String arn;
     private final FunctionCalls functions;
     private final Environment environment;
@@ -65,6 +67,7 @@ final class RangeSorter {
      * @param handled counts payloads, so that others see progress
      */
     RangeSorter(Range range, ShardDelivery.Parts parts, AtomicLong handled) {
+        this.range = range;
         this.arn = parts.target().arn();
         this.functions = parts.functions();
         this.environment = parts.environment();
@@ -176,6 +179,9 @@ final class RangeSorter {
 
     private void done(Waiting record, Fate fate) {
         tally.add(record.record(), fate);
+        if (fate == Fate.FAILED) {
+            range.noteDeadLetter(DocumentLines.id(record.record(), record.number()));
+        }
         doneOfBatch++;
         handled.incrementAndGet();
     }

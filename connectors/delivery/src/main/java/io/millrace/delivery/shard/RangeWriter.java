@@ -1,5 +1,7 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
@@ -42,9 +44,10 @@ final class RangeWriter {
      * Does the last steps with the records, and gives them to the endpoint, if there is one. Afterwards the range has what belongs into objects. What is done is
      * not done again.
      *
+     * @param isRetry whether the records come from the error output
      * @throws TryAgainException when a function or the endpoint has to be asked again
      */
-    void give(Range range) {
+    void give(Range range, boolean isRetry) {
         if (range.isUnsorted()) {
             RangeSorter sorter = range.sorter(it -> new RangeSorter(it, parts, steps));
             sorter.run();
@@ -55,7 +58,10 @@ final class RangeWriter {
                 && requestId != null
                 && !range.isAnswered()
                 && range.records().length() > 0) {
-            requests.get().write(range, requestId, parts.overlap().sentSince(range));
+            Recipient.Source source = parts.allows().test(FeatureLevels.RECORD_LEDGER)
+                    ? new Recipient.Source(parts.target().id(), isRetry, range.deadLetterIds())
+                    : Recipient.Source.NONE;
+            requests.get().write(range, requestId, parts.overlap().sentSince(range), source);
         }
     }
 

@@ -78,13 +78,14 @@ final class RequestWriter {
      * @param sentSince see {@link Recipient.Batch#sentSince}
      * @throws TryAgainException when it has to be made again
      */
-    void write(Range range, String requestId, OptionalLong sentSince) {
+    void write(Range range, String requestId, OptionalLong sentSince, Recipient.Source source) {
         Recipient.Batch batch = new Recipient.Batch(
                 requestId,
                 Objects.requireNonNullElse(range.plan().options(), MissingNode.getInstance()),
                 range.records(),
                 range.attempts().made() + 1,
-                sentSince);
+                sentSince,
+                source);
         ObjectBytes body = recipient.encode(batch, environment.time().wallMillis());
         long allocated = body == batch.lines() ? 0 : body.allocated();
         memory.resize(0, allocated);

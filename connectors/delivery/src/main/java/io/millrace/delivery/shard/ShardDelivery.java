@@ -223,7 +223,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                         target.output().maxPayloads())) {
             return false; // The previous range is still being written.
         }
-        Range range = growing == null ? new Range(target.plan(entry.record()), entry.record()) : growing;
+        Range range = growing == null ? new Range(target.plan(entry.record(), parts.overlap()), entry.record()) : growing;
         if (!parts.memory().grow(range.growth(entry))) {
             return false;
         }
@@ -410,7 +410,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                     .isPresent());
             return;
         }
-        writer.give(range);
+        writer.give(range, false);
     }
 
     private void done(Range range) {

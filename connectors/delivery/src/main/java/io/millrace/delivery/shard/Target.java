@@ -150,7 +150,23 @@ public record Target(
 
     /** How the objects of a range that begins with this record are made. */
     RangePlan plan(ConsumerRecord first) {
-        return plan(new ObjectNames.Origin(first.stream(), first.arrivalMillis(), unique(first)));
+        return plan(first, Overlap.NONE);
+    }
+
+    /**
+     * The same for a record that may have been restored. If a recipient rejects single records, the errors of restored ones
+     * get new names, because the lost cluster's objects may have other records, and would be taken for the outcome of this range.
+     */
+    RangePlan plan(ConsumerRecord first, Overlap overlap) {
+        ObjectNames.Origin origin = new ObjectNames.Origin(first.stream(), first.arrivalMillis(), unique(first));
+        boolean isRenamed = first.arrivalMillis() < overlap.arrivedBefore()
+                && output().recipient().filter(it -> !it.isAllOrNothing()).isPresent();
+        return plan(
+                origin,
+                isRenamed
+                        ? new ObjectNames.Origin(
+                                origin.stream(), origin.millis(), origin.unique() + "-" + overlap.arrivedBefore())
+                        : origin);
     }
 
     /**
@@ -226,11 +242,16 @@ public record Target(
     }
 
     private RangePlan plan(ObjectNames.Origin origin) {
+        return plan(origin, origin);
+    }
+
+    /** @param named gives the names of all objects but the backup */
+    private RangePlan plan(ObjectNames.Origin origin, ObjectNames.Origin named) {
         Optional<Recipient> recipient = output().recipient();
         return new RangePlan(
                 route.bucket(),
-                route.names().records(origin),
-                route.names().deadLetters(origin),
+                route.names().records(named),
+                route.names().deadLetters(named),
                 route.traits().bucketOwner(),
                 route.traits().storageClass(),
                 output().format(),

@@ -271,6 +271,11 @@ final class TestShard {
                     step();
                     return calls.addresses(url);
                 }
+
+                @Override
+                public void closeLater(Duration delay, Runnable close) {
+                    calls.closeLater(delay, close);
+                }
             };
         }
 

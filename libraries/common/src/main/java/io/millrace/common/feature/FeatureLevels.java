@@ -281,6 +281,9 @@ public final class FeatureLevels {
     /** The lease of a delivery names a staged copy of a range's objects, which binds its later holders. */
     public static final int STAGED_RANGES = 10;
 
+    /** The ledger in PostgreSQL has the ID of a batch's delivery, its dead letters, and the records that were loaded at a later attempt. */
+    public static final int RECORD_LEDGER = 10;
+
     /** A mirror stream repeats the reshards of its source in the order of their shard numbers. */
     public static final int ORDERED_COPIES = 10;
 

@@ -1,26 +1,52 @@
 package io.millrace.delivery.destination.postgres;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.collect.Iterables;
+import io.millrace.common.hash.MessageDigests;
+import io.millrace.delivery.destination.Recipient.Source;
+import io.millrace.delivery.format.DocumentLines;
 import java.io.IOException;
+import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The table {@code millrace_batches}, which has a row for each batch that was loaded. The row is committed together with
  * the batch and lists the rejected records, so a batch that is sent again loads only those. After a restore, records are sent again
  * in other batches, and are recognized by the first and last record of each row.
+ *
+ * <p>A record that has failed once can come again in batches that know nothing of each other: from several objects of the error output,
+ * or after a restore. It therefore gets a row of its own when it is loaded.
  */
 final class Ledger {
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final int FETCH_ROWS = 1000;
+    private static final int IDS_PER_STATEMENT = 10_000;
+
+    /**
+     * What the ledger knows about the records of a batch.
+     *
+     * @param missing the IDs of those that are not loaded yet, or empty if the batch is new and all must be loaded
+     * @param tried how many records at the beginning of the batch an earlier one has reached
+     * @param deadLetters those that the batch's row must list, because no earlier attempt has loaded them
+     */
+    record Claim(Optional<Set<String>> missing, int tried, List<String> deadLetters) {
+
+        boolean isMissing(String record) {
+            return Ledger.isMissing(record, missing);
+        }
+    }
 
     private final Table table;
     private volatile boolean hasLastRecord;
@@ -42,12 +68,17 @@ final class Ledger {
      *
      * @param records the IDs of the batch's records in order; at least one
      * @param sentSince see {@link io.millrace.delivery.destination.Recipient.Batch#sentSince}
-     * @return the IDs of the records that are not loaded yet, or empty if the batch is new and all must be loaded
      */
-    Optional<Set<String>> claim(
-            Connection connection, String batch, String delivery, List<String> records, OptionalLong sentSince)
+    Claim claim(
+            Connection connection,
+            String batch,
+            String delivery,
+            List<String> records,
+            OptionalLong sentSince,
+            Source source)
             throws SQLException, IOException {
         boolean withEnd = ensureLastRecord(connection);
+        String owner = withEnd && !source.deliveryId().isEmpty() ? delivery + "/" + source.deliveryId() : delivery;
         String lastRecord = records.get(records.size() - 1);
         Optional<Set<String>> missing;
         String storedLast;
@@ -56,7 +87,8 @@ final class Ledger {
                 + "?, ?, ?) ON CONFLICT (id) DO UPDATE SET loaded_at = now() RETURNING batch.rejected, "
                 + (withEnd ? "batch.last_record" : "NULL"))) {
             insert.setString(1, batch);
-            insert.setString(2, delivery);
+            // A retry lacks the records between its own, so it must not be found by position.
+            insert.setString(2, source.isRetry() ? "" : owner);
             insert.setString(3, records.get(0));
             if (withEnd) {
                 insert.setString(4, lastRecord);
@@ -69,12 +101,22 @@ final class Ledger {
             }
         }
         if (sentSince.isEmpty()) {
-            return missing;
+            return new Claim(
+                    missing,
+                    missing.isPresent() || source.isRetry() ? records.size() : 0,
+                    source.deadLetters().stream()
+                            .filter(id -> isMissing(id, missing))
+                            .toList());
         }
-        LoadedBatches loaded = loadedSince(connection, delivery, records.get(0), sentSince.getAsLong(), withEnd);
+        LoadedBatches loaded = loadedSince(connection, delivery, owner, records.get(0), sentSince.getAsLong(), withEnd);
         Set<String> notLoaded = missing.orElseGet(HashSet::new);
-        for (String record : records) {
-            if (loaded.contains(record)) {
+        int tried = 0;
+        for (int i = 0; i < records.size(); i++) {
+            String record = records.get(i);
+            boolean isLoaded = loaded.contains(record);
+            tried = isLoaded || loaded.reaches(record) ? i + 1 : tried;
+            notLoaded.remove(DocumentLines.recordId(record));
+            if (isLoaded) {
                 notLoaded.remove(record);
             } else {
                 notLoaded.add(record);
@@ -83,7 +125,62 @@ final class Ledger {
         if (storedLast != null && LoadedBatches.isAfter(lastRecord, storedLast)) {
             extend(connection, batch, lastRecord);
         }
-        return Optional.of(notLoaded);
+        return new Claim(
+                Optional.of(notLoaded),
+                tried,
+                source.deadLetters().stream().filter(id -> !loaded.contains(id)).toList());
+    }
+
+    private static boolean isMissing(String record, Optional<Set<String>> missing) {
+        return missing.isEmpty() || LoadedBatches.isListed(record, missing.get());
+    }
+
+    /** Returns those of some rows that were loaded at a later attempt. */
+    Set<Row> loadedLater(Connection connection, Source source, List<Row> rows) throws SQLException {
+        Set<Row> loaded = new HashSet<>();
+        for (List<Row> some : partition(source, rows)) {
+            try (PreparedStatement select = connection.prepareStatement(
+                    "SELECT n FROM unnest(?::text[]) WITH ORDINALITY AS given (id, n) JOIN " + table.sql() + " USING (id)")) {
+                select.setArray(1, ownIds(connection, source, some));
+                try (ResultSet row = select.executeQuery()) {
+                    while (row.next()) {
+                        loaded.add(some.get(row.getInt(1) - 1));
+                    }
+                }
+            }
+        }
+        return loaded;
+    }
+
+    /** Records that rows were loaded at a later attempt. Of two transactions that do so at once, the second fails. */
+    void addLoadedLater(Connection connection, Source source, List<Row> rows) throws SQLException {
+        Collection<Row> distinct = rows.stream()
+                .collect(Collectors.toMap(row -> ownId(source, row), row -> row, (first, same) -> first))
+                .values();
+        for (List<Row> some : partition(source, distinct)) {
+            try (PreparedStatement insert = connection.prepareStatement("INSERT INTO " + table.sql()
+                    + " (id, delivery, first_record) SELECT unnest(?::text[]), '', ''")) {
+                insert.setArray(1, ownIds(connection, source, some));
+                insert.executeUpdate();
+            }
+        }
+    }
+
+    private static Iterable<List<Row>> partition(Source source, Collection<Row> rows) {
+        return source.deliveryId().isEmpty() ? List.of() : Iterables.partition(rows, IDS_PER_STATEMENT);
+    }
+
+    private static Array ownIds(Connection connection, Source source, List<Row> rows) throws SQLException {
+        return connection.createArrayOf(
+                "text", rows.stream().map(row -> ownId(source, row)).toArray(String[]::new));
+    }
+
+    /** The payload counts, because the error output does not always tell which part of a split record it has. */
+    private static String ownId(Source source, Row row) {
+        Row.Origin origin = row.origin();
+        byte[] hash = MessageDigests.sha256().digest(origin.record().data());
+        return "record/" + source.deliveryId() + "/" + origin.id() + "/"
+                + HexFormat.of().formatHex(hash, 0, Long.BYTES);
     }
 
     /** Adds the column to a ledger of an earlier version, if the user owns it. Returns whether the column exists. */
@@ -111,16 +208,23 @@ final class Ledger {
         }
     }
 
+    /** A row with only the name may be that of another delivery, so its time decides. */
     private LoadedBatches loadedSince(
-            Connection connection, String delivery, String firstRecord, long sinceMillis, boolean withEnd)
+            Connection connection, String delivery, String owner, String firstRecord, long sinceMillis, boolean withEnd)
             throws SQLException, IOException {
         LoadedBatches loaded = new LoadedBatches(firstRecord);
+        boolean withId = !owner.equals(delivery);
         try (PreparedStatement select = connection.prepareStatement("SELECT first_record, "
                 + (withEnd ? "last_record" : "NULL") + ", rejected FROM " + table.sql()
-                + " WHERE delivery = ? AND rejected IS NOT NULL AND loaded_at >= to_timestamp(? / 1000.0)")) {
+                + " WHERE rejected IS NOT NULL AND (delivery = ? AND loaded_at >= to_timestamp(? / 1000.0)"
+                + (withId ? " OR delivery = ? AND last_record COLLATE \"C\" >= ?)" : ")"))) {
             select.setFetchSize(FETCH_ROWS);
             select.setString(1, delivery);
             select.setLong(2, sinceMillis);
+            if (withId) {
+                select.setString(3, owner);
+                select.setString(4, LoadedBatches.lowerBound(firstRecord));
+            }
             try (ResultSet row = select.executeQuery()) {
                 while (row.next()) {
                     loaded.add(row.getString(1), row.getString(2), parse(row.getString(3)));

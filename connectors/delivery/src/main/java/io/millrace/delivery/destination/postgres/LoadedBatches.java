@@ -1,9 +1,11 @@
 package io.millrace.delivery.destination.postgres;
 
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.delivery.format.DocumentLines;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Tells from rows of the {@link Ledger} which records were loaded, whatever batches they were in. Not thread-safe. */
 final class LoadedBatches {
 
-    private static final Pattern RECORD_ID = Pattern.compile("(.+)-(\\d{56})-(\\d{1,9})-(\\d{1,9})");
+    private static final Pattern RECORD_ID = Pattern.compile("(.+)-(\\d{56})-(\\d{1,9})(?:-(\\d{1,9}))?");
 
     private static final Comparator<Position> ORDER = Comparator.comparingLong(Position::offset)
             .thenComparingInt(Position::subSequence)
@@ -57,6 +59,13 @@ final class LoadedBatches {
         }
     }
 
+    /** Returns whether a batch has come as far as the record, so that later records may have been loaded. */
+    boolean reaches(String record) {
+        Position at = position(record).orElseThrow();
+        return overlapping.stream()
+                .anyMatch(it -> ORDER.compare(Objects.requireNonNullElse(it.last(), it.first()), at) >= 0);
+    }
+
     /** Returns whether a batch has loaded the record. One whose end was not recorded is taken to reach to the next batch. */
     boolean contains(String record) {
         Position at = position(record).orElseThrow();
@@ -66,16 +75,24 @@ final class LoadedBatches {
                 continue;
             }
             Position last = batch.last();
-            if (last != null
-                    && ORDER.compare(at, last) <= 0
-                    && !batch.rejected().contains(record)) {
+            if (last != null && ORDER.compare(at, last) <= 0 && !isListed(record, batch.rejected())) {
                 return true;
             }
             if (nearest == null || ORDER.compare(batch.first(), nearest.first()) > 0) {
                 nearest = batch;
             }
         }
-        return nearest != null && nearest.last() == null && !nearest.rejected().contains(record);
+        return nearest != null && nearest.last() == null && !isListed(record, nearest.rejected());
+    }
+
+    /** A record that could not be split is listed as a whole. */
+    static boolean isListed(String record, Set<String> rejected) {
+        return !rejected.isEmpty() && (rejected.contains(record) || rejected.contains(DocumentLines.recordId(record)));
+    }
+
+    /** Returns a text that sorts before the IDs of the first record of interest and its successors. */
+    static String lowerBound(String record) {
+        return DocumentLines.recordId(DocumentLines.recordId(record));
     }
 
     private static Optional<Position> position(String record) {
@@ -88,6 +105,6 @@ final class LoadedBatches {
                 id.group(1) + "/" + number.epochSeconds() + "/" + number.shardNumber(),
                 number.offset(),
                 Integer.parseInt(id.group(3)),
-                Integer.parseInt(id.group(4))));
+                id.group(4) == null ? 0 : Integer.parseInt(id.group(4))));
     }
 }

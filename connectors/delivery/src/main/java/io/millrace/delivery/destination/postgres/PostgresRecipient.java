@@ -3,6 +3,7 @@ package io.millrace.delivery.destination.postgres;
 import io.millrace.client.KeyFormat;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.delivery.destination.Recipient;
+import io.millrace.delivery.format.DocumentLines;
 import io.millrace.delivery.format.Failure;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
@@ -139,7 +140,7 @@ final class PostgresRecipient implements Recipient {
                     evolution.addColumns(connection);
                 }
                 Savepoint created = connection.setSavepoint();
-                var unusedClaim = ledger.claim(connection, "check", delivery, List.of(""), OptionalLong.empty());
+                var unusedClaim = ledger.claim(connection, "check", delivery, List.of(""), OptionalLong.empty(), Source.NONE);
                 ledger.finish(connection, "check", Set.of());
                 new Loader(connection, layout).probe();
                 connection.rollback(created);
@@ -186,29 +187,43 @@ final class PostgresRecipient implements Recipient {
 
     private Loaded load(Connection connection, Batch batch, List<Row> rows) throws SQLException, IOException {
         List<String> ids = ids(rows);
-        Optional<Set<String>> before = ledger.claim(connection, batch.id(), delivery, ids, batch.sentSince());
-        Set<String> missing = new HashSet<>(before.orElse(Set.of()));
+        Source source = batch.source();
+        Ledger.Claim claim = ledger.claim(connection, batch.id(), delivery, ids, batch.sentSince(), source);
+        Set<String> missing = new HashSet<>(claim.missing().orElse(Set.of()));
+        missing.addAll(claim.deadLetters());
         List<Row> due = rows;
+        List<Row> tried = List.of();
         Map<Row, String> rejected = new HashMap<>();
-        if (before.isPresent()) {
+        if (claim.missing().isPresent() || source.isRetry()) {
             due = new ArrayList<>();
-            int beforeLoaded = 0;
+            tried = new ArrayList<>();
             for (int i = 0; i < rows.size(); i++) {
-                if (missing.remove(ids.get(i))) {
+                String id = ids.get(i);
+                if (claim.isMissing(id)) {
                     due.add(rows.get(i));
-                } else {
-                    beforeLoaded = due.size();
+                    if (i < claim.tried()) {
+                        tried.add(rows.get(i));
+                    }
+                    missing.remove(id);
                 }
+                missing.remove(DocumentLines.recordId(id));
             }
             if (layout.isKeyed()) {
-                // Only after a restore can a known batch end with changes that were never tried.
-                List<Row> overtaken = batch.sentSince().isPresent() ? due.subList(0, beforeLoaded) : due;
-                rejected.putAll(rejectAgain(connection, overtaken));
-                overtaken.clear();
+                rejected.putAll(rejectAgain(connection, tried));
+                due.subList(0, tried.size()).clear();
+                tried.clear();
+            } else {
+                Set<Row> loadedLater = ledger.loadedLater(connection, source, due);
+                due.removeIf(loadedLater::contains);
+                tried.removeIf(loadedLater::contains);
             }
         }
         Loaded loaded = apply(connection, due);
         rejected.putAll(loaded.rejected());
+        ledger.addLoadedLater(
+                connection,
+                source,
+                tried.stream().filter(row -> !rejected.containsKey(row)).toList());
         rejected.keySet().forEach(row -> missing.add(row.origin().id()));
         ledger.finish(connection, batch.id(), missing);
         return new Loaded(rejected, loaded.losses());

@@ -3,6 +3,7 @@ package io.millrace.delivery.destination.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.delivery.destination.Recipient.Source;
 import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Tool;
@@ -68,7 +69,8 @@ class LedgerIT {
                 batch,
                 "d",
                 offsets.stream().map(it -> id(shard, it)).toList(),
-                sentSince);
+                sentSince,
+                Source.NONE).missing();
         ledger.finish(
                 connection,
                 batch,

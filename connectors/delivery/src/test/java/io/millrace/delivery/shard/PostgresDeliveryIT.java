@@ -1,0 +1,304 @@
+package io.millrace.delivery.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.client.ConsumerRecord;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.RestoreInfo;
+import io.millrace.delivery.destination.postgres.PostgresDestination;
+import io.millrace.delivery.format.RecordStep;
+import io.millrace.delivery.shard.TestShard.Steps;
+import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.RecordFormat;
+import io.millrace.testkit.LocalPostgres;
+import io.millrace.testkit.Needs;
+import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.testkit.Tool;
+import io.millrace.workers.http.Endpoint;
+import io.millrace.workers.http.EndpointAnswer;
+import io.millrace.workers.http.EndpointCalls;
+import io.millrace.workers.http.EndpointException;
+import io.millrace.workers.http.EndpointRequest;
+import java.net.InetAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One shard, its error output in memory, and a real database that rejects negative numbers. */
+@Needs(Tool.POSTGRESQL)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PostgresDeliveryIT {
+
+    private final EndpointCalls loopback = new EndpointCalls() {
+        @Override
+        public EndpointAnswer call(Endpoint endpoint, EndpointRequest request) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public List<InetAddress> addresses(URI url) {
+            return List.of(InetAddress.getLoopbackAddress());
+        }
+
+        @Override
+        public void closeLater(Duration delay, Runnable close) {
+            close.run();
+            afterCommit.run();
+        }
+    };
+
+    private LocalPostgres postgres;
+    private SimulatedEnvironment environment;
+    private TestShard shard;
+    private Delivery.Builder delivery;
+    private List<RecordStep> processors;
+    private Runnable afterCommit;
+
+    @BeforeAll
+    void start() {
+        postgres = new LocalPostgres();
+    }
+
+    @AfterAll
+    void stop() {
+        postgres.close();
+    }
+
+    @BeforeEach
+    void reset() {
+        postgres.sql("DROP TABLE IF EXISTS t, millrace_batches;"
+                + " CREATE TABLE t (id int UNIQUE, n int CONSTRAINT positive CHECK (n >= 0));"
+                + " CREATE TABLE millrace_batches (id text PRIMARY KEY, delivery text NOT NULL, first_record text NOT NULL,"
+                + " rejected jsonb, loaded_at timestamptz NOT NULL DEFAULT now(), last_record text)");
+        environment = new SimulatedEnvironment(1);
+        shard = new TestShard(0);
+        shard.calls = loopback;
+        processors = List.of();
+        afterCommit = () -> {};
+        delivery = Delivery.newBuilder().setName("d").setId("first");
+        delivery.getSchemaBuilder().setColumns("id int, n int");
+        delivery.getSpecBuilder()
+                .setFormat(RecordFormat.FORMAT_JSON)
+                .getHttpBuilder()
+                .setUrl(postgres.url())
+                .setSizeMib(1)
+                .getPostgresBuilder()
+                .setName("t")
+                .setUser(LocalPostgres.USER);
+        delivery.getSpecBuilder().getHttpBuilder().getFailedBuilder().setBucket("archive");
+    }
+
+    private Target target() {
+        return new Target(
+                "d",
+                delivery.getId(),
+                "arn",
+                processors,
+                new PostgresDestination().route(delivery.build(), "arn", LocalPostgres.PASSWORD));
+    }
+
+    private void put(String... payloads) {
+        Stream.of(payloads)
+                .forEach(it -> shard.records.add(TestShard.record(shard.records.size(), 0, it.replace('\'', '"'))));
+    }
+
+    /** A new holder sends the next records as one batch. */
+    private void deliver(int count) {
+        deliver(count, Steps.NONE);
+    }
+
+    private void deliver(int count, Steps steps) {
+        ShardDelivery holder = shard.hold(environment, target(), steps, 1 << 20);
+        List<ConsumerRecord> records = shard.unread().subList(0, count);
+        assertThat(records).allMatch(holder::take);
+        holder.cutEarly();
+        holder.abandon();
+    }
+
+    /** The backup has all records, and no checkpoint. */
+    private void restore(long backupMillis) {
+        shard.checkpoint = null;
+        shard.overlap = Overlap.of(new RestoreInfo("id", backupMillis, Long.MAX_VALUE), 1);
+    }
+
+    /** Returns the number of records that remain in the error output. */
+    private long retryErrors() {
+        long left = 0;
+        ErrorRetry retry = shard.retry(environment, target(), Steps.NONE);
+        for (var next = retry.next("s", "");
+                next.isPresent();
+                next = retry.next("s", next.get().object())) {
+            left += next.get().left();
+        }
+        return left;
+    }
+
+    private void loseTheNextResponse() {
+        afterCommit = () -> {
+            afterCommit = () -> {};
+            throw new EndpointException(EndpointException.Kind.REFUSED, "the response to the commit was lost");
+        };
+    }
+
+    private void acceptEverything() {
+        postgres.sql("ALTER TABLE t DROP CONSTRAINT positive");
+    }
+
+    private String rows() {
+        return postgres.sql("SELECT string_agg(n::text, ',' ORDER BY n) FROM t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.KNOWN - 1, FeatureLevels.KNOWN})
+    void aRejectedChangeIsNotAppliedAfterLaterOnesWhereverARestoredBatchEnds(int level) {
+        delivery.getSpecBuilder().getHttpBuilder().getPostgresBuilder().addKeyColumns("id");
+        put("{'id':1,'n':-1}", "{'id':1,'n':1}", "{'id':2,'n':2}");
+        shard.featureLevel = level;
+        deliver(2);
+        acceptEverything();
+
+        restore(1);
+        shard.featureLevel = FeatureLevels.KNOWN;
+        deliver(1);
+        deliver(2);
+        assertThat(rows()).isEqualTo("1,2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRecordThatWasRejectedBeforeARestoreIsLoadedOnce(boolean isRejectedAgain) {
+        put("{'n':0}", "{'n':-1}", "{'n':2}");
+        deliver(3);
+        if (!isRejectedAgain) {
+            acceptEverything();
+        }
+
+        restore(1);
+        deliver(1);
+        deliver(2);
+        if (isRejectedAgain) {
+            acceptEverything();
+        }
+        assertThat(retryErrors()).isZero();
+        assertThat(rows()).isEqualTo("-1,0,2");
+    }
+
+    @Test
+    void aRetryWhoseResponseIsLostRepeatsNoRow() {
+        put("{'n':1}{'n':2}", "never JSON");
+        deliver(2);
+        processors = List.of(new RecordStep(RecordStep.Kind.SPLIT_JSON, ""));
+
+        loseTheNextResponse();
+        assertThat(retryErrors()).isEqualTo(3);
+        assertThat(rows()).isEqualTo("1,2");
+        assertThat(retryErrors()).isOne();
+        assertThat(rows()).isEqualTo("1,2");
+    }
+
+    @Test
+    void aRecordThatOnlyTheNextHolderCanTransformIsLoaded() {
+        processors = List.of(RecordStep.function("clean", 0, 1));
+        put("{'n':0}", "{'n':1}");
+        shard.function.failures = 1;
+        loseTheNextResponse();
+        deliver(2);
+        assertThat(rows()).isEqualTo("1");
+
+        deliver(2);
+        assertThat(retryErrors()).isZero();
+        assertThat(rows()).isEqualTo("0,1");
+    }
+
+    @Test
+    void aRecordThatOnlyTheNextHolderCanConvertIsLoadedWithAllItsParts() {
+        processors = List.of(new RecordStep(RecordStep.Kind.SPLIT_JSON, ""));
+        put("{'n':0}", "{'n':1}".repeat(100));
+        loseTheNextResponse();
+        ShardDelivery small = shard.hold(environment, target(), Steps.NONE, 20_000);
+        assertThat(shard.records).allMatch(small::take);
+        small.cutEarly();
+        small.abandon();
+        assertThat(rows()).isEqualTo("0");
+
+        deliver(2);
+        assertThat(rows()).isEqualTo("0" + ",1".repeat(100));
+    }
+
+    @Test
+    void aRetryCoversNoRecordBetweenItsOwn() {
+        put("{'n':0}{'n':1}", "{'n':-1}", "{'n':2}{'n':3}");
+        deliver(3);
+        processors = List.of(new RecordStep(RecordStep.Kind.SPLIT_JSON, ""));
+        assertThat(retryErrors()).isOne();
+
+        restore(1);
+        deliver(3);
+        acceptEverything();
+        assertThat(retryErrors()).isZero();
+        assertThat(rows()).isEqualTo("-1,0,1,2,3");
+    }
+
+    @Test
+    void aDeliveryThatHadTheNameAfterTheBackupDoesNotCount() {
+        put("{'n':0}", "{'n':1}");
+        postgres.sql("CREATE TABLE other (id int, n int)");
+        delivery.setId("second").getSpecBuilder().getHttpBuilder().getPostgresBuilder().setName("other");
+        deliver(2);
+
+        delivery.setId("first").getSpecBuilder().getHttpBuilder().getPostgresBuilder().setName("t");
+        restore(1);
+        deliver(2);
+        assertThat(rows()).isEqualTo("0,1");
+    }
+
+    /** A restored cluster can itself be backed up before it has sent the records again. */
+    @Test
+    void batchesFromLongBeforeTheBackupCount() {
+        put("{'n':0}", "{'n':1}");
+        deliver(1);
+        deliver(1);
+        postgres.sql("UPDATE millrace_batches SET loaded_at = to_timestamp(10)");
+
+        restore(Duration.ofDays(1).toMillis());
+        deliver(2);
+        assertThat(rows()).isEqualTo("0,1");
+    }
+
+    @Test
+    void theErrorsOfTheLostClusterHideNoNewOnes() {
+        put("{'n':-1}", "{'n':-2}", "{'n':-3}");
+        deliver(2);
+        postgres.sql("ALTER TABLE t DROP CONSTRAINT positive, ADD CONSTRAINT positive CHECK (n > -3)");
+
+        restore(1);
+        deliver(3);
+        acceptEverything();
+        assertThat(retryErrors()).isZero();
+        assertThat(rows()).isEqualTo("-3,-2,-1");
+    }
+
+    @Test
+    void theErrorsOfTheLostClusterDoNotShowThatALongerBatchWasSent() {
+        put("{'n':-1}", "{'n':1}");
+        deliver(1);
+
+        restore(1);
+        deliver(2, () -> {
+            if (shard.prepared != null) {
+                throw new IllegalStateException("the server has crashed");
+            }
+        });
+        assertThat(rows()).isEmpty();
+        deliver(2);
+        assertThat(rows()).isEqualTo("1");
+    }
+}
