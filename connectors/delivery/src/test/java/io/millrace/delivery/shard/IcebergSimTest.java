@@ -102,6 +102,8 @@ class IcebergSimTest {
         final int number;
         final List<ConsumerRecord> records = new ArrayList<>();
         long nextOffset;
+        /** Where the last restore has continued. */
+        long restoredOffset = Long.MAX_VALUE;
         /** The number of records before the checkpoint. */
         int checkpoint;
 
@@ -125,6 +127,7 @@ class IcebergSimTest {
                 section += 1 + random.nextInt(8);
             } while (!sections.add(section));
             nextOffset = section * size;
+            restoredOffset = nextOffset;
         }
     }
 
@@ -413,8 +416,12 @@ class IcebergSimTest {
         private void restore() {
             List.copyOf(servers).forEach(this::crash);
             for (Shard shard : shards) {
-                List<ConsumerRecord> lost = shard.records.subList(
-                        Math.max(0, shard.records.size() - random.nextInt(4)), shard.records.size());
+                int kept = chance(2)
+                        ? (int) shard.records.stream()
+                                .filter(it -> it.sequenceNumber().offset() < shard.restoredOffset)
+                                .count()
+                        : Math.max(0, shard.records.size() - random.nextInt(4));
+                List<ConsumerRecord> lost = shard.records.subList(kept, shard.records.size());
                 lost.forEach(
                         record -> optional.add(json(record.data()).path("id").asInt()));
                 lost.clear();

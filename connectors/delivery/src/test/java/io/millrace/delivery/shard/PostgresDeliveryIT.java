@@ -132,6 +132,7 @@ class PostgresDeliveryIT {
     /** Returns the number of records that remain in the error output. */
     private long retryErrors() {
         long left = 0;
+        shard.overlap = Overlap.NONE;
         ErrorRetry retry = shard.retry(environment, target(), Steps.NONE);
         for (var next = retry.next("s", "");
                 next.isPresent();
@@ -162,7 +163,8 @@ class PostgresDeliveryIT {
         delivery.getSpecBuilder().getHttpBuilder().getPostgresBuilder().addKeyColumns("id");
         put("{'id':1,'n':-1}", "{'id':1,'n':1}", "{'id':2,'n':2}");
         shard.featureLevel = level;
-        deliver(2);
+        deliver(1);
+        deliver(1);
         acceptEverything();
 
         restore(1);
