@@ -30,6 +30,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -384,6 +386,28 @@ class IcebergDeliveryTest {
         lake.columns("id int");
         assertThat(server().retryErrors()).isZero();
         assertThat(lake.values("id")).containsExactlyInAnyOrder("1", "1000", "100000");
+    }
+
+    @Test
+    void errorsThatReturnWhileTheyAreReadAreReadAgain() {
+        lake = new TestLake("id tinyint");
+        start();
+        deliver("{'id': 1000}", "{'id': 100000}");
+        Map.Entry<String, byte[]> stale = Objects.requireNonNull(lake.objects.ceilingEntry("iceberg-failed/"));
+        lake.columns("id smallint");
+        assertThat(server().retryErrors()).isOne();
+
+        List<Integer> lines = new ArrayList<>();
+        TableSink sink = server().sink();
+        var unusedFormat = sink.open();
+        var unusedEntries = sink.redeliver(stale.getKey(), () -> {
+            if (lines.isEmpty()) {
+                lake.objects.put(stale.getKey(), stale.getValue());
+            }
+            lines.add(lake.errors().size());
+            return List.of();
+        });
+        assertThat(lines).containsExactly(2, 1);
     }
 
     @Test
