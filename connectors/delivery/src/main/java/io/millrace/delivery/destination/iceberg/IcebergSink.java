@@ -333,7 +333,7 @@ final class IcebergSink implements TableSink {
                 return List.of();
             }
             List<Entry> entries = read.get();
-            if (!version.equals(errors.current(base, object))) {
+            if (!errors.isUnchanged(version.get())) {
                 pauseAfterConflict(conflicts);
                 continue;
             }

@@ -132,6 +132,10 @@ final class PendingErrors {
         }
     }
 
+    boolean isUnchanged(Version version) {
+        return hash(version.key()).equals(Optional.of(version.hash()));
+    }
+
     private Optional<String> hash(String key) {
         return TableFiles.read(new Stores.Located(places.sink(route.bucket()), key))
                 .map(contents -> {
