@@ -23,6 +23,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -302,5 +303,122 @@ class PostgresDeliveryIT {
         assertThat(rows()).isEmpty();
         deliver(2);
         assertThat(rows()).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRowThatTheNextHolderCannotTransformIsNotRetried(boolean isRestored) {
+        processors = List.of(RecordStep.function("clean", 0, 1));
+        put("{'n':0}", "{'n':1}", "{'n':2}");
+        shard.function.failures = 1;
+        if (!isRestored) {
+            loseTheNextResponse();
+        }
+        deliver(3);
+        assertThat(rows()).isEqualTo("1,2");
+        if (isRestored) {
+            restore(1);
+        }
+
+        shard.function.failures = 2;
+        deliver(3);
+        assertThat(shard.function.failures).isZero();
+        assertThat(retryErrors()).isZero();
+        assertThat(rows()).isEqualTo("0,1,2");
+    }
+
+    @Test
+    void aRecordOfWhichOnlySomePartsWereLoadedStaysADeadLetter() {
+        processors = List.of(new RecordStep(RecordStep.Kind.SPLIT_JSON, ""));
+        put("{'n':1}".repeat(100) + "{'n':-1}");
+        loseTheNextResponse();
+        deliver(1);
+
+        ShardDelivery small = shard.hold(environment, target(), Steps.NONE, 20_000);
+        assertThat(shard.records).allMatch(small::take);
+        assertThat(shard.store.lines()).singleElement().asString().contains("delivery.memory");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFrozenHolderAppliesNoChangeThatItsSuccessorHasPassed(boolean isCompacted) {
+        delivery.getSpecBuilder().getHttpBuilder().getPostgresBuilder().addKeyColumns("id");
+        processors = List.of(RecordStep.function("clean", 0, 1));
+        put("{'id':1,'n':1}", "{'id':1,'n':2}");
+        AtomicBoolean hasFrozen = new AtomicBoolean();
+        deliver(1, () -> {
+            if (!shard.function.asked.isEmpty() && !hasFrozen.getAndSet(true)) {
+                if (isCompacted) {
+                    shard.records.remove(0);
+                } else {
+                    shard.function.failures = 1;
+                }
+                deliver(shard.records.size());
+                assertThat(rows()).isEqualTo("2");
+            }
+        });
+        assertThat(hasFrozen).isTrue();
+        assertThat(shard.unread()).isEmpty();
+        assertThat(rows()).isEqualTo("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.KNOWN - 1, FeatureLevels.KNOWN})
+    void aLedgerThatCannotGetItsColumnHidesNoRestoredRecord(int level) {
+        postgres.sqlAsAdmin("ALTER TABLE millrace_batches DROP COLUMN last_record, OWNER TO CURRENT_USER;"
+                + " GRANT SELECT, INSERT, UPDATE ON millrace_batches TO " + LocalPostgres.USER);
+        try {
+            put("{'n':0}", "{'n':1}", "{'n':2}", "{'n':3}", "{'n':4}", "{'n':5}");
+            shard.featureLevel = level;
+            deliver(2);
+            deliver(1);
+
+            restore(1);
+            shard.featureLevel = FeatureLevels.KNOWN;
+            deliver(1);
+            deliver(1);
+            for (int count : new int[] {2, 2}) {
+                loseTheNextResponse();
+                deliver(count);
+                deliver(count);
+            }
+            assertThat(shard.unread()).isEmpty();
+            assertThat(rows()).isEqualTo("0,1,2,3,4,5");
+        } finally {
+            postgres.sqlAsAdmin("DROP TABLE millrace_batches");
+        }
+    }
+
+    /** Such a version can restore a backup that it has made. */
+    @Test
+    void aVersionBeforeLevel10FindsTheBatchesOfLaterOnes() {
+        put("{'n':0}", "{'n':1}");
+        deliver(1);
+        deliver(1);
+
+        restore(1);
+        shard.featureLevel = FeatureLevels.RECORD_LEDGER - 1;
+        deliver(2);
+        assertThat(rows()).isEqualTo("0,1");
+    }
+
+    /** Without staged files, the next holder knows only the objects in the error output. */
+    @Test
+    void theDeadLettersOfAFunctionSurviveACrashAfterRejectedRowsWereWritten() {
+        shard.featureLevel = FeatureLevels.STAGED_RANGES - 1;
+        processors = List.of(new RecordStep(RecordStep.Kind.SPLIT_JSON, ""), RecordStep.function("clean", 0, 1));
+        put("{'n':0}", "{'n':-1}", "never JSON");
+        shard.function.failures = 1;
+        deliver(3, () -> {
+            if (shard.store.lines().stream().anyMatch(line -> line.contains("RowRejected"))) {
+                throw new IllegalStateException("the server has crashed");
+            }
+        });
+        assertThat(shard.prepared).isNotNull();
+
+        deliver(3);
+        acceptEverything();
+        assertThat(retryErrors()).isOne();
+        assertThat(rows()).isEqualTo("-1,0");
     }
 }

@@ -7,8 +7,10 @@ import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.workers.http.EndpointException.Kind;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -37,10 +39,14 @@ class RestoredDeliveryTest {
     /** The lost cluster delivers the records below an offset, and the restored one the backup and new records. */
     private void deliverLoseAndRestore(Target target, long deliveredEnd) {
         deliver(target, records(0, deliveredEnd));
+        restore();
+        deliver(target, Stream.concat(records(0, 5).stream(), NEW.stream()).toList());
+    }
+
+    private void restore() {
         shard.checkpoint = null;
         long now = NEW.get(0).arrivalMillis();
         shard.overlap = Overlap.of(new RestoreInfo("id", now - 1000, now), 1);
-        deliver(target, Stream.concat(records(0, 5).stream(), NEW.stream()).toList());
     }
 
     private void deliver(Target target, List<ConsumerRecord> records) {
@@ -88,5 +94,38 @@ class RestoredDeliveryTest {
     void aDeliveryThatIsCreatedAfterTheRestoreHasDeliveredNothing() {
         assertThat(Overlap.of(new RestoreInfo("id", 1000, 2000), 2000)).isEqualTo(Overlap.NONE);
         assertThat(Overlap.of(RestoreInfo.NONE, 2000)).isEqualTo(Overlap.NONE);
+    }
+
+    @Test
+    void theErrorsOfTheLostClusterDoNotShowThatALongerRequestWasSent() {
+        Target target = TestShard.endpointTarget(Duration.ZERO);
+        shard.endpoint.refuses = Optional.of(Kind.REFUSED);
+        deliver(target, records(0, 2));
+        assertThat(shard.store.lines()).hasSize(2);
+        shard.endpoint.refuses = Optional.empty();
+        restore();
+
+        ShardDelivery crashing = shard.hold(
+                environment,
+                target,
+                () -> {
+                    if (shard.prepared != null) {
+                        throw new IllegalStateException("the server has crashed");
+                    }
+                },
+                64 << 20);
+        assertThat(records(0, 5)).allMatch(crashing::take);
+        crashing.cutEarly();
+        crashing.abandon();
+        assertThat(shard.prepared).isNotNull();
+
+        deliver(target, Stream.concat(records(0, 5).stream(), NEW.stream()).toList());
+        assertThat(shard.endpoint.payloads()).isEqualTo(payloads(5));
+    }
+
+    @Test
+    void anEndpointThatIgnoresKnownRequestsGetsTheRecordsThatTheLostClusterHasNotSent() {
+        deliverLoseAndRestore(TestShard.endpointTarget(Duration.ofMinutes(5)), 2);
+        assertThat(shard.endpoint.payloads()).containsAll(payloads(5));
     }
 }
