@@ -13,6 +13,7 @@ import io.millrace.workers.http.EndpointCalls;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -104,6 +105,23 @@ public interface Recipient {
      * @throws EndpointException if no record is known to have been accepted
      */
     Receipt send(EndpointCalls calls, Batch batch, ObjectBytes body, LongSupplier clock);
+
+    /**
+     * Returns those of a range's dead letters that are known to have been accepted from another holder of the shard.
+     *
+     * @throws EndpointException if the system does not respond
+     */
+    default Set<String> findAccepted(EndpointCalls calls, Source source) {
+        return Set.of();
+    }
+
+    /**
+     * Called for a batch of which nothing is left to send. If a former holder's request for it could undo later batches, this
+     * prevents that.
+     *
+     * @throws EndpointException if that is not known to be done
+     */
+    default void fence(EndpointCalls calls, String batchId, Source source) {}
 
     /** Returns the lines of the error output for a batch that the engine has given up on. */
     ObjectBytes undelivered(Batch batch, Failure failure);

@@ -7,10 +7,17 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
 import io.millrace.delivery.format.RecordContents;
 import io.millrace.delivery.format.RecordStep;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +47,7 @@ final class Range {
     private boolean awaitsLoad;
     private final Attempts attempts = new Attempts();
 
-    /** Kept only for a recipient. */
+    /** One for each line of {@link #deadLetters}; kept only for a recipient. */
     private final List<String> deadLetterIds = new ArrayList<>();
     /** Objects by their names, when partition keys say which record is where; {@link #records} is empty then. */
     private Map<String, ObjectBytes> partitions = new LinkedHashMap<>();
@@ -49,6 +56,9 @@ final class Range {
     private @Nullable RangeSorter sorter;
 
     private boolean sorted;
+
+    /** Whether the last steps have failed for some records. */
+    private boolean lacksRecords;
 
     /** Whether the objects are those of the staged copy that the plan names. They are finished then. */
     private boolean matchesStaging;
@@ -97,6 +107,39 @@ final class Range {
         return deadLetterIds;
     }
 
+    /** Removes dead letters that the recipient has from another holder, so that a retry cannot repeat them. */
+    void removeDeadLetters(Set<String> ids) {
+        if (ids.isEmpty()) {
+            return;
+        }
+        ObjectBytes kept = new ObjectBytes();
+        try (BufferedReader in =
+                new BufferedReader(new InputStreamReader(deadLetters.open(), StandardCharsets.UTF_8))) {
+            for (String id : deadLetterIds) {
+                String line = in.readLine();
+                if (!ids.contains(id)) {
+                    kept.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory cannot be read", e);
+        }
+        deadLetters = kept;
+        deadLetterIds.removeIf(ids::contains);
+        deadLetterCount = Math.min(deadLetterCount, deadLetterIds.size());
+    }
+
+    /**
+     * Returns the ID for a request that is taken as a whole. If a function has failed for some records, another holder may send
+     * them, and the endpoint must not drop that request as a repetition of this one.
+     */
+    String idOfWholeRequest(String planned) {
+        return lacksRecords
+                ? UUID.nameUUIDFromBytes((planned + deadLetterIds).getBytes(StandardCharsets.UTF_8))
+                        .toString()
+                : planned;
+    }
+
     /** Returns whether the record must go into the next range. */
     boolean isFullFor(Entry entry, Overlap overlap, long mostBytes, long mostPayloads) {
         return overlap.separates(last, entry.record())
@@ -121,6 +164,7 @@ final class Range {
     void sorted(RangeSorter by) {
         sorted = true;
         sorter = null;
+        lacksRecords = by.deadLetters().length() > 0;
         deadLetters.take(by.deadLetters());
         deadLetterCount = Math.min(count, deadLetterCount + by.deadLetterCount());
         droppedCount = by.droppedCount();
@@ -152,9 +196,14 @@ final class Range {
         refused = new ObjectBytes();
     }
 
-    /** The endpoint was asked by an earlier holder, and an object has what it refused. */
-    void answeredBefore(boolean allOrNothing) {
+    /**
+     * The endpoint was asked by an earlier holder, and an object has what it refused.
+     *
+     * @param hasDeadLetters whether that holder has written dead letters, which include those of the last steps
+     */
+    void answeredBefore(boolean allOrNothing, boolean hasDeadLetters) {
         sorted = true;
+        deadLetters = hasDeadLetters ? new ObjectBytes() : deadLetters;
         records = new ObjectBytes();
         // If the recipient rejects single records, their number is unknown here.
         deadLetterCount = allOrNothing ? count : deadLetterCount;

@@ -9,7 +9,9 @@ import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Gives the records of a range to whoever is to have them. Thread-safe; calls wait for functions, endpoints and stores. */
@@ -54,15 +56,39 @@ final class RangeWriter {
             range.sorted(sorter);
         }
         String requestId = range.plan().requestId();
-        if (requests.isPresent()
-                && requestId != null
-                && !range.isAnswered()
-                && range.records().length() > 0) {
-            Recipient.Source source = parts.allows().test(FeatureLevels.RECORD_LEDGER)
-                    ? new Recipient.Source(parts.target().id(), isRetry, range.deadLetterIds())
-                    : Recipient.Source.NONE;
-            requests.get().write(range, requestId, parts.overlap().sentSince(range), source);
+        if (requests.isEmpty() || requestId == null || range.isAnswered()) {
+            return;
         }
+        Recipient recipient = parts.target().output().recipient().orElseThrow();
+        boolean again = range.plan().records() > 0;
+        OptionalLong sentSince = parts.overlap().sentSince(range);
+        if ((again || sentSince.isPresent()) && !range.deadLetterIds().isEmpty()) {
+            range.removeDeadLetters(recipient.findAccepted(parts.endpoints(), source(isRetry, range.deadLetterIds())));
+        }
+        Recipient.Source source = source(isRetry, range.deadLetterIds());
+        if (range.records().length() > 0) {
+            String id = recipient.isAllOrNothing() ? range.idOfWholeRequest(requestId) : requestId;
+            requests.get().write(range, id, sentSince, source);
+        } else if (again) {
+            recipient.fence(parts.endpoints(), requestId, source);
+        }
+    }
+
+    /** Keeps a former holder from sending a prepared range whose records have all expired or been compacted. */
+    void fence(RangePlan plan) {
+        String requestId = plan.requestId();
+        if (requestId != null) {
+            parts.target()
+                    .output()
+                    .recipient()
+                    .ifPresent(it -> it.fence(parts.endpoints(), requestId, source(false, List.of())));
+        }
+    }
+
+    private Recipient.Source source(boolean isRetry, List<String> deadLetters) {
+        return parts.allows().test(FeatureLevels.RECORD_LEDGER)
+                ? new Recipient.Source(parts.target().id(), isRetry, deadLetters)
+                : Recipient.Source.NONE;
     }
 
     /**
@@ -74,9 +100,10 @@ final class RangeWriter {
         RangePlan plan = range.plan();
         ObjectStore sink = sink(range);
         Compression compression = plan.compression();
+        // The next holder takes the object with rejected records as proof that the dead letters are written too.
+        write(sink, range, plan.deadLetterKey(), range.deadLetters(), compression, mayBeWhole);
         write(sink, range, range.key(), range.records(), compression, mayBeWhole);
         range.partitions().forEach((key, contents) -> write(sink, range, key, contents, compression, mayBeWhole));
-        write(sink, range, plan.deadLetterKey(), range.deadLetters(), compression, mayBeWhole);
         ObjectPlan backup = plan.backup();
         if (backup != null) {
             write(

@@ -111,6 +111,9 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
     /** The format of the prepared range that must be written again. */
     private final PayloadFormat repeatedPayloads;
 
+    /** A prepared range without any records left, until a former holder can no longer send it. */
+    private volatile @Nullable RangePlan vanished;
+
     private final Object lock = new Object();
     // Guarded by lock.
     /** The prepared range that must be written before any other, while its records are being read. */
@@ -254,6 +257,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
         }
         if (growing == null) {
             expired(repeated.plan(), repeated.plan().records());
+            vanished = repeated.plan();
         }
         repeated = null;
         cut();
@@ -364,6 +368,11 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
         RangePlan plan = range.plan();
         boolean again = plan.records() > 0;
         loader.ifPresent(it -> it.identify(range));
+        RangePlan previous = vanished;
+        if (previous != null) {
+            writer.fence(previous); // The lease must name it until then.
+            vanished = null;
+        }
         // Every attempt prepares the range again, so a worker that has lost the lease stops writing.
         prepare(range);
         if (again && loader.isPresent() && loader.get().resume(range)) {
@@ -407,7 +416,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                     .output()
                     .recipient()
                     .filter(Recipient::isAllOrNothing)
-                    .isPresent());
+                    .isPresent(), writer.sink(range).exists(range.plan().deadLetterKey()));
             return;
         }
         writer.give(range, false);

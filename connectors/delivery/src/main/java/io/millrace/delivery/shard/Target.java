@@ -154,16 +154,14 @@ public record Target(
     }
 
     /**
-     * The same for a record that may have been restored. If a recipient rejects single records, the errors of restored ones
-     * get new names, because the lost cluster's objects may have other records, and would be taken for the outcome of this range.
+     * The same for a record that may have been restored. If the outcome depends on another system, restored records get new names,
+     * because the lost cluster's objects may have other records, and would be taken for the outcome of this range.
      */
     RangePlan plan(ConsumerRecord first, Overlap overlap) {
         ObjectNames.Origin origin = new ObjectNames.Origin(first.stream(), first.arrivalMillis(), unique(first));
-        boolean isRenamed = first.arrivalMillis() < overlap.arrivedBefore()
-                && output().recipient().filter(it -> !it.isAllOrNothing()).isPresent();
         return plan(
                 origin,
-                isRenamed
+                first.arrivalMillis() < overlap.arrivedBefore() && calls()
                         ? new ObjectNames.Origin(
                                 origin.stream(), origin.millis(), origin.unique() + "-" + overlap.arrivedBefore())
                         : origin);
@@ -245,7 +243,10 @@ public record Target(
         return plan(origin, origin);
     }
 
-    /** @param named gives the names of all objects but the backup */
+    /**
+     * @param named gives the names of all objects but the backup. It also gives the ID of a request that is taken as a whole, which
+     *     an endpoint would otherwise drop even if the lost cluster's request was shorter.
+     */
     private RangePlan plan(ObjectNames.Origin origin, ObjectNames.Origin named) {
         Optional<Recipient> recipient = output().recipient();
         return new RangePlan(
@@ -259,7 +260,7 @@ public record Target(
                 0,
                 steps,
                 recipient
-                        .map(it -> origin.uuid(id, ObjectNames.RECORDS).toString())
+                        .map(it -> (it.isAllOrNothing() ? named : origin).uuid(id, ObjectNames.RECORDS).toString())
                         .orElse(null),
                 recipient.flatMap(Recipient::options).orElse(null),
                 route.backup()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.workers.http.EndpointException.Kind;
@@ -152,6 +153,27 @@ class EndpointDeliveryTest {
         next.cutEarly();
         assertThat(failedPayloads(shard)).isEqualTo(shard.payloads().subList(0, 2));
         assertThat(shard.endpoint.payloads()).isEqualTo(shard.payloads().subList(2, 4));
+    }
+
+    @Test
+    void aRecordThatOnlyTheNextHolderCanTransformIsNotDroppedAsARepetition() {
+        TestShard shard = new TestShard(2);
+        Target plain = TestShard.endpointTarget(TIMEOUT);
+        Target target = new Target("d", "d-1", plain.arn(), List.of(RecordStep.function("clean", 0, 1)), plain.route());
+        Steps crash = () -> {
+            if (shard.endpoint.tries > 0) {
+                throw new IllegalStateException("the server has crashed");
+            }
+        };
+        shard.function.failures = 1;
+        for (Steps steps : List.of(crash, Steps.NONE)) {
+            ShardDelivery holder = shard.hold(environment, target, steps, MEMORY);
+            assertThat(shard.records).allMatch(holder::take);
+            holder.cutEarly();
+            holder.abandon();
+        }
+        assertThat(shard.endpoint.tries).isEqualTo(2);
+        assertThat(shard.endpoint.payloads()).contains("{\"n\":0,\"seen\":true}");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.workers.http.EndpointException.Kind;
@@ -14,6 +15,8 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The backup has the offsets 0 to 4, of which none was delivered yet. */
 class RestoredDeliveryTest {
@@ -54,13 +57,6 @@ class RestoredDeliveryTest {
         assertThat(records).allMatch(delivery::take);
         environment.runFor(TestShard.FRESHNESS);
         delivery.abandon();
-    }
-
-    @Test
-    void anEndpointThatIgnoresKnownRequestsGetsEveryRecordOnce() {
-        deliverLoseAndRestore(TestShard.endpointTarget(Duration.ofMinutes(5)), 8);
-
-        assertThat(shard.endpoint.payloads()).isEqualTo(payloads(8));
     }
 
     @Test
@@ -123,9 +119,20 @@ class RestoredDeliveryTest {
         assertThat(shard.endpoint.payloads()).isEqualTo(payloads(5));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 8})
+    void anEndpointThatIgnoresKnownRequestsGetsEveryRecord(int deliveredEnd) {
+        deliverLoseAndRestore(TestShard.endpointTarget(Duration.ofMinutes(5)), deliveredEnd);
+        assertThat(shard.endpoint.payloads()).hasSameElementsAs(payloads(Math.max(5, deliveredEnd)));
+    }
+
     @Test
-    void anEndpointThatIgnoresKnownRequestsGetsTheRecordsThatTheLostClusterHasNotSent() {
-        deliverLoseAndRestore(TestShard.endpointTarget(Duration.ofMinutes(5)), 2);
-        assertThat(shard.endpoint.payloads()).containsAll(payloads(5));
+    void aLongerFileOfTheLostClusterHidesNoRecordThatOnlyTheRestoredOneCanTransform() {
+        Target target = TransformedDeliveryTest.target(
+                "data/", RecordStep.function("clean", 0, 1), new RecordStep(RecordStep.Kind.APPEND_DELIMITER, "\n"));
+        shard.function.failures = 1;
+        deliverLoseAndRestore(target, 8);
+        assertThat(shard.store.lines("bad/")).hasSize(1);
+        assertThat(shard.store.lines("data/")).contains("{\"n\":0,\"seen\":true}");
     }
 }

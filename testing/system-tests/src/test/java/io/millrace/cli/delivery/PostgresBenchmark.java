@@ -111,7 +111,7 @@ public final class PostgresBenchmark {
                         new ObjectDestination("errors", "", "", ObjectCompression.NONE, Duration.ofSeconds(1)),
                         Optional.of(database),
                         Map.of()));
-        String batches = " FROM millrace_batches WHERE split_part(delivery, '/', 1) = '" + table + "'";
+        String batches = " FROM millrace_batches WHERE delivery = '" + table + "'";
         Await.until(
                 "the delivery has loaded all rows",
                 Duration.ofMinutes(2),

@@ -11,10 +11,12 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -27,6 +29,9 @@ import java.util.stream.Collectors;
  *
  * <p>A record that has failed once can come again in batches that know nothing of each other: from several objects of the error output,
  * or after a restore. It therefore gets a row of its own when it is loaded.
+ *
+ * <p>From feature level 10, a row also lists its dead letters, and its last record begins with the delivery's ID and a slash. Earlier
+ * versions, which can restore their own backups, ignore that. If the ledger has no column for the last record, a second row has it.
  */
 final class Ledger {
 
@@ -78,20 +83,21 @@ final class Ledger {
             Source source)
             throws SQLException, IOException {
         boolean withEnd = ensureLastRecord(connection);
-        String owner = withEnd && !source.deliveryId().isEmpty() ? delivery + "/" + source.deliveryId() : delivery;
+        boolean withId = !source.deliveryId().isEmpty();
         String lastRecord = records.get(records.size() - 1);
+        String end = withId ? source.deliveryId() + "/" + lastRecord : lastRecord;
         Optional<Set<String>> missing;
         String storedLast;
         try (PreparedStatement insert = connection.prepareStatement("INSERT INTO " + table.sql()
                 + " AS batch (id, delivery, first_record" + (withEnd ? ", last_record) VALUES (?, " : ") VALUES (")
                 + "?, ?, ?) ON CONFLICT (id) DO UPDATE SET loaded_at = now() RETURNING batch.rejected, "
-                + (withEnd ? "batch.last_record" : "NULL"))) {
+                + lastRecordSql(withEnd))) {
             insert.setString(1, batch);
             // A retry lacks the records between its own, so it must not be found by position.
-            insert.setString(2, source.isRetry() ? "" : owner);
+            insert.setString(2, source.isRetry() ? "" : delivery);
             insert.setString(3, records.get(0));
             if (withEnd) {
-                insert.setString(4, lastRecord);
+                insert.setString(4, end);
             }
             try (ResultSet row = insert.executeQuery()) {
                 row.next();
@@ -99,6 +105,9 @@ final class Ledger {
                 missing = rejected == null ? Optional.empty() : Optional.of(parse(rejected));
                 storedLast = row.getString(2);
             }
+        }
+        if (missing.isEmpty() && withId && !withEnd) {
+            setEnd(connection, batch, end, false);
         }
         if (sentSince.isEmpty()) {
             return new Claim(
@@ -108,7 +117,7 @@ final class Ledger {
                             .filter(id -> isMissing(id, missing))
                             .toList());
         }
-        LoadedBatches loaded = loadedSince(connection, delivery, owner, records.get(0), sentSince.getAsLong(), withEnd);
+        LoadedBatches loaded = loadedSince(connection, delivery, source, records.get(0), sentSince);
         Set<String> notLoaded = missing.orElseGet(HashSet::new);
         int tried = 0;
         for (int i = 0; i < records.size(); i++) {
@@ -122,13 +131,34 @@ final class Ledger {
                 notLoaded.add(record);
             }
         }
-        if (storedLast != null && LoadedBatches.isAfter(lastRecord, storedLast)) {
-            extend(connection, batch, lastRecord);
+        if (missing.isPresent() && (withEnd || withId)) {
+            String stored = Objects.requireNonNullElse(storedLast, "");
+            int start = stored.indexOf('/') + 1;
+            if (stored.isEmpty()
+                    ? !loaded.reaches(lastRecord)
+                    : LoadedBatches.isAfter(lastRecord, stored.substring(start))) {
+                setEnd(connection, batch, stored.substring(0, start) + lastRecord, withEnd);
+            }
         }
-        return new Claim(
-                Optional.of(notLoaded),
-                tried,
-                source.deadLetters().stream().filter(id -> !loaded.contains(id)).toList());
+        return new Claim(Optional.of(notLoaded), tried, source.deadLetters());
+    }
+
+    /** Returns the dead letters that a batch has loaded. Rows from before feature level 10 cannot tell. */
+    Set<String> loadedDeadLetters(Connection connection, String delivery, Source source)
+            throws SQLException, IOException {
+        LoadedBatches loaded = loadedSince(
+                connection, delivery, source, LoadedBatches.first(source.deadLetters()), OptionalLong.empty());
+        return source.deadLetters().stream().filter(loaded::containsAllOf).collect(Collectors.toSet());
+    }
+
+    /** Gives a batch that loads nothing its row, unless it has one. This waits for a transaction that is loading it. */
+    void addEmpty(Connection connection, String batch, List<String> deadLetters) throws SQLException, IOException {
+        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO " + table.sql()
+                + " (id, delivery, first_record, rejected) VALUES (?, '', '', ?::jsonb) ON CONFLICT (id) DO NOTHING")) {
+            insert.setString(1, batch);
+            insert.setString(2, JSON.writeValueAsString(deadLetters));
+            insert.executeUpdate();
+        }
     }
 
     private static boolean isMissing(String record, Optional<Set<String>> missing) {
@@ -208,23 +238,30 @@ final class Ledger {
         }
     }
 
-    /** A row with only the name may be that of another delivery, so its time decides. */
+    /** Returns the expression for the last record of the row {@code batch}. */
+    private String lastRecordSql(boolean withEnd) {
+        return "COALESCE(" + (withEnd ? "batch.last_record, " : "") + "(SELECT ending.first_record FROM " + table.sql()
+                + " AS ending WHERE ending.id = 'end/' || batch.id))";
+    }
+
+    /** A row without the delivery's ID may be that of another delivery, so it counts only from a time on, if one is given. */
     private LoadedBatches loadedSince(
-            Connection connection, String delivery, String owner, String firstRecord, long sinceMillis, boolean withEnd)
+            Connection connection, String delivery, Source source, String firstRecord, OptionalLong sinceMillis)
             throws SQLException, IOException {
         LoadedBatches loaded = new LoadedBatches(firstRecord);
-        boolean withId = !owner.equals(delivery);
-        try (PreparedStatement select = connection.prepareStatement("SELECT first_record, "
-                + (withEnd ? "last_record" : "NULL") + ", rejected FROM " + table.sql()
-                + " WHERE rejected IS NOT NULL AND (delivery = ? AND loaded_at >= to_timestamp(? / 1000.0)"
-                + (withId ? " OR delivery = ? AND last_record COLLATE \"C\" >= ?)" : ")"))) {
+        try (PreparedStatement select = connection.prepareStatement(
+                "SELECT first_record, substr(ending, strpos(ending, '/') + 1), rejected FROM (SELECT first_record, "
+                        + lastRecordSql(ensureLastRecord(connection)) + " AS ending, rejected, loaded_at FROM "
+                        + table.sql() + " AS batch WHERE delivery = ? AND rejected IS NOT NULL) AS batches"
+                        + " WHERE CASE WHEN ? AND strpos(ending, '/') > 0"
+                        + " THEN split_part(ending, '/', 1) = ? AND split_part(ending, '/', 2) COLLATE \"C\" >= ?"
+                        + " ELSE loaded_at >= to_timestamp(? / 1000.0) END")) {
             select.setFetchSize(FETCH_ROWS);
             select.setString(1, delivery);
-            select.setLong(2, sinceMillis);
-            if (withId) {
-                select.setString(3, owner);
-                select.setString(4, LoadedBatches.lowerBound(firstRecord));
-            }
+            select.setBoolean(2, !source.deliveryId().isEmpty());
+            select.setString(3, source.deliveryId());
+            select.setString(4, LoadedBatches.lowerBound(firstRecord));
+            select.setObject(5, sinceMillis.isPresent() ? sinceMillis.getAsLong() : null, Types.BIGINT);
             try (ResultSet row = select.executeQuery()) {
                 while (row.next()) {
                     loaded.add(row.getString(1), row.getString(2), parse(row.getString(3)));
@@ -234,10 +271,13 @@ final class Ledger {
         return loaded;
     }
 
-    private void extend(Connection connection, String batch, String lastRecord) throws SQLException {
-        try (PreparedStatement update =
-                connection.prepareStatement("UPDATE " + table.sql() + " SET last_record = ? WHERE id = ?")) {
-            update.setString(1, lastRecord);
+    private void setEnd(Connection connection, String batch, String end, boolean withEnd) throws SQLException {
+        try (PreparedStatement update = connection.prepareStatement(
+                withEnd
+                        ? "UPDATE " + table.sql() + " SET last_record = ? WHERE id = ?"
+                        : "INSERT INTO " + table.sql() + " (first_record, id, delivery) VALUES (?, 'end/' || ?, '')"
+                                + " ON CONFLICT (id) DO UPDATE SET first_record = EXCLUDED.first_record")) {
+            update.setString(1, end);
             update.setString(2, batch);
             update.executeUpdate();
         }

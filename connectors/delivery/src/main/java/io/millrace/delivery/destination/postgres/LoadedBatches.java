@@ -4,6 +4,7 @@ import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.format.DocumentLines;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,6 +29,9 @@ final class LoadedBatches {
     private final Position from;
     private final List<Loaded> overlapping = new ArrayList<>();
 
+    /** The records of which one of those batches has rejected a part. */
+    private final Set<String> partlyRejected = new HashSet<>();
+
     /** The batch that begins last among those that begin before {@link #from}. */
     private @Nullable Loaded preceding;
 
@@ -43,6 +47,13 @@ final class LoadedBatches {
                 .orElse(false);
     }
 
+    /** Returns the first of some IDs of one shard. */
+    static String first(List<String> records) {
+        return records.stream()
+                .min(Comparator.comparing(id -> position(id).orElseThrow(), ORDER))
+                .orElseThrow();
+    }
+
     /** Adds a row of the ledger. Batches of other shards are ignored. */
     void add(String firstRecord, @Nullable String lastRecord, Set<String> rejected) {
         Position first = position(firstRecord).orElse(null);
@@ -53,6 +64,7 @@ final class LoadedBatches {
         Loaded batch = new Loaded(first, last, rejected);
         if (ORDER.compare(last == null ? first : last, from) >= 0) {
             overlapping.add(batch);
+            rejected.forEach(id -> partlyRejected.add(DocumentLines.recordId(id)));
         }
         if (ORDER.compare(first, from) < 0 && (preceding == null || ORDER.compare(first, preceding.first()) > 0)) {
             preceding = batch;
@@ -66,7 +78,10 @@ final class LoadedBatches {
                 .anyMatch(it -> ORDER.compare(Objects.requireNonNullElse(it.last(), it.first()), at) >= 0);
     }
 
-    /** Returns whether a batch has loaded the record. One whose end was not recorded is taken to reach to the next batch. */
+    /**
+     * Returns whether a batch has loaded the record. One whose end was not recorded reaches to the next batch. If there is none, only
+     * its first record counts, because it is better to repeat one batch than to skip all later records.
+     */
     boolean contains(String record) {
         Position at = position(record).orElseThrow();
         Loaded nearest = preceding;
@@ -82,7 +97,12 @@ final class LoadedBatches {
                 nearest = batch;
             }
         }
-        return nearest != null && nearest.last() == null && !isListed(record, nearest.rejected());
+        return nearest != null && nearest.last() == null && !isListed(record, nearest.rejected()) && reaches(record);
+    }
+
+    /** The same for an ID that may be that of a whole record, which is loaded only if all its parts are. */
+    boolean containsAllOf(String record) {
+        return contains(record) && !partlyRejected.contains(record);
     }
 
     /** A record that could not be split is listed as a whole. */
@@ -92,7 +112,7 @@ final class LoadedBatches {
 
     /** Returns a text that sorts before the IDs of the first record of interest and its successors. */
     static String lowerBound(String record) {
-        return DocumentLines.recordId(DocumentLines.recordId(record));
+        return RECORD_ID.matcher(record).replaceFirst("$1-$2");
     }
 
     private static Optional<Position> position(String record) {

@@ -185,6 +185,23 @@ final class PostgresRecipient implements Recipient {
         return new Receipt(new ObjectBytes(), lines, rejected.size(), "", loaded.losses());
     }
 
+    @Override
+    public Set<String> findAccepted(EndpointCalls calls, Source source) {
+        return source.deliveryId().isEmpty()
+                ? Set.of()
+                : database.transact(calls, connection -> ledger.loadedDeadLetters(connection, delivery, source));
+    }
+
+    @Override
+    public void fence(EndpointCalls calls, String batchId, Source source) {
+        if (layout.isKeyed() && !source.deliveryId().isEmpty()) {
+            var unused = database.transact(calls, connection -> {
+                ledger.addEmpty(connection, batchId, source.deadLetters());
+                return true;
+            });
+        }
+    }
+
     private Loaded load(Connection connection, Batch batch, List<Row> rows) throws SQLException, IOException {
         List<String> ids = ids(rows);
         Source source = batch.source();

@@ -125,6 +125,7 @@ class LedgerIT {
         ledger = new Ledger(new Table("dba", "target"));
 
         assertThat(send(0, 0, 2, FIRST_TIME)).containsExactly(0L, 1L);
-        assertThat(send(0, 1, 2, RESTORED)).isEmpty();
+        assertThat(send(0, 2, 3, FIRST_TIME)).containsExactly(2L);
+        assertThat(send(0, 1, 4, RESTORED)).containsExactly(3L);
     }
 }
