@@ -368,6 +368,26 @@ class IcebergDeliveryTest {
     }
 
     @Test
+    void theSecondRestoreMayReachTheOffsetsOfTheFirst() {
+        start();
+        deliver("{'id': 1}");
+        offset = 5 * RestoreInfo.MIN_SKIPPED_OFFSETS;
+        deliver("{'id': 2}", "{'id': 3}");
+        writer.close();
+
+        start();
+        offset = 5 * RestoreInfo.MIN_SKIPPED_OFFSETS - 1;
+        deliver("{'id': 4}");
+        ConsumerRecord reusing = record(0, "{\"id\": 5}");
+        for (ShardOutput holder : List.of(shard, addShard())) {
+            assertThat(holder.take(reusing)).isTrue();
+            environment.runFor(TestLake.FRESHNESS.plusSeconds(1));
+        }
+        deliver("{'id': 6}");
+        assertThat(lake.values("id")).containsExactlyInAnyOrder("1", "2", "3", "4", "5", "6");
+    }
+
+    @Test
     void aServerThatFrozeWhilePublishingErrorsRepeatsNoRetriedRecord() {
         lake = new TestLake("id tinyint");
         start();

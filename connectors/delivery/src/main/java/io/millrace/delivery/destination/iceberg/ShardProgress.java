@@ -42,7 +42,17 @@ final class ShardProgress {
 
     boolean contains(Position record) {
         Map.Entry<Long, Position> run = runs.floorEntry(record.sequence().offset());
-        return run != null && !record.isAfter(run.getValue());
+        return run != null && !record.isAfter(run.getValue()) && !isReused(run, record);
+    }
+
+    /**
+     * Returns whether a later restore, which has continued below a run, has reached its offsets with a new record. The record's time
+     * alone would not tell, because arrival times decrease where they were corrected.
+     */
+    private boolean isReused(Map.Entry<Long, Position> run, Position record) {
+        long end = run.getValue().arrivalMillis();
+        Map.Entry<Long, Position> below = runs.lowerEntry(run.getKey());
+        return below != null && below.getValue().arrivalMillis() > end && record.arrivalMillis() > end;
     }
 
     /** Adds a record that is not contained. The table must have all earlier records of the stream. */
