@@ -78,6 +78,20 @@ final class BatchLane {
         return retries.isEmpty() ? 0 : retries.element().attempts();
     }
 
+    /** Lets the batch that is called next start with all its retries. */
+    void forgetAttempts() {
+        retries.addFirst(new Retry(retries.remove().end(), 0));
+    }
+
+    /** Returns whether more than a number of records lie before a bound. */
+    boolean hasMoreThan(int records, Position bound) {
+        return entries.stream()
+                .skip(records)
+                .findFirst()
+                .filter(entry -> entry.position.isBefore(bound))
+                .isPresent();
+    }
+
     /** Returns the first records that pass a test, within the limits of one call. */
     List<EventRecord> head(int maxRecords, Predicate<Entry> belongs) {
         List<EventRecord> records = new ArrayList<>();

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchPlan {
 
-    /** How long a window stays open after its end, for records that are still on their way. */
-    private static final long WINDOW_GRACE_MILLIS = 2000;
+    /** How long a window that has ended, or a retry, waits for records that are still on their way. */
+    private static final long GRACE_MILLIS = 2000;
 
     /** A step that takes longer counts as stalled. */
     private static final long SLOW_STEP_MILLIS = 60_000;
@@ -216,8 +216,12 @@ public final class BatchPlan {
         }
         BatchLane.Retry retry = lane.retries.peek();
         boolean moreMayCome = !ended && !isFull();
-        if (retry != null && taken.isBefore(retry.end()) && moreMayCome) {
+        if (retry != null && taken.isBefore(retry.end()) && moreMayCome && !isIdle(lastTakenMillis, nowMillis)) {
+            // The rest of the batch is still to be read, unless it has been erased.
             return null;
+        }
+        if (retry != null && retry.attempts() > 0 && isDivided(lane, retry)) {
+            lane.forgetAttempts();
         }
         Window current = open != null || rules.tumblingMillis() == 0
                 ? open
@@ -238,6 +242,17 @@ public final class BatchPlan {
         return rules.isExhausted(lane.attempts())
                 ? step(Step.Kind.GIVE_UP, index, records, null)
                 : step(Step.Kind.CALL, index, records, current);
+    }
+
+    /** After an update, a batch that has failed as a whole may be called in parts, none of which has failed yet. */
+    private boolean isDivided(BatchLane lane, BatchLane.Retry retry) {
+        return lane.hasMoreThan(rules.bisect() ? 1 : rules.batchSize(), retry.end())
+                || (rules.bisect() && taken.isBefore(retry.end()));
+    }
+
+    /** Returns whether the reader is at the end of the shard, and records that were on their way at a time have arrived. */
+    private boolean isIdle(long sinceMillis, long nowMillis) {
+        return caughtUp && nowMillis - sinceMillis >= GRACE_MILLIS;
     }
 
     private Step step(Step.Kind kind, int index, List<EventRecord> records, @Nullable Window of) {
@@ -265,7 +280,7 @@ public final class BatchPlan {
         // A filtered record that arrived after the window shows, like any other, that the window is complete.
         return ended
                 || lastArrivalMillis >= open.endMillis()
-                || (caughtUp && nowMillis - Math.max(open.endMillis(), lastTakenMillis) >= WINDOW_GRACE_MILLIS);
+                || isIdle(Math.max(open.endMillis(), lastTakenMillis), nowMillis);
     }
 
     /** Applies the result of a step. */

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -59,6 +60,9 @@ class BatchPlanPropertyTest {
         private Model storedModel = model.copy();
         private ShardProgress stored = ShardProgress.getDefaultInstance();
         private boolean lanesChanged;
+        /** The records that had their outcome before an update enabled bisection. */
+        private Set<Integer> unbisected = Set.of();
+
         private int checkpoint;
         private int next;
         private boolean ended;
@@ -145,13 +149,17 @@ class BatchPlanPropertyTest {
         private void crash() {
             if (rules.tumblingMillis() == 0 && random.nextInt(4) == 0) {
                 lanesChanged = true;
+                boolean enablesBisection = !rules.bisect() && random.nextBoolean();
+                if (enablesBisection) {
+                    unbisected = Set.copyOf(storedModel.outcomes().keySet());
+                }
                 rules = new BatchRules(
                         1 + random.nextInt(12),
                         rules.batchWindowMillis(),
                         1 + random.nextInt(4),
                         rules.maxRetries(),
                         rules.maxAgeMillis(),
-                        rules.bisect(),
+                        rules.bisect() || enablesBisection,
                         0,
                         rules.spreadsKeyless() || random.nextBoolean());
             }
@@ -264,6 +272,7 @@ class BatchPlanPropertyTest {
             if (rules.bisect() && !flaky) {
                 model.outcomes()
                         .forEach((index, outcome) -> assertThat(outcome != Outcome.GIVEN_UP
+                                        || unbisected.contains(index)
                                         || inputs.get(index).poison())
                                 .as("only bad records are given up")
                                 .isTrue());

@@ -6,12 +6,15 @@ import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.proto.storage.v1.RecordCounts;
 import io.millrace.proto.storage.v1.ShardProgress;
 import io.millrace.workers.Stall;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The decisions of a plan in single cases. {@link BatchPlanPropertyTest} combines them at random. */
 class BatchPlanTest {
@@ -66,6 +69,41 @@ class BatchPlanTest {
         assertThat(Stream.of(ERROR, OK, ERROR, ERROR, ERROR, OK, OK, OK).map(this::answer))
                 .containsExactly(
                         "CALL 0123", "CALL 01", "CALL 23", "CALL 2", "CALL 2", "GIVE_UP 2", "CALL 3", "CALL 4");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, true, 1000", "1, false, 1000", "4, true, 10"})
+    void anUpdateThatDividesAStalledBatchGivesUpOnlyItsBadRecord(int batchSize, boolean bisect, int maxBytes) {
+        take(0, 1, 2, 3);
+        assertThat(Stream.of(ERROR, ERROR, ERROR).map(this::answer)).containsOnly("CALL 0123");
+
+        use(new BatchRules(batchSize, 0, 1, 1, 0, bisect, 0, true), plan.snapshot().progress());
+        plan.limit(maxBytes);
+        List<String> givenUp = new ArrayList<>();
+        for (int offset = 0; offset < 4 || !plan.isEmpty(); ) {
+            while (offset < 4 && !plan.isFull()) {
+                take(offset++);
+            }
+            Step step = next();
+            List<String> ids = step.records().stream().map(EventRecord::id).toList();
+            if (step.kind() == Step.Kind.GIVE_UP) {
+                givenUp.addAll(ids);
+            }
+            plan.completed(step, step.kind() == Step.Kind.CALL && ids.contains("2") ? ERROR : OK, now);
+        }
+        assertThat(givenUp).containsExactly("2");
+    }
+
+    @Test
+    void aRetryDoesNotWaitForALastRecordThatWasErased() {
+        take(0, 1);
+        var unused = answer(ERROR);
+        use(new BatchRules(4, 0, 1, -1, 0, false, 0, true), plan.snapshot().progress());
+        take(0);
+
+        assertThat(plan.start(now + 60_000)).isEmpty();
+        plan.caughtUp(true);
+        assertThat(plan.start(now + 60_000)).hasSize(1);
     }
 
     @Test
