@@ -141,7 +141,7 @@ public final class KinesisEvents {
                 + step.first()
                 + records.size()
                 + (records.isEmpty()
-                        ? step.window().map(Window::startMillis)
+                        ? step.window().orElseThrow().startMillis() + "-" + step.delivered()
                         : records.get(records.size() - 1).id()));
         return new Invocation(
                 id,

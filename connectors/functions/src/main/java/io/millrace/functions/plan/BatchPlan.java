@@ -199,7 +199,8 @@ public final class BatchPlan {
                             finalAttempts,
                             Optional.of(open),
                             lane.failure,
-                            lane.failureStatus);
+                            lane.failureStatus,
+                            counts.getDelivered());
         }
         BatchLane.Entry first = lane.entries.peek();
         if (first == null) {
@@ -266,7 +267,8 @@ public final class BatchPlan {
                 lane.attempts(),
                 Optional.ofNullable(of),
                 hasFailed ? lane.failure : "",
-                hasFailed ? lane.failureStatus : 0);
+                hasFailed ? lane.failureStatus : 0,
+                counts.getDelivered());
     }
 
     private boolean mustClose(Window open, long nowMillis) {

@@ -10,6 +10,8 @@ import java.util.Optional;
  * @param attempts how many calls with these records have failed
  * @param failure the lane's latest failure, or an empty string
  * @param failureStatus its HTTP status, or 0
+ * @param delivered the records of the shard that the handler has accepted. A window that has ended early can open again,
+ *     and this tells its final steps apart.
  */
 public record Step(
         Kind kind,
@@ -19,7 +21,8 @@ public record Step(
         int attempts,
         Optional<Window> window,
         String failure,
-        int failureStatus) {
+        int failureStatus,
+        long delivered) {
 
     /** Where the records go. */
     public enum Kind {

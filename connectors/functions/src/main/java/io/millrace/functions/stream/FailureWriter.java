@@ -35,11 +35,13 @@ final class FailureWriter {
 
     private final WorkerContext context;
     private final String shardId;
+    private final KinesisEvents events;
     private final FailureRecords records;
 
     FailureWriter(WorkerContext context, String shardId, KinesisEvents events) {
         this.context = context;
         this.shardId = shardId;
+        this.events = events;
         records = new FailureRecords(context.source(), shardId, events);
     }
 
@@ -100,7 +102,7 @@ final class FailureWriter {
         }
     }
 
-    /** The name depends only on the first record, so a repetition after a crash replaces the object. */
+    /** A repetition replaces the object. Another batch with the same first record must not, because it may be late and shorter. */
     private String key(Step step) {
         long millis = step.records().isEmpty()
                 ? step.window().orElseThrow().startMillis()
@@ -109,6 +111,7 @@ final class FailureWriter {
                 ? "window-" + millis
                 : step.records().get(0).id() + "-" + step.first().subSequence();
         return "aws/lambda/" + context.function().getId() + "/" + shardId + "/"
-                + DAY.format(Instant.ofEpochMilli(millis)) + "/" + name + ".json";
+                + DAY.format(Instant.ofEpochMilli(millis)) + "/" + name + "-"
+                + events.invocation(step).id() + ".json";
     }
 }

@@ -59,7 +59,7 @@ class FailureRecordsTest {
                 1,
                 details)));
         Step step =
-                new Step(Step.Kind.GIVE_UP, 0, new Position(0, 0), List.of(record), 1, Optional.empty(), "boom", 500);
+                new Step(Step.Kind.GIVE_UP, 0, new Position(0, 0), List.of(record), 1, Optional.empty(), "boom", 500, 0);
         byte[] document = new FailureRecords(SOURCE, "shardId-000000000000", events)
                 .documents(step, 2000, 0)
                 .get(0);
@@ -106,7 +106,7 @@ class FailureRecordsTest {
     void recordsOfAnySizeCanBeReassembledFromSmallMessages() throws IOException {
         List<EventRecord> records =
                 List.of(record(0, "a", 10), record(1, "\"é😀\n", 10), record(2, "large", 5000), record(3, "b", 0));
-        Step step = new Step(Step.Kind.GIVE_UP, 0, new Position(0, 0), records, 3, Optional.empty(), "boom", 500);
+        Step step = new Step(Step.Kind.GIVE_UP, 0, new Position(0, 0), records, 3, Optional.empty(), "boom", 500, 0);
 
         List<JsonNode> found = new ArrayList<>();
         StringBuilder payload = new StringBuilder();

@@ -63,6 +63,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -376,6 +377,69 @@ class FunctionsIT {
         assertThat(client.queues().receive("failed-records", ReceiveOptions.upTo(10)))
                 .flatMap(message -> TestHandlers.failedPayloads(message.body()))
                 .containsExactly("a", "b");
+    }
+
+    @Test
+    void anUpdateSetsOnlyTheBadRecordOfAStalledShardAside() {
+        var unused = stream("set-aside-failed");
+        AtomicInteger attempts = new AtomicInteger();
+        String url = handlers.serve("set-aside", (event, attempt) -> {
+            attempts.set(attempt);
+            return TestHandlers.payloads(event).contains("bad") ? Reply.ERROR : Reply.OK;
+        });
+        client.functions()
+                .create(
+                        "set-aside",
+                        stream("set-aside", "a", "bad", "c")
+                                .url(url)
+                                .batchSize(3)
+                                .batchWindow(Duration.ofSeconds(10))
+                                .build());
+        Await.until("the batch has failed more often than the update allows", () -> attempts.get() > 2);
+
+        client.functions()
+                .update(
+                        "set-aside",
+                        settings -> settings.bisect(true)
+                                .maxRetries(1)
+                                .onFailure(new OnFailure(OnFailure.Kind.STREAM, "set-aside-failed")));
+
+        Await.until("a record is given up", () -> !failedIn("set-aside-failed").isEmpty());
+        assertThat(failedIn("set-aside-failed")).containsExactly("bad");
+        awaitCounts("set-aside", new Counts(3, 0, 2, 1, 0, 0));
+    }
+
+    @Test
+    void eachPartOfAWindowThatEndsEarlyHasItsOwnIdAndFailureObject() throws IOException {
+        Set<String> finalCalls = ConcurrentHashMap.newKeySet();
+        byte[] tooLarge = ("{\"state\": \"" + "x".repeat(70_000) + "\"}").getBytes(StandardCharsets.UTF_8);
+        String url = handlers.serveRaw("parts", exchange -> {
+            if (new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)
+                    .contains("\"isFinalInvokeForWindow\":true")) {
+                finalCalls.add(exchange.getRequestHeaders().getFirst("X-Millrace-Invocation"));
+                exchange.sendResponseHeaders(500, -1);
+            } else {
+                exchange.sendResponseHeaders(200, tooLarge.length);
+                exchange.getResponseBody().write(tooLarge);
+            }
+        });
+        FunctionDescription function = client.functions()
+                .create(
+                        "parts",
+                        stream("parts", "a", "b", "c")
+                                .url(url)
+                                .batchSize(1)
+                                .tumblingWindow(Duration.ofMinutes(15))
+                                .maxRetries(0)
+                                .onFailure(new OnFailure(OnFailure.Kind.BUCKET, "failures"))
+                                .build());
+
+        // Progress is stored only after a window that is too large has ended.
+        awaitCounts("parts", new Counts(3, 0, 3, 0, 0, 0));
+        try (Stream<Path> files = Files.walk(directory.resolve("delivered/failures/aws/lambda/" + function.id()))) {
+            assertThat(files.filter(Files::isRegularFile)).hasSize(3);
+        }
+        assertThat(finalCalls).hasSize(3);
     }
 
     @Test
