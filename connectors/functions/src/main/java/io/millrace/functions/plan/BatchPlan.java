@@ -63,7 +63,8 @@ public final class BatchPlan {
     /** Creates a plan from the stored progress, which is empty for a new shard. */
     public BatchPlan(BatchRules rules, ShardProgress stored, long nowMillis) {
         this.rules = rules;
-        division = new Lanes(rules.lanes(), rules.spreadsKeyless() && rules.lanes() > 1);
+        boolean spreads = rules.spreadsKeyless() && rules.lanes() > 1;
+        division = new Lanes(rules.lanes(), spreads, spreads && rules.ordersEmptyKeys());
         earlier = new FinishedRecords(stored);
         counts = stored.getCounts().toBuilder();
         read = Position.of(stored.getRead());
@@ -102,10 +103,11 @@ public final class BatchPlan {
     /**
      * Adds the next record of the shard.
      *
-     * @param key empty if the record has none
+     * @param key null if the record has none
      * @param record null if it matched no filter
      */
-    public void take(Position position, String key, long arrivalMillis, @Nullable EventRecord record, long nowMillis) {
+    public void take(
+            Position position, @Nullable String key, long arrivalMillis, @Nullable EventRecord record, long nowMillis) {
         if (!position.isBefore(read)) {
             endReplay();
             long missing = counts.getRead() == 0 ? 0 : Math.max(0, position.offset() - read.offset() - 1);

@@ -5,6 +5,7 @@ package io.millrace.functions.plan;
  *
  * @param maxRetries -1 for no limit
  * @param spreadsKeyless whether records without a key may use all lanes
+ * @param ordersEmptyKeys whether an empty key counts as a key then
  */
 public record BatchRules(
         int batchSize,
@@ -14,7 +15,8 @@ public record BatchRules(
         long maxAgeMillis,
         boolean bisect,
         long tumblingMillis,
-        boolean spreadsKeyless) {
+        boolean spreadsKeyless,
+        boolean ordersEmptyKeys) {
 
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long MAX_PAUSE_MILLIS = 30_000;

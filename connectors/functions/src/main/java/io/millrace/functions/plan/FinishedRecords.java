@@ -6,6 +6,7 @@ import io.millrace.proto.storage.v1.ShardProgress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The records that earlier holders of the shard finished after its checkpoint. They may have divided the records among
@@ -25,7 +26,7 @@ final class FinishedRecords {
         }
     }
 
-    boolean contains(Position position, String key) {
+    boolean contains(Position position, @Nullable String key) {
         for (Map.Entry<Lanes, List<Position>> bounds : byLanes.entrySet()) {
             if (position.isBefore(bounds.getValue().get(bounds.getKey().of(position, key)))) {
                 return true;

@@ -97,7 +97,8 @@ final class ShardRunner implements ShardProcessor {
                         spec.getMaxAgeSeconds() * 1000L,
                         spec.getBisect(),
                         spec.getTumblingWindowSeconds() * 1000L,
-                        context.image().get().cluster().allows(FeatureLevels.FUNCTION_KAFKA_RECORDS)),
+                        context.image().get().cluster().allows(FeatureLevels.FUNCTION_KAFKA_RECORDS),
+                        context.image().get().cluster().allows(FeatureLevels.FUNCTION_EMPTY_KEYS)),
                 context.copies().opened(stored),
                 context.nowMillis());
         reported = stored.getCounts();
@@ -147,7 +148,7 @@ final class ShardRunner implements ShardProcessor {
             long now = context.nowMillis();
             for (int i = 0; i < records.size(); i++) {
                 ConsumerRecord record = records.get(i);
-                plan.take(position(record), record.partitionKey(), record.arrivalMillis(), encoded.get(i), now);
+                plan.take(position(record), key(record), record.arrivalMillis(), encoded.get(i), now);
             }
             ConsumerRecord end = records.get(records.size() - 1);
             last = new Milestone(position(end), withoutContents(end));
@@ -159,6 +160,10 @@ final class ShardRunner implements ShardProcessor {
             checkpointer = lease;
             advance();
         }
+    }
+
+    private static @Nullable String key(ConsumerRecord record) {
+        return record.partitionKey().isEmpty() && record.key() == null ? null : record.partitionKey();
     }
 
     private static ConsumerRecord withoutContents(ConsumerRecord record) {

@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,7 +29,7 @@ class BatchPlanPropertyTest {
         EXPIRED
     }
 
-    private record Input(Position position, String key, long arrival, boolean filtered, boolean poison) {}
+    private record Input(Position position, @Nullable String key, long arrival, boolean filtered, boolean poison) {}
 
     /** What has happened to each record, by its index. */
     private record Model(Map<Integer, Outcome> outcomes, Map<Integer, Integer> attempts, List<Integer> windowTotals) {
@@ -54,6 +55,7 @@ class BatchPlanPropertyTest {
         private final List<Input> inputs = new ArrayList<>();
         private final List<Step> running = new ArrayList<>();
         private final boolean flaky;
+        private final boolean ordersEmptyKeys;
         private BatchRules rules;
         private BatchPlan plan;
         private Model model = new Model(new HashMap<>(), new HashMap<>(), new ArrayList<>());
@@ -80,13 +82,15 @@ class BatchPlanPropertyTest {
                     random.nextInt(4) == 0 ? 60_000 : 0,
                     random.nextBoolean(),
                     windows ? 5000 : 0,
+                    random.nextBoolean(),
                     random.nextBoolean());
+            ordersEmptyKeys = rules.ordersEmptyKeys();
             plan = new BatchPlan(rules, stored, now);
             Position position = new Position(5, 0);
             for (int i = random.nextInt(80); i >= 0; i--) {
                 inputs.add(new Input(
                         position,
-                        random.nextInt(4) == 0 ? "" : "key-" + random.nextInt(6),
+                        random.nextInt(4) == 0 ? null : "k".repeat(random.nextInt(6)),
                         now + inputs.size() * 500L,
                         random.nextInt(5) == 0,
                         random.nextInt(15) == 0));
@@ -161,7 +165,8 @@ class BatchPlanPropertyTest {
                         rules.maxAgeMillis(),
                         rules.bisect() || enablesBisection,
                         0,
-                        rules.spreadsKeyless() || random.nextBoolean());
+                        rules.spreadsKeyless() || random.nextBoolean(),
+                        rules.ordersEmptyKeys() || random.nextBoolean());
             }
             model = storedModel.copy();
             running.clear();
@@ -189,8 +194,9 @@ class BatchPlanPropertyTest {
             for (int index : batch) {
                 Input input = inputs.get(index);
                 for (int earlier = 0; earlier < index; earlier++) {
-                    if (!input.key().isEmpty()
-                            && inputs.get(earlier).key().equals(input.key())
+                    if (input.key() != null
+                            && (ordersEmptyKeys || !input.key().isEmpty())
+                            && input.key().equals(inputs.get(earlier).key())
                             && !isFinished(earlier)
                             && !batch.contains(earlier)) {
                         throw new AssertionError("record " + index + " overtakes record " + earlier);

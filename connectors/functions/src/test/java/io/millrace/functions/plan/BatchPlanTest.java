@@ -24,7 +24,7 @@ class BatchPlanTest {
 
     private long now = 1_000_000;
     private BatchPlan plan =
-            new BatchPlan(new BatchRules(4, 0, 1, -1, 0, false, 0, true), ShardProgress.getDefaultInstance(), now);
+            new BatchPlan(new BatchRules(4, 0, 1, -1, 0, false, 0, true, true), ShardProgress.getDefaultInstance(), now);
 
     private void use(BatchRules rules, ShardProgress stored) {
         plan = new BatchPlan(rules, stored, now);
@@ -63,7 +63,7 @@ class BatchPlanTest {
 
     @Test
     void bisectionIsolatesABadRecordWithoutUsingUpRetries() {
-        use(new BatchRules(4, 0, 1, 1, 0, true, 0, true));
+        use(new BatchRules(4, 0, 1, 1, 0, true, 0, true, true));
         take(0, 1, 2, 3, 4);
 
         assertThat(Stream.of(ERROR, OK, ERROR, ERROR, ERROR, OK, OK, OK).map(this::answer))
@@ -77,7 +77,7 @@ class BatchPlanTest {
         take(0, 1, 2, 3);
         assertThat(Stream.of(ERROR, ERROR, ERROR).map(this::answer)).containsOnly("CALL 0123");
 
-        use(new BatchRules(batchSize, 0, 1, 1, 0, bisect, 0, true), plan.snapshot().progress());
+        use(new BatchRules(batchSize, 0, 1, 1, 0, bisect, 0, true, true), plan.snapshot().progress());
         plan.limit(maxBytes);
         List<String> givenUp = new ArrayList<>();
         for (int offset = 0; offset < 4 || !plan.isEmpty(); ) {
@@ -98,7 +98,7 @@ class BatchPlanTest {
     void aRetryDoesNotWaitForALastRecordThatWasErased() {
         take(0, 1);
         var unused = answer(ERROR);
-        use(new BatchRules(4, 0, 1, -1, 0, false, 0, true), plan.snapshot().progress());
+        use(new BatchRules(4, 0, 1, -1, 0, false, 0, true, true), plan.snapshot().progress());
         take(0);
 
         assertThat(plan.start(now + 60_000)).isEmpty();
@@ -108,7 +108,7 @@ class BatchPlanTest {
 
     @Test
     void aPartialResponseRetriesFromTheFirstFailedRecord() {
-        use(new BatchRules(4, 0, 1, 1, 0, false, 0, true));
+        use(new BatchRules(4, 0, 1, 1, 0, false, 0, true, true));
         take(0, 1, 2, 3, 4);
 
         assertThat(Stream.of(failedAt(2), failedAt(0), OK, OK).map(this::answer))
@@ -117,7 +117,7 @@ class BatchPlanTest {
 
     @Test
     void eachRecordThatFailsAfterOthersWereAcceptedGetsAllRetries() {
-        use(new BatchRules(5, 0, 1, 1, 0, false, 0, true));
+        use(new BatchRules(5, 0, 1, 1, 0, false, 0, true, true));
         take(0, 1, 2, 3, 4);
 
         assertThat(Stream.of(failedAt(1), failedAt(1), failedAt(1), OK).map(this::answer))
@@ -126,7 +126,7 @@ class BatchPlanTest {
 
     @Test
     void aWindowEndsWhileFilteredRecordsKeepArriving() {
-        use(new BatchRules(4, 0, 1, -1, 0, false, 5000, true));
+        use(new BatchRules(4, 0, 1, -1, 0, false, 5000, true, true));
         take(0);
         var unused = answer(StepResult.done(Optional.of("7")));
         plan.caughtUp(true);
@@ -142,11 +142,22 @@ class BatchPlanTest {
     @Test
     void recordsWithoutAKeyUseAllLanesOnceTheUpgradeIsFinalized() {
         for (boolean spreads : List.of(false, true)) {
-            use(new BatchRules(4, 0, 3, -1, 0, false, 0, spreads));
+            use(new BatchRules(4, 0, 3, -1, 0, false, 0, spreads, true));
+            for (int offset = 0; offset < 6; offset++) {
+                plan.take(new Position(offset, 0), null, now, new EventRecord("" + offset, now, new byte[1]), now);
+            }
+            assertThat(plan.start(now)).hasSize(spreads ? 3 : 1);
+        }
+    }
+
+    @Test
+    void recordsWithAnEmptyKeyKeepTheirOrderOnceTheUpgradeIsFinalized() {
+        for (boolean orders : List.of(false, true)) {
+            use(new BatchRules(4, 0, 3, -1, 0, false, 0, true, orders));
             for (int offset = 0; offset < 6; offset++) {
                 plan.take(new Position(offset, 0), "", now, new EventRecord("" + offset, now, new byte[1]), now);
             }
-            assertThat(plan.start(now)).hasSize(spreads ? 3 : 1);
+            assertThat(plan.start(now)).hasSize(orders ? 1 : 3);
         }
     }
 
@@ -161,7 +172,7 @@ class BatchPlanTest {
 
     @Test
     void anUnreachableHandlerUsesUpNoRetries() {
-        use(new BatchRules(4, 0, 1, 0, 0, true, 0, true));
+        use(new BatchRules(4, 0, 1, 0, 0, true, 0, true, true));
         take(0, 1);
 
         assertThat(List.of(answer(StepResult.deferred("refused")), answer(StepResult.deferred("refused"))))
@@ -171,7 +182,7 @@ class BatchPlanTest {
 
     @Test
     void aFailingDestinationBlocksTheShardAndKeepsTheHandlersError() {
-        use(new BatchRules(4, 0, 1, 0, 0, false, 0, true));
+        use(new BatchRules(4, 0, 1, 0, 0, false, 0, true, true));
         take(0);
 
         assertThat(List.of(answer(ERROR), answer(StepResult.deferred("no bucket"))))
@@ -182,7 +193,7 @@ class BatchPlanTest {
 
     @Test
     void aBatchWaitsForItsWindowUnlessItIsFull() {
-        use(new BatchRules(3, 5000, 1, -1, 0, false, 0, true));
+        use(new BatchRules(3, 5000, 1, -1, 0, false, 0, true, true));
         take(0, 1, 2, 3);
 
         assertThat(answer(OK)).isEqualTo("CALL 012");
@@ -201,7 +212,7 @@ class BatchPlanTest {
 
     @Test
     void onlyRecordsBeyondTheMaximumAgeExpire() {
-        use(new BatchRules(4, 0, 1, -1, 60_000, false, 0, true));
+        use(new BatchRules(4, 0, 1, -1, 60_000, false, 0, true, true));
         take(0, 1);
         now += 59_500;
         take(2);
@@ -212,7 +223,7 @@ class BatchPlanTest {
     @Test
     void recordsThatTheStreamNoLongerHasCountAsExpired() {
         take(10, 11, 12);
-        use(new BatchRules(4, 0, 1, -1, 0, false, 0, true), plan.snapshot().progress());
+        use(new BatchRules(4, 0, 1, -1, 0, false, 0, true, true), plan.snapshot().progress());
         take(20);
 
         assertThat(answer(OK)).isEqualTo("CALL 20");
@@ -234,7 +245,7 @@ class BatchPlanTest {
 
     @Test
     void aWindowClosesByTheClockOnlyAtTheEndOfTheShard() {
-        use(new BatchRules(4, 0, 1, -1, 0, false, 10_000, true));
+        use(new BatchRules(4, 0, 1, -1, 0, false, 10_000, true, true));
         take(0);
         var unused = answer(StepResult.done(Optional.of("7")));
 
@@ -246,7 +257,7 @@ class BatchPlanTest {
 
     @Test
     void aStateThatIsTooLargeEndsItsWindowEarly() {
-        use(new BatchRules(1, 0, 1, -1, 0, false, 900_000, true));
+        use(new BatchRules(1, 0, 1, -1, 0, false, 900_000, true, true));
         take(0, 1);
 
         assertThat(List.of(answer(StepResult.done(Optional.of("1".repeat(70_000)))), answer(OK)))

@@ -311,6 +311,9 @@ public final class FeatureLevels {
     /** A replica group that remembers many producers forgets idle ones, even among the latest 1,000 of a shard. */
     public static final int IDLE_PRODUCERS = 10;
 
+    /** A function keeps the order of Kafka records whose key is empty rather than null. */
+    public static final int FUNCTION_EMPTY_KEYS = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 
