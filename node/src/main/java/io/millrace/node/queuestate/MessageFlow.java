@@ -57,6 +57,7 @@ final class MessageFlow {
                 deleted.sequence(), deleted.row().toBuilder().setPrevious(0).setNext(0));
         if (MessageTable.isDead(deleted.row().getState())) {
             messages.move(message, MESSAGE_DEAD, 0);
+            addDeadLetters(message, 1);
             return;
         }
         if (message.row.getGroup() != 0) {
@@ -76,10 +77,14 @@ final class MessageFlow {
         offer(message);
     }
 
-    /** Returns whether a group has messages other than dead letters. */
+    /** Returns whether a group has messages, or dead letters that keep it. */
     boolean hasGroup(long hash) {
         MessageGroupRow.Builder group = edited.get(hash);
-        return group == null ? rows.get(QueueKeys.key(prefix, hash)) != null : group.getHead() != 0;
+        return group == null ? rows.get(QueueKeys.key(prefix, hash)) != null : exists(group);
+    }
+
+    private static boolean exists(MessageGroupRow.Builder group) {
+        return group.getHead() != 0 || group.getDeadLetters() > 0;
     }
 
     /** Returns the hashes of the groups after one, in unsigned order, as of the last flush. */
@@ -111,16 +116,23 @@ final class MessageFlow {
         offer(message);
     }
 
-    /** Makes a message a dead letter, which no longer holds up its group. Its receipt becomes stale. */
-    void kill(Message message) {
+    /**
+     * Makes a message a dead letter, which no longer holds up its group. Its receipt becomes stale.
+     *
+     * @param keepsGroup whether later messages of the group get its hash, even if encryption has started or stopped
+     */
+    void kill(Message message, boolean keepsGroup) {
         unlink(message);
+        message.row.setKeepsGroup(keepsGroup && message.row.getGroup() != 0);
+        addDeadLetters(message, 1);
         message.row.setReceipt(message.row.getReceipt() + 1);
         messages.move(message, MESSAGE_DEAD, 0);
     }
 
     /** Returns a dead letter to the end of its group. Its receipt becomes stale. */
     void restore(Message message) {
-        message.row.setReceiveCount(0).setReceipt(message.row.getReceipt() + 1);
+        addDeadLetters(message, -1);
+        message.row.setKeepsGroup(false).setReceiveCount(0).setReceipt(message.row.getReceipt() + 1);
         messages.move(message, MESSAGE_BLOCKED, 0);
         link(message);
         offer(message);
@@ -130,6 +142,7 @@ final class MessageFlow {
         if (!MessageTable.isDead(message.state())) {
             unlink(message);
         }
+        addDeadLetters(message, -1);
         messages.remove(message);
     }
 
@@ -138,7 +151,7 @@ final class MessageFlow {
             return;
         }
         edited.forEach((hash, group) -> {
-            if (group.getHead() == 0) {
+            if (!exists(group)) {
                 rows.delete(QueueKeys.key(prefix, hash));
             } else {
                 rows.put(QueueKeys.key(prefix, hash), group.build().toByteArray());
@@ -180,6 +193,13 @@ final class MessageFlow {
         if (message.row.getGroup() != 0) {
             MessageGroupRow.Builder group = group(message);
             group.setHeld(group.getHeld() + by);
+        }
+    }
+
+    private void addDeadLetters(Message message, int by) {
+        if (message.row.getKeepsGroup()) {
+            MessageGroupRow.Builder group = group(message);
+            group.setDeadLetters(group.getDeadLetters() + by);
         }
     }
 

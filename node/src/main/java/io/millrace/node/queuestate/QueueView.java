@@ -100,7 +100,7 @@ public final class QueueView {
         return memos.find(attempt, now).isPresent();
     }
 
-    /** Returns whether a group has messages other than dead letters. */
+    /** Returns whether a group has messages, or dead letters that keep it. */
     public boolean hasGroup(long hash) {
         return flow.hasGroup(hash);
     }

@@ -81,7 +81,7 @@ final class Taking {
             flow.delete(message);
             passed++;
         } else if (isExhausted(message)) {
-            flow.kill(message);
+            flow.kill(message, step.getKeepGroups());
             passed++;
             died++;
         } else {

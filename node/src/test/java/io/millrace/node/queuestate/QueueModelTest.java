@@ -114,6 +114,7 @@ class QueueModelTest {
                     .setMaxReceiveCount(random.nextInt(10) == 0 ? 0 : 2)
                     .setMaxInFlight(10)
                     .setRetryAlone(random.nextBoolean())
+                    .setKeepGroups(random.nextBoolean())
                     .build();
             assertThat(queues.view(QUEUE).isFull(step.getDeadLetters(), now, 10))
                     .isEqualTo(model.isFull(step, now));

@@ -105,6 +105,27 @@ class QueueStatesTest {
     }
 
     @Test
+    void aDeadLetterWhoseMoveIsUndoneKeepsItsGroupAgain() {
+        admit(0, 1, 1);
+        TakeStep.Builder take = take(1).setHideMillis(0).setMaxReceiveCount(1).setKeepGroups(true);
+        assertThat(List.of(offsets(take), offsets(take))).containsExactly(List.of(0L), List.of());
+        StoredMessage dead = taken(take(1).setDeadLetters(true)).get(0);
+        QueueStep.Builder move = QueueStep.newBuilder();
+        move.getSettleBuilder()
+                .addSettlementsBuilder()
+                .setSequence(dead.sequence())
+                .setReceipt(dead.row().getReceipt())
+                .getMovedToBuilder()
+                .setShardUid(SHARD + 1);
+        apply(move);
+        assertThat(queues.view(QUEUE).hasGroup(1)).isFalse();
+
+        queues.cutTo(Map.of(SHARD, 1L));
+        queues.drainTo(rows);
+        assertThat(queues.view(QUEUE).hasGroup(1)).isTrue();
+    }
+
+    @Test
     void aDroppedQueueLeavesNoRow() {
         admit(0, 5, 1);
         taken(take(1).setAttempt(ByteString.copyFromUtf8("attempt")));

@@ -314,6 +314,9 @@ public final class FeatureLevels {
     /** A function keeps the order of Kafka records whose key is empty rather than null. */
     public static final int FUNCTION_EMPTY_KEYS = 10;
 
+    /** The dead letters of an ordered queue keep their message group, so that it has the same hash when they return. */
+    public static final int KEPT_GROUPS = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 

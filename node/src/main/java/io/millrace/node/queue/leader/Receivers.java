@@ -199,6 +199,7 @@ final class Receivers {
         if (parts.host().allows(FeatureLevels.GROUPS_TAKE_TURNS)) {
             step.getTakeBuilder().setMessagesPerTurn(MESSAGES_PER_TURN);
         }
+        step.getTakeBuilder().setKeepGroups(parts.host().allows(FeatureLevels.KEPT_GROUPS));
         var unused = parts.steps()
                 .commit(step, StepResult.Taken.class)
                 .whenCompleteAsync((taken, failure) -> taken(receiver, handover, taken, failure), parts.serial());

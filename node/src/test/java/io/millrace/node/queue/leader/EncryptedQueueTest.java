@@ -12,9 +12,11 @@ import io.millrace.proto.api.v1.QueueMessage;
 import io.millrace.proto.api.v1.StartMoveTaskRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the rows of encrypted queues reveal, and where their messages go. */
@@ -64,6 +66,29 @@ class EncryptedQueueTest {
         assertThat(bodies(calls.receive(queue, upTo(10)))).containsExactly("b1");
         calls.delete(queue, held);
         assertThat(bodies(calls.receive(queue, upTo(10)))).containsExactly("a2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, ''", "false, ''", "true, stream", "false, stream"})
+    void aDeadLetterReturnsToTheEndOfItsGroupAfterAChangeOfEncryption(boolean starts, String stream) {
+        SimulatedQueue queue = calls.create(
+                "fifo", standard().setOrdered(true).setMaxReceiveCount(1).setStreamName(stream));
+        Consumer<String> add = stream.isEmpty() ? body -> calls.sendOrdered(queue, body) : body -> queue.put("a", body);
+        queue.setEncrypted(!starts);
+        add.accept("a1");
+        calls.receive(queue, upTo(1).setVisibilityTimeoutSeconds(0));
+        assertThat(calls.receive(queue, upTo(1))).isEmpty();
+
+        queue.setEncrypted(starts);
+        add.accept("a2");
+        List<QueueMessage> held = calls.receive(queue, upTo(1));
+        assertThat(bodies(held)).containsExactly("a2");
+        assertThat(calls.await(queue.leader().restoreAll())).isOne();
+        add.accept("a3");
+
+        assertThat(bodies(calls.receive(queue, upTo(10)))).isEmpty();
+        calls.delete(queue, held);
+        assertThat(bodies(calls.receive(queue, upTo(10)))).containsExactly("a1", "a3");
     }
 
     @Test
