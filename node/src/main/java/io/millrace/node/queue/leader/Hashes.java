@@ -7,6 +7,7 @@ import io.millrace.proto.storage.v1.Arrival;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ final class Hashes {
 
     private final QueueHost host;
     private final HashSecret secret;
+    private final Executor pool;
 
     private volatile boolean lackedSecret;
 
@@ -32,9 +34,10 @@ final class Hashes {
 
     private int pendingPlain;
 
-    Hashes(QueueHost host, HashSecret secret) {
+    Hashes(QueueHost host, HashSecret secret, Executor pool) {
         this.host = host;
         this.secret = secret;
+        this.pool = pool;
     }
 
     /** Calls a function that hashes arrivals and proposes them. Fails if the hashes need a data key that is unavailable. */
@@ -49,9 +52,9 @@ final class Hashes {
         }
         // A queue that is no longer encrypted needs its key only while it has groups from that time.
         return secret.get()
-                .exceptionallyCompose(failure -> keyed || hasKeyedGroup()
-                        ? CompletableFuture.failedFuture(failure)
-                        : CompletableFuture.completedFuture(null))
+                .exceptionallyCompose(failure -> (keyed ? CompletableFuture.completedFuture(true) : hasKeyedGroup())
+                        .thenCompose(needed ->
+                                needed ? CompletableFuture.failedFuture(failure) : CompletableFuture.completedFuture(null)))
                 .thenCompose(hmac -> run(queue, hmac, keyed, step));
     }
 
@@ -65,19 +68,18 @@ final class Hashes {
         return exists;
     }
 
-    private synchronized boolean hasKeyedGroup() {
-        List<Long> page;
-        do {
-            long after = plainThrough;
-            page = host.ask(view -> view.groupsAfter(after, PAGE));
-            for (long group : page) {
-                if ((group & 1) == 0) {
-                    return true;
-                }
-                plainThrough = group;
+    /** Each page is a task of its own, because a queue can have millions of groups. */
+    private synchronized CompletableFuture<Boolean> hasKeyedGroup() {
+        long after = plainThrough;
+        List<Long> page = host.ask(view -> view.groupsAfter(after, PAGE));
+        for (long group : page) {
+            if ((group & 1) == 0) {
+                return CompletableFuture.completedFuture(true);
             }
-        } while (page.size() == PAGE);
-        return false;
+            plainThrough = group;
+        }
+        CompletableFuture<Boolean> notYet = CompletableFuture.completedFuture(false);
+        return page.size() < PAGE ? notYet : notYet.thenComposeAsync(none -> hasKeyedGroup(), pool);
     }
 
     /** The lock keeps the steps in the order in which their hashes were chosen. */

@@ -88,7 +88,7 @@ public final class LedQueue {
         problems = new Problems(queue.name());
         handles = new ReceiptHandles(clusterKey, queue.uid());
         hashSecret = new HashSecret(host, steps);
-        Hashes hashes = new Hashes(host, hashSecret);
+        Hashes hashes = new Hashes(host, hashSecret, pool);
         sends = new Sends(host, steps, hashes);
         receipts = new Receipts(steps, handles);
         bodies = new Bodies(host, problems);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.proto.api.v1.NewMessage;
 import io.millrace.proto.api.v1.QueueMessage;
 import io.millrace.proto.api.v1.StartMoveTaskRequest;
 import java.time.Duration;
@@ -117,6 +118,28 @@ class EncryptedQueueTest {
         queue.failOver();
 
         assertThatThrownBy(() -> calls.sendOrdered(queue, "a2")).hasMessageContaining("the key service is down");
+    }
+
+    @Test
+    void manyPlainGroupsAreSearchedInSeparateTasks() {
+        SimulatedQueue queue = calls.create("fifo", standard().setOrdered(true));
+        queue.setEncrypted(true);
+        calls.sendOrdered(queue, "a1");
+        calls.delete(queue, calls.receive(queue, upTo(1)));
+        queue.setEncrypted(false);
+        IntStream.range(0, 1000).forEach(group -> calls.sendOrdered(queue, Character.toString(0x100 + group)));
+        queue.setKeysAvailable(false);
+        queue.failOver();
+
+        long before = queue.steps();
+        NewMessage message = NewMessage.newBuilder()
+                .setGroupId("a")
+                .setDeduplicationId("a2")
+                .setBody(ByteString.copyFromUtf8("a2"))
+                .build();
+        var sent = queue.leader().send(List.of(message), "");
+        assertThat(queue.steps()).as("steps that the caller's thread has proposed").isEqualTo(before);
+        assertThat(calls.await(sent).getResults(0).getMessageId()).isNotEmpty();
     }
 
     @Test
