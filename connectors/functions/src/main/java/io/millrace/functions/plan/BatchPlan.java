@@ -167,15 +167,19 @@ public final class BatchPlan {
         return lanes.stream().anyMatch(lane -> lane.busySinceMillis >= 0);
     }
 
-    /** Returns the steps that start now. Each must be passed to {@link #completed} when it ends. */
-    public List<Step> start(long nowMillis) {
+    /**
+     * Returns the steps that start now. Each must be passed to {@link #completed} when it ends.
+     *
+     * @param expiryMillis the time by which records expire, which lags for a day after the clocks have jumped ahead
+     */
+    public List<Step> start(long nowMillis, long expiryMillis) {
         List<Step> steps = new ArrayList<>(lanes.size());
         for (int i = 0; i < lanes.size(); i++) {
             BatchLane lane = lanes.get(i);
             if (lane.busySinceMillis < 0
                     && nowMillis >= lane.notBeforeMillis
                     && storedRevision >= lane.awaitedRevision) {
-                Step step = next(i, nowMillis);
+                Step step = next(i, nowMillis, expiryMillis);
                 if (step != null) {
                     lane.busySinceMillis = nowMillis;
                     steps.add(step);
@@ -185,7 +189,7 @@ public final class BatchPlan {
         return steps;
     }
 
-    private @Nullable Step next(int index, long nowMillis) {
+    private @Nullable Step next(int index, long nowMillis, long expiryMillis) {
         BatchLane lane = lanes.get(index);
         Window open = window;
         if (open != null && (index != 0 || mustClose(open, nowMillis))) {
@@ -209,7 +213,7 @@ public final class BatchPlan {
             return null;
         }
         lane.forgetRetries(first.position);
-        long oldest = rules.maxAgeMillis() == 0 ? Long.MIN_VALUE : nowMillis - rules.maxAgeMillis();
+        long oldest = rules.maxAgeMillis() == 0 ? Long.MIN_VALUE : expiryMillis - rules.maxAgeMillis();
         if (first.record.arrivalMillis() < oldest) {
             return step(
                     Step.Kind.EXPIRE,

@@ -200,7 +200,8 @@ final class ShardRunner implements ShardProcessor {
         }
         long now = context.nowMillis();
         if (!leaving) {
-            plan.start(now).forEach(step -> calls.execute(() -> run(step)));
+            long expiry = context.environment().time().clusterTime().expiryMillis();
+            plan.start(now, expiry).forEach(step -> calls.execute(() -> run(step)));
         }
         boolean isUrgent = storeFailure.isEmpty() && (leaving || plan.awaitsSnapshot());
         if (!storing && plan.hasChanged() && (isUrgent || Math.abs(now - storedAtMillis) >= SNAPSHOT_INTERVAL_MILLIS)) {

@@ -113,7 +113,7 @@ class BatchPlanPropertyTest {
                 } else if (turn < 1000) {
                     crash();
                 }
-                plan.start(now).forEach(this::started);
+                plan.start(now, now).forEach(this::started);
             }
             verifyEnd(plan.snapshot().progress().getCounts());
         }

@@ -45,10 +45,14 @@ class BatchPlanTest {
         }
     }
 
+    private List<Step> start(long millis) {
+        return plan.start(millis, millis);
+    }
+
     private Step next() {
         plan.stored(plan.snapshot());
         now += 1000;
-        return plan.start(now).get(0);
+        return start(now).get(0);
     }
 
     private String answer(StepResult result) {
@@ -101,9 +105,9 @@ class BatchPlanTest {
         use(new BatchRules(4, 0, 1, -1, 0, false, 0, true, true), plan.snapshot().progress());
         take(0);
 
-        assertThat(plan.start(now + 60_000)).isEmpty();
+        assertThat(start(now + 60_000)).isEmpty();
         plan.caughtUp(true);
-        assertThat(plan.start(now + 60_000)).hasSize(1);
+        assertThat(start(now + 60_000)).hasSize(1);
     }
 
     @Test
@@ -132,11 +136,11 @@ class BatchPlanTest {
         plan.caughtUp(true);
 
         for (int offset = 1; offset <= 4; offset++) {
-            assertThat(plan.start(now)).isEmpty();
+            assertThat(start(now)).isEmpty();
             now += 1000;
             plan.take(new Position(offset, 0), "key", now, null, now);
         }
-        assertThat(plan.start(now)).singleElement().returns(List.of(), Step::records);
+        assertThat(start(now)).singleElement().returns(List.of(), Step::records);
     }
 
     @Test
@@ -146,7 +150,7 @@ class BatchPlanTest {
             for (int offset = 0; offset < 6; offset++) {
                 plan.take(new Position(offset, 0), null, now, new EventRecord("" + offset, now, new byte[1]), now);
             }
-            assertThat(plan.start(now)).hasSize(spreads ? 3 : 1);
+            assertThat(start(now)).hasSize(spreads ? 3 : 1);
         }
     }
 
@@ -157,7 +161,7 @@ class BatchPlanTest {
             for (int offset = 0; offset < 6; offset++) {
                 plan.take(new Position(offset, 0), "", now, new EventRecord("" + offset, now, new byte[1]), now);
             }
-            assertThat(plan.start(now)).hasSize(orders ? 1 : 3);
+            assertThat(start(now)).hasSize(orders ? 1 : 3);
         }
     }
 
@@ -166,7 +170,7 @@ class BatchPlanTest {
         take(0);
         var unused = answer(ERROR);
 
-        assertThat(plan.start(now + 60_000)).isEmpty();
+        assertThat(start(now + 60_000)).isEmpty();
         assertThat(next().attempts()).isEqualTo(1);
     }
 
@@ -197,8 +201,8 @@ class BatchPlanTest {
         take(0, 1, 2, 3);
 
         assertThat(answer(OK)).isEqualTo("CALL 012");
-        assertThat(plan.start(now + 3999)).isEmpty();
-        assertThat(plan.start(now + 4000)).hasSize(1);
+        assertThat(start(now + 3999)).isEmpty();
+        assertThat(start(now + 4000)).hasSize(1);
     }
 
     @Test
@@ -249,10 +253,10 @@ class BatchPlanTest {
         take(0);
         var unused = answer(StepResult.done(Optional.of("7")));
 
-        assertThat(plan.start(now + 60_000)).isEmpty();
+        assertThat(start(now + 60_000)).isEmpty();
         plan.caughtUp(true);
-        assertThat(plan.start(now + 9000)).isEmpty();
-        assertThat(plan.start(now + 11_000).get(0).window()).contains(new Window(1_000_000, 1_010_000, "7"));
+        assertThat(start(now + 9000)).isEmpty();
+        assertThat(start(now + 11_000).get(0).window()).contains(new Window(1_000_000, 1_010_000, "7"));
     }
 
     @Test

@@ -6,7 +6,12 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.ShardProcessor;
 import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.delivery.EndpointKeys;
+import io.millrace.common.env.Environment;
+import io.millrace.common.env.RandomSource;
+import io.millrace.common.env.TimeSource;
+import io.millrace.common.env.Timers;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.functions.call.EncryptedCopies;
@@ -38,7 +43,7 @@ import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** An Error on one of a shard's threads must neither stop the shard for good nor stay hidden. */
+/** A shard whose threads throw an Error, which must neither stop it for good nor stay hidden, or whose clocks jump. */
 class ShardRunnerTest implements ShardProcessor.Checkpointer {
 
     private static final String SHARD = "shardId-000000000000";
@@ -55,6 +60,7 @@ class ShardRunnerTest implements ShardProcessor.Checkpointer {
     private final List<ConsumerRecord> checkpoints = new ArrayList<>();
     private boolean isOutOfMemory;
     private int bucketUses;
+    private ClusterTime.Followed jump = ClusterTime.Followed.NONE;
 
     @AfterEach
     void stop() {
@@ -84,6 +90,54 @@ class ShardRunnerTest implements ShardProcessor.Checkpointer {
         assertThat(bucketUses).isGreaterThan(1);
         assertThat(runner.stall().orElseThrow().reason()).contains("NoClassDefFoundError");
         assertThat(checkpoints).isEmpty();
+    }
+
+    @Test
+    void aJumpOfTheClocksMakesARecordExpireOnlyAfterItsProbation() throws Exception {
+        long now = environment.time().wallMillis();
+        jump = new ClusterTime.Followed(now - EXPIRED.arrivalMillis(), now + 2000);
+        ShardRunner runner =
+                start(FailureDestination.newBuilder().setBucket("failures").build());
+        runSecond(runner);
+        assertThat(bucketUses).isZero();
+
+        runSecond(runner);
+        assertThat(bucketUses).isOne();
+    }
+
+    private Environment withJump() {
+        TimeSource time = new TimeSource() {
+            @Override
+            public long wallMillis() {
+                return environment.time().wallMillis();
+            }
+
+            @Override
+            public long monotonicNanos() {
+                return environment.time().monotonicNanos();
+            }
+
+            @Override
+            public ClusterTime clusterTime() {
+                return new ClusterTime(wallMillis(), ClusterTime.Doubt.NONE, jump);
+            }
+        };
+        return new Environment() {
+            @Override
+            public TimeSource time() {
+                return time;
+            }
+
+            @Override
+            public Timers timers() {
+                return environment.timers();
+            }
+
+            @Override
+            public RandomSource random(String component) {
+                return environment.random(component);
+            }
+        };
     }
 
     private void runSecond(ShardRunner runner) {
@@ -129,7 +183,7 @@ class ShardRunnerTest implements ShardProcessor.Checkpointer {
                     bucketUses++;
                     throw new NoClassDefFoundError("a class of the store");
                 },
-                environment,
+                withJump(),
                 new FunctionMetrics(new CollectorRegistry()),
                 () -> false);
         ShardRunner runner = new ShardRunner(
