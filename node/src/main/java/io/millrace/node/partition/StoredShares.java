@@ -30,17 +30,19 @@ final class StoredShares {
                 return row;
             }
         }
-        // A row may have expired with its shard, which late metadata still lists. All other shards are then newer
+        // A row may have expired with its shard, which late metadata still lists. The shards after it are then newer
         // than the start, so the group must skip nothing.
-        boolean allNewer = links.stream()
-                .filter(link ->
-                        partition.replica().shard(partition.shard(link).uid()).isPresent())
-                .findFirst()
-                .filter(oldest -> oldest.shard().number() >= start.getNextShardNumber())
-                .isPresent();
+        boolean allNewer = false;
+        for (int i = links.size() - 1; i >= 0 && isPresent(partition, links.get(i)); i--) {
+            allNewer = links.get(i).shard().number() >= start.getNextShardNumber();
+        }
         return start.getOffset() >= 0 || allNewer
                 ? Optional.of(startingAt(group, start, Math.max(start.getOffset(), partition.startOffset())))
                 : Optional.empty();
+    }
+
+    private static boolean isPresent(LedPartition partition, PartitionInfo.Link link) {
+        return partition.replica().shard(partition.shard(link).uid()).isPresent();
     }
 
     static ShareRow startingAt(String group, KafkaOffsetState start, long offset) {

@@ -81,8 +81,10 @@ final class PartitionRig implements AutoCloseable {
     private final Server server;
     private final ManagedChannel channel;
     private final BlockingQueue<AppendBatchesResponse> responses = new LinkedBlockingQueue<>();
+    private final List<PartitionInfo.Link> chain = new ArrayList<>(List.of(new PartitionInfo.Link(FIRST.id(), 0)));
     private StreamObserver<AppendBatchesRequest> appends;
     private ReplicaRig disk;
+    private ShardInfo last = FIRST;
 
     PartitionRig(Path directory, DataPlaneSettings settings) throws IOException {
         this.directory = directory;
@@ -179,15 +181,21 @@ final class PartitionRig implements AutoCloseable {
         node.cluster.learn(TopicRecords.topic(Samples.STREAM_UID, new TopicInfo(Partitioning.FIXED, true, configs)));
     }
 
-    /** Seals the first shard and opens its heir, and returns the step that tells the node's metadata. */
+    /** Returns the open shard of the first partition. */
+    ShardInfo lastShard() {
+        return last;
+    }
+
+    /** Seals the first partition's shard and opens its heir, and returns the step that tells the node's metadata. */
     Runnable continueFirstPartition() {
-        ShardInfo heir = Samples.child(2, FIRST.range(), FIRST);
-        GroupCommand.Builder reshard = Samples.reshard(List.of(FIRST), List.of(heir)).toBuilder();
-        reshard.getReshardBuilder().getOpenShardsBuilder(0).setHeirOfShardUid(FIRST.uid());
+        ShardInfo heir = Samples.child(chain.size() + 1, last.range(), last);
+        GroupCommand.Builder reshard = Samples.reshard(List.of(last), List.of(heir)).toBuilder();
+        reshard.getReshardBuilder().getOpenShardsBuilder(0).setHeirOfShardUid(last.uid());
         apply(reshard.build());
-        long end = disk.replica.shard(FIRST.uid()).orElseThrow().offsets().end();
-        List<PartitionInfo.Link> links =
-                List.of(new PartitionInfo.Link(FIRST.id(), 0), new PartitionInfo.Link(heir.id(), end));
+        long end = disk.replica.shard(last.uid()).orElseThrow().offsets().end();
+        chain.add(new PartitionInfo.Link(heir.id(), chain.get(chain.size() - 1).baseOffset() + end));
+        last = heir;
+        List<PartitionInfo.Link> links = List.copyOf(chain);
         return () -> node.cluster.learn(
                 Samples.record(heir),
                 TopicRecords.partition(

@@ -2,6 +2,7 @@ package io.millrace.node.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.metadata.ShardInfo;
 import io.millrace.node.DataPlaneSettings;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.replica.Commands;
@@ -30,6 +31,23 @@ class StoredSharesTest {
             assertThat(nextOffset(rig)).isEmpty();
 
             rig.apply(Commands.drop(PartitionRig.FIRST.uid()));
+
+            assertThat(nextOffset(rig)).contains(3L);
+        }
+    }
+
+    @Test
+    void aGroupSkipsNothingWhenTheShardOfItsRowIsDroppedBeforeAnOlderOne(@TempDir Path directory) throws IOException {
+        try (PartitionRig rig =
+                new PartitionRig(directory, PartitionRig.settings(DataPlaneSettings.DEFAULTS.batcher()))) {
+            rig.continueFirstPartition().run();
+            ShardInfo second = rig.lastShard();
+            rig.append(PartitionRig.batch(1, 1, 1, 1));
+            rig.continueFirstPartition().run();
+            rig.append(PartitionRig.batch(1, 1, 1));
+            assertThat(nextOffset(rig)).isEmpty();
+
+            rig.apply(Commands.drop(second.uid()));
 
             assertThat(nextOffset(rig)).contains(3L);
         }

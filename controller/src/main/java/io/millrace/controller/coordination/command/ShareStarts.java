@@ -1,6 +1,8 @@
 package io.millrace.controller.coordination.command;
 
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.command.Stamp;
@@ -62,7 +64,7 @@ final class ShareStarts {
                             .setOffset(Math.max(BY_CONFIG, chosen.getOrDefault(partition, standard)))
                             .setCommittedMillis(stamp.nowMillis())
                             .setShareEpoch(state.nextEpoch())
-                            .setNextShardNumber(stream.nextShardNumber())
+                            .setNextShardNumber(nextShardNumber(image, stream, number))
                             .build();
                     growth += missing ? KafkaGroups.bytes(start) : 0;
                     records.add(CoordinationRecord.newBuilder()
@@ -81,6 +83,16 @@ final class ShareStarts {
                     .build());
         }
         return records;
+    }
+
+    /** A reshard takes the numbers of its children when it begins, but adds them to their partitions only when it ends. */
+    private static int nextShardNumber(MetadataImage image, StreamInfo stream, int partition) {
+        return image.cluster().allows(FeatureLevels.SHARE_STARTS_IN_RESHARDS)
+                ? Partitions.get(stream, partition)
+                        .flatMap(PartitionInfo::lastLink)
+                        .map(last -> last.shard().number() + 1)
+                        .orElse(0)
+                : stream.nextShardNumber();
     }
 
     /** Returns a group's starts in one stream. */

@@ -4,6 +4,8 @@ import static io.millrace.controller.coordination.kafka.KafkaRig.GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.metadata.GroupConfigs;
+import io.millrace.common.metadata.ShardInfo;
+import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.coordination.kafka.ServerAssignedGroup.Heartbeat;
 import io.millrace.controller.coordination.kafka.ServerAssignedGroup.Reply;
 import io.millrace.controller.coordination.kafkastate.GroupError;
@@ -23,6 +25,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ShareGroupTest {
     private final KafkaRig rig = new KafkaRig();
@@ -114,6 +118,20 @@ class ShareGroupTest {
                 .allMatch(start -> start.getShareEpoch() == before.get(0).getShareEpoch())
                 .map(KafkaOffsetState::getOffset)
                 .containsExactly(0L, 7L, 0L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, 6", "10, 1"})
+    void theChildrenOfARunningReshardAreLaterThanAStart(int level, int firstLaterShard) {
+        rig.world.accept(MetadataCommands.raiseLevel(level));
+        ShardInfo parent = rig.world.shard("a", 0);
+        rig.world.accept(
+                MetadataCommands.splitShard("a", parent.id(), parent.range().middle()));
+
+        rig.answer(heartbeat("m", 0, "a"));
+
+        assertThat(rig.group().offsets().get(rig.partition("a", 0)))
+                .returns(firstLaterShard, KafkaOffsetState::getNextShardNumber);
     }
 
     private static List<Integer> partitions(Reply reply) {

@@ -317,6 +317,12 @@ public final class FeatureLevels {
     /** The dead letters of an ordered queue keep their message group, so that it has the same hash when they return. */
     public static final int KEPT_GROUPS = 10;
 
+    /** An ordered queue records when its last keyed deduplication hash expires. */
+    public static final int KEYED_ID_EXPIRY = 10;
+
+    /** The start of a share group counts the children of a running reshard as later shards. */
+    public static final int SHARE_STARTS_IN_RESHARDS = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 
