@@ -104,6 +104,10 @@ final class QueueState {
     /** Adds the records of a stored block. The record of a duplicate gets no message, and is trimmed with its neighbors. */
     StepResult send(SendStep step, QueueStates.SentBlock block, long now) {
         memos.deleteExpired(now, 2 * step.getMessagesCount());
+        if (step.getKeyedIds()) {
+            counters.setKeyedIdsUntilMillis(
+                    Math.max(counters.getKeyedIdsUntilMillis(), now + step.getDeduplicationMillis()));
+        }
         List<StepResult.Sent.Entry> entries = new ArrayList<>();
         long offset = block.firstOffset();
         for (Arrival arrival : step.getMessagesList()) {

@@ -100,6 +100,11 @@ public final class QueueView {
         return memos.find(attempt, now).isPresent();
     }
 
+    /** Returns whether the hash of a remembered deduplication ID may be keyed with the queue's secret. */
+    public boolean remembersKeyedIds(long now) {
+        return counters.getKeyedIdsUntilMillis() > now;
+    }
+
     /** Returns whether a group has messages, or dead letters that keep it. */
     public boolean hasGroup(long hash) {
         return flow.hasGroup(hash);

@@ -1,6 +1,7 @@
 package io.millrace.node.queue.leader;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HmacSha256;
 import io.millrace.proto.storage.v1.Arrival;
@@ -22,6 +23,7 @@ final class Hashes {
 
     private final QueueHost host;
     private final HashSecret secret;
+    private final TimeSource time;
     private final Executor pool;
 
     private volatile boolean lackedSecret;
@@ -34,9 +36,10 @@ final class Hashes {
 
     private int pendingPlain;
 
-    Hashes(QueueHost host, HashSecret secret, Executor pool) {
+    Hashes(QueueHost host, HashSecret secret, TimeSource time, Executor pool) {
         this.host = host;
         this.secret = secret;
+        this.time = time;
         this.pool = pool;
     }
 
@@ -50,9 +53,8 @@ final class Hashes {
         if (!keyed && !hasSecret(queue)) {
             return run(queue, null, false, step);
         }
-        // A queue that is no longer encrypted needs its key only while it has groups from that time.
         return secret.get()
-                .exceptionallyCompose(failure -> (keyed ? CompletableFuture.completedFuture(true) : hasKeyedGroup())
+                .exceptionallyCompose(failure -> needsSecret(keyed)
                         .thenCompose(needed ->
                                 needed ? CompletableFuture.failedFuture(failure) : CompletableFuture.completedFuture(null)))
                 .thenCompose(hmac -> run(queue, hmac, keyed, step));
@@ -66,6 +68,13 @@ final class Hashes {
         boolean exists = secret.exists();
         lackedSecret = !exists;
         return exists;
+    }
+
+    /** A queue that is no longer encrypted needs its secret only while it has groups or deduplication IDs from that time. */
+    private CompletableFuture<Boolean> needsSecret(boolean keyed) {
+        return keyed || host.ask(view -> view.remembersKeyedIds(time.wallMillis()))
+                ? CompletableFuture.completedFuture(true)
+                : hasKeyedGroup();
     }
 
     /** Each page is a task of its own, because a queue can have millions of groups. */
@@ -116,6 +125,10 @@ final class Hashes {
             this.hmac = hmac;
             this.keyed = keyed;
             this.formerPending = formerPending;
+        }
+
+        boolean isKeyed() {
+            return keyed;
         }
 
         /** Does nothing if the queue is not ordered. Plain hashes of groups are odd, keyed ones are even, and none is 0. */

@@ -88,7 +88,7 @@ public final class LedQueue {
         problems = new Problems(queue.name());
         handles = new ReceiptHandles(clusterKey, queue.uid());
         hashSecret = new HashSecret(host, steps);
-        Hashes hashes = new Hashes(host, hashSecret, pool);
+        Hashes hashes = new Hashes(host, hashSecret, env.time(), pool);
         sends = new Sends(host, steps, hashes);
         receipts = new Receipts(steps, handles);
         bodies = new Bodies(host, problems);
@@ -360,6 +360,7 @@ public final class LedQueue {
 
     /** Ends the term. Receives that wait fail with the reason. */
     public void close(MillraceException reason) {
+        steps.endTerm(reason);
         serial.execute(() -> {
             mover.close();
             compactor.close();

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Steps {
 
     private final QueueHost host;
+    private volatile @Nullable MillraceException ended;
 
     Steps(QueueHost host) {
         this.host = host;
@@ -27,6 +28,10 @@ final class Steps {
 
     <R extends StepResult> CompletableFuture<R> commit(
             QueueStep.Builder step, @Nullable ByteBuffer block, Class<R> type) {
+        MillraceException reason = ended;
+        if (reason != null && (step.hasSend() || step.hasAdmit())) {
+            return CompletableFuture.failedFuture(reason);
+        }
         return host.commit(step.setQueueUid(host.definition().uid()).build(), block)
                 .thenApply(result -> {
                     if (result instanceof StepResult.Refused refused) {
@@ -34,6 +39,14 @@ final class Steps {
                     }
                     return type.cast(result);
                 });
+    }
+
+    /**
+     * Rejects further steps that add messages. If this server leads again, it would commit them, although its new term may have
+     * given their groups other {@link Hashes}.
+     */
+    void endTerm(MillraceException reason) {
+        ended = reason;
     }
 
     /** Until the cluster allows them, RELEASE and EXTEND only change the timeout of a message that is still hidden. */

@@ -103,8 +103,49 @@ class EncryptedQueueTest {
         queue.failOver();
 
         assertThatThrownBy(() -> calls.sendOrdered(queue, "a2")).hasMessageContaining("the key service is down");
+        calls.env.runFor(Duration.ofMinutes(5));
+        assertThatThrownBy(() -> calls.sendOrdered(queue, "a2")).hasMessageContaining("the key service is down");
         calls.delete(queue, held);
         assertThat(calls.sendOrdered(queue, "a2").getMessageId()).isNotEmpty();
+    }
+
+    @Test
+    void aDeduplicationIdFromTheTimeOfEncryptionNeedsTheKeyUntilItExpires() {
+        SimulatedQueue queue = calls.create("fifo", standard().setOrdered(true));
+        queue.setEncrypted(true);
+        calls.sendOrdered(queue, "a1");
+        calls.delete(queue, calls.receive(queue, upTo(1)));
+        queue.setEncrypted(false);
+        calls.env.runFor(Duration.ofMinutes(4));
+        calls.sendOrdered(queue, "b1");
+        queue.setKeysAvailable(false);
+        queue.failOver();
+
+        assertThatThrownBy(() -> calls.sendOrdered(queue, "a1")).hasMessageContaining("the key service is down");
+        calls.env.runFor(Duration.ofMinutes(1));
+        assertThat(calls.sendOrdered(queue, "a1").getDuplicate()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void aSlowReadOfAnEarlierTermDoesNotSplitAGroupWhenEncryptionStarts(int seed) {
+        QueueCalls calls = new QueueCalls(seed, PlantedBug.NONE);
+        SimulatedQueue queue = calls.create("fifo", standard().setOrdered(true).setStreamName("stream"));
+        IntStream.range(0, 8).forEach(i -> queue.put("a", "a" + i));
+        queue.delayReads(Duration.ofSeconds(2));
+        var interrupted = queue.leader().receive(upTo(1).build(), () -> false);
+        calls.env.runFor(Duration.ofMillis(100));
+
+        queue.delayReads(Duration.ofMillis(700));
+        queue.setEncrypted(true);
+        queue.failOver();
+        calls.env.runFor(Duration.ofSeconds(1));
+        assertThat(interrupted).isDone();
+        queue.limitReads(1);
+        assertThat(bodies(calls.receive(queue, upTo(1).setWaitMillis(10_000)))).containsExactly("a0");
+        calls.env.runFor(Duration.ofSeconds(2));
+
+        assertThat(bodies(calls.receive(queue, upTo(10)))).isEmpty();
     }
 
     @Test
@@ -114,6 +155,7 @@ class EncryptedQueueTest {
         queue.setEncrypted(true);
         calls.sendOrdered(queue, "a1");
         queue.setEncrypted(false);
+        calls.env.runFor(Duration.ofMinutes(5));
         queue.setKeysAvailable(false);
         queue.failOver();
 
@@ -127,6 +169,7 @@ class EncryptedQueueTest {
         calls.sendOrdered(queue, "a1");
         calls.delete(queue, calls.receive(queue, upTo(1)));
         queue.setEncrypted(false);
+        calls.env.runFor(Duration.ofMinutes(5));
         IntStream.range(0, 1000).forEach(group -> calls.sendOrdered(queue, Character.toString(0x100 + group)));
         queue.setKeysAvailable(false);
         queue.failOver();

@@ -86,6 +86,7 @@ final class SimulatedQueue {
     private int plainBlocks;
     private int rejectedSettlements;
     private Duration readDelay = Duration.ZERO;
+    private int blocksPerRead = 8;
     private boolean keysAvailable = true;
     private boolean losesCalls = true;
     private boolean shardsRespond = true;
@@ -139,6 +140,11 @@ final class SimulatedQueue {
     /** Makes every read of records slower, as a distant bucket does. */
     void delayReads(Duration delay) {
         readDelay = delay;
+    }
+
+    /** Sets the most blocks that a read returns if it starts from now on. */
+    void limitReads(int blocks) {
+        blocksPerRead = blocks;
     }
 
     void setShardsRespond(boolean respond) {
@@ -228,10 +234,14 @@ final class SimulatedQueue {
 
     /** Appends a record to the open shard of its key. */
     void put(String key, String data) {
+        put(key, data, now());
+    }
+
+    void put(String key, String data, long arrivalMillis) {
         List<SimulatedShard> open =
                 shards.stream().filter(shard -> !shard.sealed).toList();
         StoredRecord record = new StoredRecord(0, QueueDefinition.utf8(key), null, QueueDefinition.utf8(data));
-        open.get(Math.floorMod(key.hashCode(), open.size())).append(List.of(record), now());
+        open.get(Math.floorMod(key.hashCode(), open.size())).append(List.of(record), arrivalMillis);
     }
 
     /** Splits the open shard, or merges the two open ones. */
@@ -419,6 +429,16 @@ final class SimulatedQueue {
             return blocks.isEmpty() ? 0 : blocks.lastEntry().getValue().endOffset();
         }
 
+        long offsetOf(ShardPosition position) {
+            return !position.hasTimestampMillis()
+                    ? position.getOffset()
+                    : blocks.values().stream()
+                            .filter(block -> block.arrivalMillis() >= position.getTimestampMillis())
+                            .findFirst()
+                            .map(QueueHost.Records::baseOffset)
+                            .orElse(end());
+        }
+
         void append(List<StoredRecord> records, long now) {
             blocks.put(end(), new QueueHost.Records(end(), end() + records.size(), now, records));
         }
@@ -526,10 +546,11 @@ final class SimulatedQueue {
                 return remotely(SimulatedQueue::noKey).thenCompose(CompletableFuture::failedFuture);
             }
             NavigableMap<Long, QueueHost.Records> blocks = shard(shardUid).blocks;
+            int limit = blocksPerRead;
             return remotely(
                     readDelay,
                     () -> blocks.tailMap(blocks.floorKey(offset)).values().stream()
-                            .limit(1 + random.nextInt(8))
+                            .limit(1 + random.nextInt(limit))
                             .toList());
         }
 
@@ -541,7 +562,7 @@ final class SimulatedQueue {
                     info.uid(),
                     ShardMeasure.newBuilder()
                             .setShardUid(info.uid())
-                            .setOffset(position.getOffset())
+                            .setOffset(shard(info.uid()).offsetOf(position))
                             .setNextOffset(shard(info.uid()).end())
                             .setSealed(shard(info.uid()).sealed)
                             .build()));
