@@ -1,6 +1,7 @@
 package io.millrace.node.queue.leader;
 
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.record.StoredRecord;
@@ -122,14 +123,21 @@ final class StreamFeed {
     CompletableFuture<Backlog> backlog(Map<Long, Long> cursors, boolean exact) {
         QueueDefinition queue = host.definition();
         Map<ShardInfo, ShardPosition> positions = new LinkedHashMap<>();
+        // The records after an admitted one are after the start, even if the cluster's time has gone back since.
+        Set<ShardId> started = new HashSet<>();
         for (ShardInfo shard : queue.stream().allShards()) {
+            long cursor = cursors.getOrDefault(shard.uid(), 0L);
+            if (cursor > 0 || shard.parents().stream().anyMatch(started::contains)) {
+                started.add(shard.id());
+            }
             if (!finished.contains(shard.uid())) {
                 ShardPosition.Builder position = ShardPosition.newBuilder().setShardUid(shard.uid());
-                long cursor = cursors.getOrDefault(shard.uid(), 0L);
                 long start = queue.spec().getStartMillis();
                 positions.put(
                         shard,
-                        (cursor > 0 || start == 0 ? position.setOffset(cursor) : position.setTimestampMillis(start))
+                        (started.contains(shard.id()) || start == 0
+                                        ? position.setOffset(cursor)
+                                        : position.setTimestampMillis(start))
                                 .build());
             }
         }

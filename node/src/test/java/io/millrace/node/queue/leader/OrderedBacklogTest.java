@@ -38,6 +38,22 @@ class OrderedBacklogTest {
     }
 
     @Test
+    void aGroupContinuesInLaterShardsAlthoughTheTimeHasGoneBackBeforeTheStart() {
+        long ahead = calls.env.time().wallMillis() + Duration.ofHours(1).toMillis();
+        SimulatedQueue late = calls.create(
+                "late", standard().setOrdered(true).setStreamName("late").setStartMillis(ahead));
+        late.put("a", "before the start", ahead - 1);
+        late.put("a", "a1", ahead);
+        late.reshard();
+        late.reshard();
+        late.put("a", "a2");
+
+        assertThat(calls.peek(late)).startsWith("a1");
+        calls.env.runFor(Duration.ofSeconds(1));
+        assertThat(calls.peek(late)).containsExactly("a1", "a2");
+    }
+
+    @Test
     void tenMessagesComeFromOneGroupHoweverSlowTheReadsAre() {
         queue.delayReads(Duration.ofSeconds(1));
 
