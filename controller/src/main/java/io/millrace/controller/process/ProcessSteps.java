@@ -48,8 +48,8 @@ public final class ProcessSteps {
         public PhaseWork creating(ProcessInfo.Creating it) {
             List<Call> calls = new ArrayList<>(opens(it.streamUid(), it.shards(), Map.of()));
             image.stream(it.streamUid())
-                    .flatMap(stream -> DeletedStreams.lastNamed(image, stream.name()))
-                    .ifPresent(former -> calls.addAll(fences(former, deletion(former, it.id()))));
+                    .ifPresent(stream -> DeletedStreams.toFence(image, stream.name())
+                            .forEach(former -> calls.addAll(fences(former, deletion(former, it.id())))));
             return new PhaseWork(calls, MetadataCommands.streamOpened(it.id()));
         }
 

@@ -15,6 +15,7 @@ import io.millrace.controller.process.PhaseWork;
 import io.millrace.controller.process.ProcessSteps;
 import io.millrace.controller.undelete.command.UndeleteCommands;
 import io.millrace.proto.storage.v1.MetadataEntry;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +54,20 @@ class NameFencesTest {
         world.accept(World.create("s", 1));
 
         assertFenced(ProcessSteps.step(world.process("s"), world.image()));
+    }
+
+    @Test
+    void aNewStreamFencesItsPredecessorEvenIfTheClocksWentBack() {
+        delete(FeatureLevels.FENCED_DELETIONS);
+        world.accept(onlyWork().whenDone());
+        world.wait(Duration.ofHours(-1)).stream("s", 1);
+        long unfenced = world.shard("s", 0).uid();
+        world.accept(UndeleteCommands.keeping(MetadataCommands.deleteStream("s", false)));
+
+        world.accept(World.create("s", 1));
+
+        assertThat(fences(ProcessSteps.step(world.process("s"), world.image())))
+                .anySatisfy(fence -> assertThat(fence.shardUids()).contains(unfenced));
     }
 
     @Test
@@ -102,12 +117,16 @@ class NameFencesTest {
         return ProcessSteps.step(world.image().processes().values().iterator().next(), world.image());
     }
 
-    private void assertFenced(PhaseWork work) {
-        List<DataGroupCommand.Fence> fences = work.calls().stream()
+    private static List<DataGroupCommand.Fence> fences(PhaseWork work) {
+        return work.calls().stream()
                 .map(PhaseWork.Call::command)
                 .filter(DataGroupCommand.Fence.class::isInstance)
                 .map(DataGroupCommand.Fence.class::cast)
                 .toList();
+    }
+
+    private void assertFenced(PhaseWork work) {
+        List<DataGroupCommand.Fence> fences = fences(work);
         assertThat(fences.stream().flatMap(fence -> fence.shardUids().stream()))
                 .containsExactlyInAnyOrderElementsOf(shards);
         assertThat(fences).allSatisfy(it -> {

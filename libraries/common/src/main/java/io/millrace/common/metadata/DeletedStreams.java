@@ -3,6 +3,8 @@ package io.millrace.common.metadata;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The streams that users have deleted, and whose records are still kept (ADR 0124). Each has the reserved name
@@ -37,11 +39,17 @@ public final class DeletedStreams {
                 .toList();
     }
 
-    /** Returns the last one that had a name, even if it is being purged. */
-    public static Optional<StreamInfo> lastNamed(MetadataImage image, String name) {
-        return image.streams().tailMap(MARK).values().stream()
-                .filter(stream -> publicName(stream).equals(name))
-                .reduce((earlier, later) -> later);
+    /**
+     * Returns those that a new stream of a name must fence: the last one that had it, even if it is being purged, and any whose fence is
+     * unfinished. These differ if the clocks went back between two deletions.
+     */
+    public static List<StreamInfo> toFence(MetadataImage image, String name) {
+        Predicate<StreamInfo> hadName = stream -> publicName(stream).equals(name);
+        Optional<StreamInfo> last =
+                image.streams().tailMap(MARK).values().stream().filter(hadName).reduce((earlier, later) -> later);
+        return Stream.concat(last.stream(), beingFenced(image).stream().filter(hadName))
+                .distinct()
+                .toList();
     }
 
     /** Returns those whose shards are not all fenced yet. */
