@@ -333,6 +333,10 @@ class ConnectorIT {
                 new SimpleStringSchema());
         var coordinator = new TestingSplitEnumeratorContext<ShardSplit>(1);
         var task = new TestingReaderContext();
+        TestingReaderOutput<String> output = new TestingReaderOutput<>() {
+            @Override
+            public void markIdle() {}
+        };
         try (var enumerator = source.createEnumerator(coordinator);
                 var reader = source.createReader(task)) {
             coordinator.registerReader(0, "localhost");
@@ -342,7 +346,7 @@ class ConnectorIT {
 
             assertThatThrownBy(() -> {
                         int given = 0;
-                        while (reader.pollNext(new TestingReaderOutput<>()) != InputStatus.END_OF_INPUT) {
+                        while (reader.pollNext(output) != InputStatus.END_OF_INPUT) {
                             for (SourceEvent report : task.getSentEvents()) {
                                 enumerator.handleSourceEvent(0, report);
                                 var splits =
