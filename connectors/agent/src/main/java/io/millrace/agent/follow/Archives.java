@@ -90,7 +90,7 @@ final class Archives {
         if (since == 0) {
             return false;
         }
-        return seen == null || hiddenSince.containsKey(file.series())
+        return (seen == null || hiddenSince.containsKey(file.series()))
                 ? file.modifiedMillis() > since
                 : !seen.contains(file.id()) && file.modifiedMillis() > lookedMillis - STEP_MILLIS;
     }
