@@ -667,7 +667,14 @@ class MigrationSafetyIT {
     @Test
     void aTombstoneThatExpiresUnderTemporaryConfigsIsNoticed() throws Exception {
         create("purged", Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0"));
-        producer.send(new ProducerRecord<>("purged", "deleted", "old")).get();
+        // Transactions leave gaps in the offsets, as compaction does.
+        try (var writer =
+                cluster.kafka().producer(Map.of("bootstrap.servers", kafka.bootstrap(), "transactional.id", "purged"))) {
+            writer.initTransactions();
+            writer.beginTransaction();
+            writer.send(new ProducerRecord<>("purged", "deleted", "old")).get();
+            writer.commitTransaction();
+        }
         assertThat(migrate("purged", "--once")).startsWith("0:");
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "purged");
         ConfigEntry brief = new ConfigEntry("delete.retention.ms", "1");
@@ -680,29 +687,6 @@ class MigrationSafetyIT {
                 .get();
 
         assertThat(promote("purged")).startsWith("1:").contains("missed the tombstones", "offset 0");
-    }
-
-    @Test
-    void theGapsOfTransactionsCauseNoSecondVerification() throws Exception {
-        create("ledger", Map.of());
-        write("ledger", 2);
-        assertThat(migrate("ledger", "--once")).startsWith("0:");
-        try (var writer =
-                cluster.kafka().producer(Map.of("bootstrap.servers", kafka.bootstrap(), "transactional.id", "ledger"))) {
-            writer.initTransactions();
-            for (int i = 0; i < 2; i++) {
-                writer.beginTransaction();
-                writer.send(new ProducerRecord<>("ledger", "v")).get();
-                writer.commitTransaction();
-            }
-        }
-
-        assertThat(migrate("ledger", "--once", "--skip-verification")).startsWith("0:");
-
-        // The fourth field is the offset up to which the copy is verified.
-        assertThat(new Imports(ClusterCalls.of(cluster.client())).describe("ledger", 0).values())
-                .extracting(state -> state.getSourcePosition().split(" ", -1)[3])
-                .containsExactly("2");
     }
 
     private void deleteWithoutATrace(String topic) throws Exception {

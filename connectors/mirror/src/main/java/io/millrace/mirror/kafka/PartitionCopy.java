@@ -30,6 +30,9 @@ final class PartitionCopy {
     private static final long GRACE_MILLIS = Duration.ofDays(1).toMillis();
     private static final long MIN_MARK_MILLIS = Duration.ofMinutes(1).toMillis();
 
+    /** A run reads Kafka's configs every few seconds. After this much silence, it has not seen what they were. */
+    private static final long UNWATCHED_MILLIS = Duration.ofSeconds(30).toMillis();
+
     /**
      * What all partitions share.
      *
@@ -56,6 +59,9 @@ final class PartitionCopy {
     private long sourceEndMillis;
     private boolean hasCaughtUp;
 
+    /** Below this offset, Kafka may have compacted under other configs than the present ones. */
+    private long unwatchedBelow = Long.MAX_VALUE;
+
     /** @param topic has the configs of the topic in Kafka */
     PartitionCopy(Context context, ShardChain chain, TopicInfo topic) {
         this.context = context;
@@ -68,6 +74,10 @@ final class PartitionCopy {
     /** Takes over the shards as the cluster has them now, and keeps unsaved progress if they end where they did. */
     void load(ShardChain stored, TopicInfo configs) {
         boolean moved = stored.end() != end();
+        if (configs.isCompacted() != topic.isCompacted()
+                || configs.deleteRetentionMillis() != topic.deleteRetentionMillis()) {
+            unwatchedBelow = Long.MAX_VALUE;
+        }
         chain = stored;
         topic = configs;
         if (moved) {
@@ -136,11 +146,16 @@ final class PartitionCopy {
         boolean moved = sourceEnd >= 0 && offset != sourceEnd;
         // A busy partition may always be a little behind its latest end.
         hasCaughtUp |= sourceEnd >= 0 && sourceEnd - end() <= (end() - first()) / 10;
+        unwatchedBelow = wasAway(readMillis) ? offset : Math.min(unwatchedBelow, offset);
         sourceEnd = offset;
         sourceEndMillis = readMillis;
         verifier.endWasRead();
         noteCompletion();
         return moved;
+    }
+
+    private boolean wasAway(long nowMillis) {
+        return nowMillis - sourceEndMillis > UNWATCHED_MILLIS;
     }
 
     MigrationException truncated() {
@@ -181,13 +196,14 @@ final class PartitionCopy {
     }
 
     /**
-     * Begins the verification again if Kafka has compacted records away before they were copied. They may include tombstones whatever
-     * the topic's configs are now, because those may have been different meanwhile.
+     * Begins the verification again if Kafka may have compacted records away before they were copied. They may include tombstones
+     * whatever the topic's configs are now, because those may have been different meanwhile.
      *
-     * @param transactional tells whether transactions explain the gaps in the offsets
+     * @param transactional tells whether transactions may explain gaps, which counts only while this run watches the configs
      */
     void noteCompaction(Fetched fetched, BooleanSupplier transactional) {
-        if (hasGap(fetched) && verifier.position() > first() && !transactional.getAsBoolean()) {
+        boolean unwatched = end() < unwatchedBelow || wasAway(context.time().wallMillis());
+        if (hasGap(fetched) && verifier.position() > first() && (unwatched || !transactional.getAsBoolean())) {
             verifier.restartAt(first());
         }
     }

@@ -81,6 +81,45 @@ class PartitionCopySimTest {
                 .isEqualTo(run.environment.time().wallMillis());
     }
 
+    enum Interruption {
+        NONE,
+        RESTART,
+        STALL,
+        FREEZE_BEFORE_THE_READ,
+        CHANGED_CONFIGS
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aGapCountsAsThatOfATransactionOnlyWhileTheConfigsAreWatched(Interruption interruption) {
+        Run run = new Run(1, PlantedBug.NONE);
+        run.stopped = true;
+        run.end = 1;
+        run.step();
+        assertThat(run.copy.unverified(true)).isZero();
+
+        run.end = 2;
+        switch (interruption) {
+            case NONE -> {}
+            case RESTART -> {
+                run.copy.save();
+                run.copy = run.start();
+            }
+            case STALL, FREEZE_BEFORE_THE_READ -> run.environment.runFor(Duration.ofMinutes(1));
+            case CHANGED_CONFIGS -> {
+                TopicInfo usual = run.copy.topic();
+                run.copy.load(run.chain(), usual.withConfigs(Map.of("cleanup.policy", "compact")));
+                run.copy.load(run.chain(), usual);
+            }
+        }
+        if (interruption != Interruption.FREEZE_BEFORE_THE_READ) {
+            run.copy.followEnd(2, run.environment.time().wallMillis());
+        }
+        run.copy.noteCompaction(run.fetch(1), () -> true);
+
+        assertThat(run.copy.unverified(true)).isEqualTo(interruption == Interruption.NONE ? 0 : 1);
+    }
+
     @ParameterizedTest
     @EnumSource(value = PlantedBug.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     @Tag("planted-bugs")
@@ -103,6 +142,10 @@ class PartitionCopySimTest {
         private final SplittableRandom random;
         private final PlantedBug bug;
         private final boolean compacted;
+
+        /** Whether tombstones expire sooner than the configs say whenever the copy looks. */
+        private final boolean temporaryConfigs;
+
         private final NavigableMap<Long, BatchRecord> kafka = new TreeMap<>();
         private final Map<Long, Long> firstCleaned = new HashMap<>();
         private final NavigableMap<Long, ByteString> blocks = new TreeMap<>();
@@ -117,6 +160,7 @@ class PartitionCopySimTest {
             environment = new SimulatedEnvironment(seed);
             random = new SplittableRandom(seed);
             compacted = bug == PlantedBug.IGNORES_PAUSES || (bug == PlantedBug.NONE && seed % 2 == 0);
+            temporaryConfigs = bug == PlantedBug.IGNORES_PAUSES || seed % 4 == 0;
             copy = start();
         }
 
@@ -178,7 +222,7 @@ class PartitionCopySimTest {
                             "cleanup.policy",
                             compacted ? "compact,delete" : "delete",
                             "delete.retention.ms",
-                            Long.toString(bug == PlantedBug.IGNORES_PAUSES ? Long.MAX_VALUE : TOMBSTONE_MILLIS))));
+                            Long.toString(temporaryConfigs ? Long.MAX_VALUE : TOMBSTONE_MILLIS))));
         }
 
         private void write() {
@@ -200,7 +244,8 @@ class PartitionCopySimTest {
         }
 
         private void clean() {
-            environment.runFor(Duration.ofMillis(random.nextLong(2 * TOMBSTONE_MILLIS)));
+            long least = temporaryConfigs ? TOMBSTONE_MILLIS : 0;
+            environment.runFor(Duration.ofMillis(random.nextLong(least, 2 * TOMBSTONE_MILLIS)));
             long now = environment.time().wallMillis();
             Set<ByteBuffer> later = new HashSet<>();
             kafka.descendingMap()
@@ -216,7 +261,11 @@ class PartitionCopySimTest {
             copy.followFirst(first);
             copy.followEnd(end, environment.time().wallMillis());
             if (copy.behind() > 0) {
-                copy.append(withBug(fetch(copy.end())));
+                Fetched fetched = withBug(fetch(copy.end()));
+                if (bug != PlantedBug.IGNORES_PAUSES) {
+                    copy.noteCompaction(fetched, () -> true);
+                }
+                copy.append(fetched);
             }
             copy.verifyFrom(true)
                     .filter(any -> stopped || random.nextBoolean())
