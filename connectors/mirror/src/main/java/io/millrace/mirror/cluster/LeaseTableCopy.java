@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -54,8 +55,14 @@ final class LeaseTableCopy {
         this.copies = copies;
     }
 
-    /** @param originals the items of the source's table */
-    void copy(List<Attributes> originals) {
+    /**
+     * Makes the copy's leases equal to the source's.
+     *
+     * @param originals the items of the source's table
+     * @param follows tells whether a copy still takes these leases. It is asked after the stored ones were read, because each write
+     *     is conditional on those.
+     */
+    void copy(List<Attributes> originals, Predicate<StreamState> follows) {
         if (destination
                 .find(
                         TableServiceGrpc.getDescribeTableMethod(),
@@ -95,6 +102,9 @@ final class LeaseTableCopy {
                         .build());
             }
         });
+        if (writes.isEmpty() || !copies.stream().allMatch(follows)) {
+            return;
+        }
         for (int from = 0; from < writes.size(); from += MAX_WRITES) {
             write(writes.subList(from, Math.min(writes.size(), from + MAX_WRITES)));
         }

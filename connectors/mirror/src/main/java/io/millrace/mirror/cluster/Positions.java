@@ -110,7 +110,8 @@ final class Positions {
                             .filter(copy -> !areObsolete(copy.name()))
                             .toList();
                     if (!valid.isEmpty()) {
-                        new LeaseTableCopy(destination, table.get(), valid).copy(items);
+                        new LeaseTableCopy(destination, table.get(), valid)
+                                .copy(items, copy -> !areObsolete(copy.name()));
                     }
                 };
             }
@@ -305,14 +306,18 @@ final class Positions {
 
     /**
      * Returns whether the source has been replaced or handed over since the positions were read. They are read by the stream's name, and
-     * nothing may overwrite the final ones of a promotion, so this is asked just before they are stored.
+     * nothing may overwrite the final ones of a promotion, so this is asked just before they are stored. A forced promotion shows only in
+     * the copy, which is asked last because the source may be slow.
      */
     private boolean areObsolete(String stream) {
+        String owner = copy(stream).getOwner();
         return new Site(source)
                 .find(stream)
                 .filter(original -> Histories.areRelated(original, copy(stream)))
                 .filter(original ->
                         last || (original.getSuccessor().isEmpty() && !Histories.isNewer(original, copy(stream))))
+                .flatMap(any -> new Site(destination).find(stream))
+                .filter(now -> now.getOwner().equals(owner))
                 .isEmpty();
     }
 

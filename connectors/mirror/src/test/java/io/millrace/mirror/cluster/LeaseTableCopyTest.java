@@ -27,15 +27,20 @@ class LeaseTableCopyTest {
 
     @Test
     void aRehearsalLeavesNoLeaseOfAShardThatTheSourceHasNotReached() {
-        assertThat(deletedIfTheSourceReads(0)).containsExactly(new ShardId(1).toString());
+        assertThat(deletedIfTheSourceReads(0, true)).containsExactly(new ShardId(1).toString());
     }
 
     @Test
     void theLeaseOfAShardThatTheSourceHasFinishedStaysWhileItsCopyIsOpen() {
-        assertThat(deletedIfTheSourceReads(2)).isEmpty();
+        assertThat(deletedIfTheSourceReads(2, true)).isEmpty();
     }
 
-    private static List<String> deletedIfTheSourceReads(int shard) {
+    @Test
+    void aLeaseStaysIfTheCopyWasPromotedBeforeItWasRead() {
+        assertThat(deletedIfTheSourceReads(0, false)).isEmpty();
+    }
+
+    private static List<String> deletedIfTheSourceReads(int shard, boolean follows) {
         List<ItemWrite> writes = new ArrayList<>();
         ClusterCalls destination = PositionsTest.cluster(request -> {
             if (request instanceof WriteItemsRequest write) {
@@ -47,7 +52,7 @@ class LeaseTableCopyTest {
         });
         CreateTableRequest table =
                 CreateTableRequest.newBuilder().setKeyAttribute("leaseKey").build();
-        new LeaseTableCopy(destination, table, List.of(COPY)).copy(List.of(lease(shard, "5")));
+        new LeaseTableCopy(destination, table, List.of(COPY)).copy(List.of(lease(shard, "5")), copy -> follows);
         return writes.stream()
                 .filter(ItemWrite::hasDelete)
                 .map(write -> write.getDelete().getValue())

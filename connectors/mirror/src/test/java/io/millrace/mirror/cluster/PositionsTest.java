@@ -81,6 +81,30 @@ class PositionsTest {
     }
 
     @Test
+    void aLateMirrorLeavesThePositionsOfACopyAloneThatWasPromotedByForce() {
+        ClusterCalls source = cluster(request -> ofSource(request, COPY));
+        ClusterCalls destination = cluster(request -> {
+            if (request instanceof CommitOffsetsRequest
+                    || request instanceof DeleteOffsetsRequest
+                    || request instanceof ImportCheckpointsRequest) {
+                written.add(request);
+            }
+            return request instanceof FetchOffsetsRequest
+                    ? FetchOffsetsResponse.newBuilder()
+                            .addOffsets(KafkaOffset.newBuilder().setTopicName("s").setPartition(1))
+                            .build()
+                    : request instanceof DescribeLayoutRequest ? COPY : null;
+        });
+        List<StreamState> before =
+                List.of(new StreamState(COPY.toBuilder().setOwner("mirror").build(), Map.of(), Map.of()));
+        Positions positions = new Positions(new Site(source), new Site(destination), Map.of(), before, false);
+
+        assertThat(positions.store(before, new GroupConfigMirror(source, destination), notice -> {}))
+                .isEmpty();
+        assertThat(written).isEmpty();
+    }
+
+    @Test
     void anOffsetThatAnotherCopierHasStoredSinceTheyWereReadIsNotDeleted() {
         FetchOffsetsResponse.Builder original = FetchOffsetsResponse.newBuilder();
         KafkaOffset newer = KafkaOffset.newBuilder().setTopicName("s").build();
