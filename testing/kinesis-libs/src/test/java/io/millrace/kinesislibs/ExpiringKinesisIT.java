@@ -16,7 +16,9 @@ import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
 import io.millrace.mirror.kinesis.AwsService;
 import io.millrace.mirror.kinesis.KinesisMigration;
+import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.ImportState;
+import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -32,6 +34,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +52,7 @@ class ExpiringKinesisIT {
     private final List<String> notices = new ArrayList<>();
     private volatile long arrivalSeconds = Instant.now().getEpochSecond();
     private volatile long millisBehind;
+    private volatile BooleanSupplier garbles = () -> false;
     private HttpServer mock;
 
     @BeforeEach
@@ -58,9 +62,11 @@ class ExpiringKinesisIT {
         IntStream.range(100, 110).forEach(number -> records.put(number, "record " + number));
         mock = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         mock.createContext("/", exchange -> {
-            byte[] body = JSON.writeValueAsBytes(respond(
-                    exchange.getRequestHeaders().getFirst("X-Amz-Target").replaceFirst(".*[.]", ""),
-                    JSON.readTree(exchange.getRequestBody())));
+            String operation =
+                    exchange.getRequestHeaders().getFirst("X-Amz-Target").replaceFirst(".*[.]", "");
+            JsonNode request = JSON.readTree(exchange.getRequestBody());
+            byte[] body =
+                    garbles.getAsBoolean() ? new byte[] {'{'} : JSON.writeValueAsBytes(respond(operation, request));
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
@@ -123,6 +129,52 @@ class ExpiringKinesisIT {
                 .startsWith("0:")
                 .contains("has expired at the source", "Apart from")
                 .doesNotContain("Verified");
+    }
+
+    @Test
+    void aLaterRunRemembersAnExpiry() {
+        assertThat(migrate("--once")).startsWith("0:");
+        records.clear();
+        records.put(120, "after the expired ones");
+        assertThat(migrate("--once")).startsWith("0:").contains("has expired at the source");
+        records.put(121, "copied by the promotion");
+
+        assertThat(migrate("--promote"))
+                .startsWith("0:")
+                .contains("may have expired", "Apart from")
+                .doesNotContain("Verified");
+    }
+
+    @Test
+    void aTransientFailureAfterThePromotionIsWaitedOut() {
+        assertThat(promoteAndThenFailOnce(() -> {})).startsWith("0:").contains("keeps trying", "Verified");
+    }
+
+    @Test
+    void aRecordThatArrivesDuringThePromotionIsReported() {
+        assertThat(promoteAndThenFailOnce(() -> records.put(110, "late")))
+                .startsWith("1:")
+                .contains("later records", SHARD + " after record '109'")
+                .doesNotContain("Verified");
+    }
+
+    private String promoteAndThenFailOnce(Runnable meanwhile) {
+        DescribeLayoutRequest request =
+                DescribeLayoutRequest.newBuilder().setStreamName(stream).build();
+        try (MillraceClient client = client()) {
+            garbles = () -> {
+                boolean promoted = ClusterCalls.of(client)
+                        .find(MirrorStreamServiceGrpc.getDescribeLayoutMethod(), request)
+                        .filter(layout -> layout.getOwner().isEmpty())
+                        .isPresent();
+                if (promoted) {
+                    meanwhile.run();
+                    garbles = () -> false;
+                }
+                return promoted;
+            };
+            return migrate("--promote");
+        }
     }
 
     @Test

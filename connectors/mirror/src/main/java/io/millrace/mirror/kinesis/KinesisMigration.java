@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.millrace.client.EncryptionClient;
 import io.millrace.client.MillraceClient;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.id.ShardId;
@@ -41,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -52,6 +54,7 @@ public final class KinesisMigration implements Migration {
 
     private static final String OWNER = "millrace migrate";
     private static final Duration IDLE_PAUSE = Duration.ofMillis(100);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
     private static final Duration EXPIRY_MARGIN = Duration.ofHours(1);
 
     /** Until its promotion, the copy keeps records this much longer, in case the source's retention is raised during a pause. */
@@ -352,7 +355,14 @@ public final class KinesisMigration implements Migration {
     }
 
     private String position(int number, String copied) {
-        return storesVerification ? comparison(number).mark(copied).format() : copied;
+        return storesVerification
+                ? comparison(number).mark(copied, isIncomplete(number)).format()
+                : copied;
+    }
+
+    private boolean isIncomplete(int number) {
+        return expired.containsKey(id(number))
+                || ShardMark.parse(state(number).getSourcePosition()).incomplete();
     }
 
     /** Stores how far an open shard is verified, unless an import has done so. */
@@ -523,20 +533,21 @@ public final class KinesisMigration implements Migration {
         }
         translated.forEach(table -> settings.storeLeases().accept(table.table(), table.export()));
         follow(Duration.ZERO);
-        var unused = calls.call(
-                MirrorStreamServiceGrpc.getPromoteStreamMethod(),
-                PromoteStreamRequest.newBuilder()
-                        .setStreamName(settings.stream())
-                        .setStreamUid(streamUid)
-                        .setOwner(OWNER)
-                        .setPromotions(layout.getLineage().getPromotions())
-                        .build());
-        layout = StreamLayout.getDefaultInstance();
-        awaitReady();
+        Set<String> late = finishPromotion();
         List<String> summary = new ArrayList<>();
-        if (!expired.isEmpty()) {
-            summary.add("Records of " + Names.some("shard", expired.keySet())
+        List<String> incomplete = states.keySet().stream()
+                .filter(this::isIncomplete)
+                .map(KinesisMigration::id)
+                .toList();
+        if (!incomplete.isEmpty()) {
+            summary.add("Records of " + Names.some("shard", incomplete)
                     + " may have expired at the source before they were copied.");
+        }
+        if (!late.isEmpty()) {
+            summary.forEach(settings.notices());
+            throw new MigrationException("The stream is promoted, but the source has later records that it lacks, or was"
+                    + " resharded: " + Names.all(late)
+                    + ". Stop the producers that still use the source, and send those records to Millrace.");
         }
         summary.add(
                 verifies
@@ -544,6 +555,49 @@ public final class KinesisMigration implements Migration {
                                 + " the partition keys, data and order of the records."
                         : "The records were not compared.");
         return Optional.of(summary);
+    }
+
+    /**
+     * Makes the copy writable, and returns the shards of the source that have changed since they were copied. It waits out transient
+     * failures itself, because the other steps of a run fail once the copy is writable.
+     */
+    private Set<String> finishPromotion() {
+        PromoteStreamRequest request = PromoteStreamRequest.newBuilder()
+                .setStreamName(settings.stream())
+                .setStreamUid(streamUid)
+                .setOwner(OWNER)
+                .setPromotions(layout.getLineage().getPromotions())
+                .build();
+        Set<String> late = new TreeSet<>();
+        for (boolean first = true; ; first = false) {
+            try {
+                var unused = calls.call(MirrorStreamServiceGrpc.getPromoteStreamMethod(), request);
+                layout = StreamLayout.getDefaultInstance();
+                awaitReady();
+                openShards().stream()
+                        .filter(this::hasChanged)
+                        .forEach(number -> late.add(id(number) + " after record '" + copied(number) + "'"));
+                return late;
+            } catch (MillraceException e) {
+                if (!ClusterCalls.isTransient(e) || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                if (first) {
+                    settings.notices().accept("The promotion is stalled, and keeps trying: " + e.getMessage());
+                }
+                calls.pause(RETRY_PAUSE);
+            }
+        }
+    }
+
+    private boolean hasChanged(int number) {
+        SourceCursor cursor = cursor(number);
+        while (!cursor.hasEnded() && cursor.next().isEmpty()) {
+            if (cursor.isCaughtUp()) {
+                return cursor.hasEnded();
+            }
+        }
+        return true;
     }
 
     /**

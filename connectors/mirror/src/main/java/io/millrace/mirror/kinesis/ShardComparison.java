@@ -46,8 +46,8 @@ final class ShardComparison {
         return cursor == null ? source.debtNanos(id) <= 0 : cursor.isDue();
     }
 
-    ShardMark mark(String copied) {
-        return new ShardMark(copied, offset, last);
+    ShardMark mark(String copied, boolean incomplete) {
+        return new ShardMark(copied, offset, last, incomplete);
     }
 
     /**
