@@ -118,6 +118,9 @@ class PartitionCopySimTest {
         run.copy.noteCompaction(run.fetch(1), () -> true);
 
         assertThat(run.copy.unverified(true)).isEqualTo(interruption == Interruption.NONE ? 0 : 1);
+
+        run.copy.noteCompaction(run.fetch(1), () -> false);
+        assertThat(run.copy.unverified(true)).as("without transactions").isEqualTo(1);
     }
 
     @ParameterizedTest
