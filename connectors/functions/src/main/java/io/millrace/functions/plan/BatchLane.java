@@ -42,7 +42,8 @@ final class BatchLane {
     /** When the step in progress began, or -1 if there is none. */
     long busySinceMillis = -1;
 
-    long notBeforeMillis;
+    private long pausedAtMillis;
+    private long pauseMillis;
 
     /** The lane waits until the plan's revision with this number is stored. */
     long awaitedRevision;
@@ -140,6 +141,12 @@ final class BatchLane {
     }
 
     void backOff(long nowMillis) {
-        notBeforeMillis = nowMillis + BatchRules.pauseMillis(++consecutiveFailures);
+        pausedAtMillis = nowMillis;
+        pauseMillis = BatchRules.pauseMillis(++consecutiveFailures);
+    }
+
+    /** A pause also ends when the cluster's time goes back. */
+    boolean isPaused(long nowMillis) {
+        return Math.abs(nowMillis - pausedAtMillis) < pauseMillis;
     }
 }

@@ -176,9 +176,7 @@ public final class BatchPlan {
         List<Step> steps = new ArrayList<>(lanes.size());
         for (int i = 0; i < lanes.size(); i++) {
             BatchLane lane = lanes.get(i);
-            if (lane.busySinceMillis < 0
-                    && nowMillis >= lane.notBeforeMillis
-                    && storedRevision >= lane.awaitedRevision) {
+            if (lane.busySinceMillis < 0 && !lane.isPaused(nowMillis) && storedRevision >= lane.awaitedRevision) {
                 Step step = next(i, nowMillis, expiryMillis);
                 if (step != null) {
                     lane.busySinceMillis = nowMillis;
@@ -234,7 +232,7 @@ public final class BatchPlan {
                 ? open
                 : Window.containing(first.record.arrivalMillis(), rules.tumblingMillis());
         Predicate<BatchLane.Entry> belongs = entry -> (retry == null || entry.position.isBefore(retry.end()))
-                && (current == null || entry.record.arrivalMillis() < current.endMillis());
+                && (current == null || current.contains(entry.record.arrivalMillis()));
         boolean canGrow = lane.entries.size() < rules.batchSize()
                 && lane.bytes < EventRecord.MAX_BATCH_BYTES
                 && belongs.test(lane.entries.getLast());
@@ -242,7 +240,7 @@ public final class BatchPlan {
                 && moreMayCome
                 && canGrow
                 && rules.batchWindowMillis() > 0
-                && nowMillis - first.takenMillis < rules.batchWindowMillis()) {
+                && Math.abs(nowMillis - first.takenMillis) < rules.batchWindowMillis()) {
             return null;
         }
         List<EventRecord> records = lane.head(rules.batchSize(), belongs);
@@ -283,7 +281,7 @@ public final class BatchPlan {
         }
         BatchLane.Entry first = lanes.get(0).entries.peek();
         if (first != null) {
-            return first.record.arrivalMillis() >= open.endMillis();
+            return !open.contains(first.record.arrivalMillis());
         }
         // A filtered record that arrived after the window shows, like any other, that the window is complete.
         return ended

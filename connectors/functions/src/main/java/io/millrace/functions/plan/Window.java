@@ -19,4 +19,9 @@ public record Window(long startMillis, long endMillis, String state) {
     public boolean isTooLarge() {
         return state.getBytes(StandardCharsets.UTF_8).length > Functions.MAX_WINDOW_STATE;
     }
+
+    /** A later record has an earlier time if the cluster's time has gone back. */
+    boolean contains(long millis) {
+        return startMillis <= millis && millis < endMillis;
+    }
 }

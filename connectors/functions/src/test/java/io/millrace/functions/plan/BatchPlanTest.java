@@ -225,6 +225,16 @@ class BatchPlanTest {
     }
 
     @Test
+    void neitherABatchWindowNorAPauseGrowsWhenTheTimeGoesBack() {
+        use(new BatchRules(4, 5000, 1, -1, 0, false, 0, true, true));
+        take(0);
+        now -= 100_000;
+        assertThat(answer(ERROR)).isEqualTo("CALL 0");
+        now -= 100_000;
+        assertThat(answer(OK)).isEqualTo("CALL 0");
+    }
+
+    @Test
     void recordsThatTheStreamNoLongerHasCountAsExpired() {
         take(10, 11, 12);
         use(new BatchRules(4, 0, 1, -1, 0, false, 0, true, true), plan.snapshot().progress());
@@ -257,6 +267,17 @@ class BatchPlanTest {
         plan.caughtUp(true);
         assertThat(start(now + 9000)).isEmpty();
         assertThat(start(now + 11_000).get(0).window()).contains(new Window(1_000_000, 1_010_000, "7"));
+    }
+
+    @Test
+    void aWindowEndsWhenTheTimeGoesBack() {
+        use(new BatchRules(4, 0, 1, -1, 0, false, 10_000, true, true));
+        take(0);
+        now -= 100_000;
+        take(1);
+
+        assertThat(List.of(answer(OK), answer(OK))).containsExactly("CALL 0", "CALL ");
+        assertThat(next().window().orElseThrow().startMillis()).isEqualTo(900_000);
     }
 
     @Test
