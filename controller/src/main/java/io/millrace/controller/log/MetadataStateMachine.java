@@ -16,6 +16,7 @@ import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.command.CoordinationDecider;
 import io.millrace.controller.coordination.command.CoordinationHandlers;
 import io.millrace.controller.coordination.command.CoordinationOutcome;
+import io.millrace.controller.coordination.command.GroupStartTimes;
 import io.millrace.controller.coordination.command.IdleGroupHandler;
 import io.millrace.controller.log.command.CommandDecider;
 import io.millrace.controller.log.command.CommandHandlers;
@@ -152,6 +153,7 @@ public final class MetadataStateMachine implements ReplicatedStateMachine<Metada
                         .withRestoredShareStarts()
                 : applied.coordination();
         coordination = IdleGroupHandler.restartIdleTimes(coordination, entry, before, after, stamp.nowMillis());
+        coordination = GroupStartTimes.correct(coordination, before, after);
         RegistryState registry = entry.hasFinishRestore()
                 ? applied.registry().skipIds(after.cluster().restore().skippedSchemaIds())
                 : applied.registry();

@@ -101,6 +101,7 @@ public final class ClusterHandlers {
         ClusterTime time = MetadataRecords.time(command);
         List<MetadataRecord> records = new ArrayList<>();
         records.add(MetadataRecords.cluster(image.cluster().withTime(time)));
+        records.addAll(StartTimes.correctDefinitions(image, time));
         if (time.isCertain()) {
             long now = time.millis();
             image.streams().values().forEach(stream -> correct(stream, now, records));

@@ -2,13 +2,20 @@ package io.millrace.controller.cluster.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.clock.ClockRule;
 import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.delivery.Deliveries;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
+import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeepTimeTest {
 
@@ -57,6 +64,44 @@ class KeepTimeTest {
         keep(new ClusterTime(
                 now, ClusterTime.Doubt.NONE, new ClusterTime.Followed(-AHEAD.toMillis(), now + World.DAY.toMillis())));
         assertThat(world.stream("s")).isEqualTo(before);
+    }
+
+    /** Records are stamped between the step and its entry, which comes an hour later here. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDeliveryStartsNoLaterThanTheStepBack(boolean cancelsAStep) {
+        world.accept(MetadataCommands.raiseLevel(FeatureLevels.CORRECTED_STARTS));
+        world.stream("s", 1);
+        long right = world.nowMillis();
+        deliver("older");
+        world.wait(Duration.ofHours(1));
+        long step = world.nowMillis();
+        world.wait(AHEAD);
+        keep(cancelsAStep ? followed(AHEAD, world.nowMillis()) : ClusterTime.of(world.nowMillis()));
+        deliver("ahead");
+        world.wait(AHEAD.negated()).wait(Duration.ofHours(1));
+
+        keep(cancelsAStep ? ClusterTime.of(world.nowMillis()) : followed(AHEAD.negated(), step));
+
+        assertThat(Deliveries.in(world.image()))
+                .map(Delivery::getCreatedMillis)
+                .containsExactly(step - ClockRule.TOLERANCE.toMillis(), right);
+    }
+
+    private ClusterTime followed(Duration by, long atMillis) {
+        return new ClusterTime(
+                world.nowMillis(),
+                ClusterTime.Doubt.NONE,
+                new ClusterTime.Followed(by.toMillis(), atMillis + ClockRule.PROBATION.toMillis()));
+    }
+
+    private void deliver(String name) {
+        world.accept(MetadataCommands.putDefinition(PutDefinitionCommand.newBuilder()
+                .setKind(Deliveries.KIND)
+                .setName(name)
+                .setId(name)
+                .setStreamName("s")
+                .build()));
     }
 
     private void keep(ClusterTime time) {

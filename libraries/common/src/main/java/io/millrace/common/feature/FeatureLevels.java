@@ -323,6 +323,9 @@ public final class FeatureLevels {
     /** The start of a share group counts the children of a running reshard as later shards. */
     public static final int SHARE_STARTS_IN_RESHARDS = 10;
 
+    /** When the cluster's time goes back, the stored starts of groups, queues, functions and deliveries go back with it. */
+    public static final int CORRECTED_STARTS = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 

@@ -123,6 +123,7 @@ final class StreamFeed {
     CompletableFuture<Backlog> backlog(Map<Long, Long> cursors, boolean exact) {
         QueueDefinition queue = host.definition();
         Map<ShardInfo, ShardPosition> positions = new LinkedHashMap<>();
+        finishAncestors(queue.stream(), cursors);
         // The records after an admitted one are after the start, even if the cluster's time has gone back since.
         Set<ShardId> started = new HashSet<>();
         for (ShardInfo shard : queue.stream().allShards()) {
@@ -153,6 +154,24 @@ final class StreamFeed {
                             () -> problems.clear(Problems.Work.FINDING_RECORDS));
             return new Backlog(found, found.size() == positions.size());
         });
+    }
+
+    /**
+     * An ancestor without a cursor had nothing to admit when its descendant got one. If the start has moved back since, its
+     * records would follow newer ones of their keys.
+     */
+    private void finishAncestors(StreamInfo stream, Map<Long, Long> cursors) {
+        List<ShardInfo> childrenFirst = new ArrayList<>(stream.allShards());
+        Collections.reverse(childrenFirst);
+        Set<ShardId> passed = new HashSet<>();
+        for (ShardInfo shard : childrenFirst) {
+            if (cursors.getOrDefault(shard.uid(), 0L) > 0) {
+                passed.addAll(shard.parents());
+            } else if (passed.contains(shard.id())) {
+                passed.addAll(shard.parents());
+                finished.add(shard.uid());
+            }
+        }
     }
 
     private CompletableFuture<?> refresh(Map<Long, Long> cursors, boolean exact) {

@@ -54,6 +54,25 @@ class OrderedBacklogTest {
     }
 
     @Test
+    void aStartThatMovesBackAddsNoOlderRecordBehindANewerOne() {
+        long now = calls.env.time().wallMillis();
+        SimulatedQueue late = calls.create(
+                "late", standard().setOrdered(true).setStreamName("late").setStartMillis(now));
+        late.put("a", "before the start", now - 1);
+        late.reshard();
+        late.reshard();
+        late.put("a", "a1");
+        calls.env.runFor(Duration.ofSeconds(1));
+        assertThat(calls.peek(late)).containsExactly("a1");
+
+        late.moveStart(now - 1000);
+        late.failOver();
+        calls.env.runFor(Duration.ofSeconds(5));
+
+        assertThat(calls.stats(late).getAvailable()).isOne();
+    }
+
+    @Test
     void tenMessagesComeFromOneGroupHoweverSlowTheReadsAre() {
         queue.delayReads(Duration.ofSeconds(1));
 

@@ -68,7 +68,7 @@ final class SimulatedQueue {
     private final RandomSource random;
     private final PlantedBug bug;
     private final String name;
-    private final QueueSpec spec;
+    private QueueSpec spec;
     private final Map<String, SimulatedQueue> cluster;
     private final List<SimulatedShard> shards = new ArrayList<>();
     private final Deque<Pending> pending = new ArrayDeque<>();
@@ -123,6 +123,11 @@ final class SimulatedQueue {
 
     void setFeatureLevel(int level) {
         featureLevel = level;
+    }
+
+    void moveStart(long millis) {
+        spec = spec.toBuilder().setStartMillis(millis).build();
+        definition = define();
     }
 
     QueueDefinition definition() {
