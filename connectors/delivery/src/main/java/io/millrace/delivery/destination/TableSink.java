@@ -64,8 +64,9 @@ public interface TableSink {
      * Consecutive records of one shard. All records before them must be in the table already.
      *
      * @param last the last record, which need not have an entry
+     * @param restoredMillis when the stream was last restored, or 0
      */
-    record Segment(List<Entry> entries, ConsumerRecord last) {}
+    record Segment(List<Entry> entries, ConsumerRecord last, long restoredMillis) {}
 
     /** Creates the table if it is missing, and checks that rows can be written to it. */
     void create();

@@ -146,7 +146,9 @@ final class TableWriter implements DeliveryMemory.Holder {
         long firstArrival = Long.MAX_VALUE;
         for (Shard shard : shards) {
             if (shard.last != null) {
-                segments.put(shard, new Segment(shard.entries, shard.last));
+                segments.put(
+                        shard,
+                        new Segment(shard.entries, shard.last, parts.overlap().arrivedBefore()));
                 firstArrival = Math.min(firstArrival, shard.firstArrival);
                 shard.clear();
             }

@@ -368,6 +368,28 @@ class IcebergDeliveryTest {
     }
 
     @Test
+    void aNewerBackupMayHaveRecordsInTheShortGapOfAnEarlierRestore() {
+        start();
+        deliver("{'id': 1}");
+        ConsumerRecord onlyInNewerBackup = record(0, "{'id': 2}");
+        writer.close();
+
+        environment.runFor(Duration.ofMinutes(1));
+        lake.overlap = new Overlap(environment.time().wallMillis(), 0, number -> 0);
+        start();
+        offset = 100;
+        deliver("{'id': 3}");
+        writer.close();
+
+        lake.overlap = new Overlap(environment.time().wallMillis(), 0, number -> 0);
+        start();
+        assertThat(shard.take(onlyInNewerBackup)).isTrue();
+        offset = 200;
+        deliver("{'id': 4}");
+        assertThat(lake.values("id")).containsExactlyInAnyOrder("1", "2", "3", "4");
+    }
+
+    @Test
     void theSecondRestoreMayReachTheOffsetsOfTheFirst() {
         start();
         deliver("{'id': 1}");
@@ -716,7 +738,7 @@ class IcebergDeliveryTest {
         TestLake.Server other = server();
         ConsumerRecord concurrent = record(1, "{'id': 5}");
         beforeCommit =
-                () -> other.sink().append(List.of(new TableSink.Segment(List.of(row(other, concurrent)), concurrent)));
+                () -> other.sink().append(List.of(new TableSink.Segment(List.of(row(other, concurrent)), concurrent, 0)));
         deliver("{'id': 4}");
         environment.runFor(Duration.ofMinutes(1));
         assertThat(lake.metadata().formatVersion()).isEqualTo(3);

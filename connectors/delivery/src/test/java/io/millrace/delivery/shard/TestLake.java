@@ -76,6 +76,8 @@ final class TestLake {
     final NavigableMap<String, byte[]> objects = new TreeMap<>();
     final CollectorRegistry registry = new CollectorRegistry();
     final Set<String> shardIds = new HashSet<>();
+
+    Overlap overlap = Overlap.NONE;
     final Delivery.Builder delivery =
             Delivery.newBuilder().setName("d").setId("d-1").setVersion(1);
     String accessKey = "";
@@ -147,7 +149,7 @@ final class TestLake {
                 threads,
                 series,
                 level -> true,
-                Overlap.NONE);
+                overlap);
         TableSink.Context context =
                 new TableSink.Context(stores, calls, serversCatalog, environment, series, () -> shardIds);
         return new Server(parts, ((Output.Table) route.output()).sinks().apply(route, context));

@@ -216,13 +216,13 @@ final class IcebergSink implements TableSink {
                 if (rows.partitionCount() >= MAX_FILES) {
                     return;
                 }
-                shard.add(Position.of(entry));
+                shard.add(Position.of(entry), segment.restoredMillis());
             }
             rows.add(entry);
             previous = entry;
         }
         if (!shard.contains(Position.of(segment.last()))) {
-            shard.add(Position.of(segment.last()));
+            shard.add(Position.of(segment.last()), segment.restoredMillis());
         }
     }
 

@@ -55,13 +55,20 @@ final class ShardProgress {
         return below != null && below.getValue().arrivalMillis() > end && record.arrivalMillis() > end;
     }
 
-    /** Adds a record that is not contained. The table must have all earlier records of the stream. */
-    void add(Position record) {
+    /**
+     * Adds a record that is not contained. The table must have all earlier records of the stream.
+     *
+     * @param restoredMillis tells a short gap of the last restore from the gaps of compaction and transactions
+     */
+    void add(Position record, long restoredMillis) {
         long offset = record.sequence().offset();
         Map.Entry<Long, Position> run = runs.floorEntry(offset);
         long previous = run == null ? 0 : run.getValue().sequence().offset();
         long first = run == null ? 0 : run.getKey();
-        runs.put(offset - previous > RestoreInfo.MIN_SKIPPED_OFFSETS ? offset : first, record);
+        boolean followsRestore = run != null
+                && run.getValue().arrivalMillis() < restoredMillis
+                && restoredMillis <= record.arrivalMillis();
+        runs.put(offset - previous > (followsRestore ? 1 : RestoreInfo.MIN_SKIPPED_OFFSETS) ? offset : first, record);
     }
 
     /** Returns the highest position, which must exist. */
