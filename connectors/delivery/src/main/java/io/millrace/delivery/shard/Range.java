@@ -130,14 +130,22 @@ final class Range {
     }
 
     /**
-     * Returns the ID for a request that is taken as a whole. If a function has failed for some records, another holder may send
-     * them, and the endpoint must not drop that request as a repetition of this one.
+     * Returns the ID for a request that is taken as a whole. If a function has failed for some records and the request is not
+     * staged, another holder may send them, and the endpoint must not drop that request as a repetition of this one.
      */
     String idOfWholeRequest(String planned) {
-        return lacksRecords
-                ? UUID.nameUUIDFromBytes((planned + deadLetterIds).getBytes(StandardCharsets.UTF_8))
-                        .toString()
-                : planned;
+        return lacksRecords && plan.stagedRequest() == null ? uuid(planned + deadLetterIds) : planned;
+    }
+
+    /** Gives up the request's ID and its staged copy, because a request with unknown records may have had that ID. */
+    void renewRequest(long salt) {
+        Staging staging = plan.staging();
+        plan = plan.withRequestId(uuid(plan.requestId() + "/" + salt));
+        plan = staging == null ? plan : plan.withStaging(staging.withRequest(null));
+    }
+
+    private static String uuid(String name) {
+        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     /** Returns whether the record must go into the next range. */
@@ -253,7 +261,7 @@ final class Range {
         return plan.canSortAnew() || (plan.requestId() != null && length() > 0);
     }
 
-    /** Returns what has become of the records. The range must be compressed. */
+    /** Returns what has become of the records so far. */
     RangeOutcome outcome() {
         return new RangeOutcome(records, deadLetters, partitions, deadLetterCount, droppedCount);
     }
@@ -264,14 +272,25 @@ final class Range {
         matchesStaging = true;
     }
 
-    /** Replaces the records with what an earlier holder has made of them. */
+    /** Notes the copy that has, or is to get, the range's request. */
+    void stagedRequest(Staging copy) {
+        plan = plan.withStaging(copy);
+    }
+
+    /** Replaces the records with the objects that an earlier holder has made of them. */
     void adopt(RangeOutcome outcome) {
+        adoptSorted(outcome);
+        matchesStaging = true;
+    }
+
+    /** Replaces the records with what the last steps of an earlier holder have made of them. */
+    void adoptSorted(RangeOutcome outcome) {
+        sorted = true;
         records = outcome.records();
         deadLetters = outcome.deadLetters();
         partitions = outcome.partitions();
         deadLetterCount = Math.min(count, outcome.deadLetterCount());
         droppedCount = outcome.droppedCount();
-        matchesStaging = true;
     }
 
     boolean matchesStaging() {

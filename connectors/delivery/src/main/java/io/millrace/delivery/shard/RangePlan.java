@@ -129,6 +129,11 @@ record RangePlan(
         return with(records, steps, requestId, finishFailures, load, copy);
     }
 
+    /** Returns the ID of the copy that binds all holders to the same request, or null. */
+    @Nullable String stagedRequest() {
+        return staging == null ? null : staging.request();
+    }
+
     RangePlan withFinishFailure() {
         return with(records, steps, requestId, finishFailures + 1);
     }

@@ -49,20 +49,58 @@ final class RangeStager {
     boolean adopt(Range range) {
         Staging staging = range.plan().staging();
         if (staging != null && staging.complete() && !range.matchesStaging()) {
-            String key = staging.key(range.plan());
-            // Without the permission to list, S3 denies reading a missing object.
-            Optional<InputStream> copy = store(range).exists(key) ? store(range).read(key) : Optional.empty();
-            if (copy.isPresent()) {
-                try (InputStream in = copy.get()) {
-                    range.adopt(RangeOutcome.read(in));
-                } catch (IOException e) {
-                    throw new ObjectStoreException("The object " + key + " cannot be read: " + e, e);
-                }
-            } else {
-                LOG.warn("The staged copy {} is missing or may not be read, so its files are made again.", key);
-            }
+            read(range, staging.key(range.plan())).ifPresent(range::adopt);
         }
         return range.matchesStaging();
+    }
+
+    /** Gives an unsorted range the request and the dead letters that an earlier holder has staged, if there are any. */
+    void adoptRequest(Range range) {
+        Staging staging = range.plan().staging();
+        String copy = range.plan().stagedRequest();
+        if (staging != null && copy != null) {
+            read(range, staging.key(range.plan(), copy))
+                    .ifPresentOrElse(range::adoptSorted, () -> range.renewRequest(random.nextLong()));
+        } else if (range.plan().records() > 0
+                && parts.overlap().sentSince(range).isPresent()) {
+            range.renewRequest(random.nextLong()); // The lost cluster may have staged it after the backup.
+        }
+    }
+
+    private Optional<RangeOutcome> read(Range range, String key) {
+        // Without the permission to list, S3 denies reading a missing object.
+        Optional<InputStream> copy = store(range).exists(key) ? store(range).read(key) : Optional.empty();
+        if (copy.isEmpty()) {
+            LOG.warn("The staged copy {} is missing or may not be read, so its contents are made again.", key);
+            return Optional.empty();
+        }
+        try (InputStream in = copy.get()) {
+            return Optional.of(RangeOutcome.read(in));
+        } catch (IOException e) {
+            throw new ObjectStoreException("The object " + key + " cannot be read: " + e, e);
+        }
+    }
+
+    /**
+     * Binds later holders to the request of a sorted range before it is first sent. An endpoint keeps only one request for each ID,
+     * so all holders must agree on which records the function has failed for.
+     *
+     * @param prepare see {@link #bind}
+     */
+    void bindRequest(Range range, Runnable prepare) {
+        if (range.plan().stagedRequest() != null
+                || range.attempts().made() > 0
+                || !parts.allows().test(FeatureLevels.STAGED_RANGES)) {
+            return;
+        }
+        discardOutcome(range);
+        Staging staging = newStaging(range);
+        range.stagedRequest(staging);
+        prepare.run();
+        if (write(range, staging.key(range.plan()))) {
+            range.stagedRequest(staging.withRequest(staging.id()));
+        }
+        prepare.run();
     }
 
     /**
@@ -80,7 +118,7 @@ final class RangeStager {
             return;
         }
         if (!range.matchesStaging()) {
-            discard(range);
+            discardOutcome(range);
             range.staged(newStaging(range));
         }
         Staging staging = range.plan().staging();
@@ -118,25 +156,42 @@ final class RangeStager {
     }
 
     private Staging newStaging(Range range) {
+        byte[] bytes = new byte[ID_BYTES];
+        random.nextBytes(bytes);
+        String id = HexFormat.of().formatHex(bytes);
+        Staging previous = range.plan().staging();
+        if (previous != null && previous.request() != null) {
+            return new Staging(previous.folder(), id, false, previous.request());
+        }
         String deadLetters = range.plan().deadLetterKey();
         String common = parts.target().errorFolder(range.last().stream());
-        byte[] id = new byte[ID_BYTES];
-        random.nextBytes(id);
         return new Staging(
                 (!common.isEmpty() && deadLetters.startsWith(common) ? common : Target.folder(deadLetters)).length(),
-                HexFormat.of().formatHex(id),
-                false);
+                id,
+                false,
+                null);
     }
 
-    /** Deletes the copy that the range's plan names, which no holder may need any more. A leftover only costs space. */
+    /** Deletes the copies that the range's plan names, which no holder may need any more. A leftover only costs space. */
     void discard(Range range) {
+        discardOutcome(range);
         Staging staging = range.plan().staging();
-        if (staging == null) {
-            return;
+        String request = range.plan().stagedRequest();
+        if (staging != null && request != null) {
+            delete(range, staging.key(range.plan(), request), true);
         }
-        String key = staging.key(range.plan());
+    }
+
+    private void discardOutcome(Range range) {
+        Staging staging = range.plan().staging();
+        if (staging != null && !staging.id().equals(staging.request())) {
+            delete(range, staging.key(range.plan()), staging.complete());
+        }
+    }
+
+    private void delete(Range range, String key, boolean isComplete) {
         try {
-            if (!staging.complete()) {
+            if (!isComplete) {
                 store(range).discardInterrupted(key);
             }
             store(range).delete(key);

@@ -7,8 +7,10 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,11 +52,7 @@ final class RangeWriter {
      * @throws TryAgainException when a function or the endpoint has to be asked again
      */
     void give(Range range, boolean isRetry) {
-        if (range.isUnsorted()) {
-            RangeSorter sorter = range.sorter(it -> new RangeSorter(it, parts, steps));
-            sorter.run();
-            range.sorted(sorter);
-        }
+        sort(range);
         String requestId = range.plan().requestId();
         if (requests.isEmpty() || requestId == null || range.isAnswered()) {
             return;
@@ -71,6 +69,15 @@ final class RangeWriter {
             requests.get().write(range, id, sentSince, source);
         } else if (again) {
             recipient.fence(parts.endpoints(), requestId, source);
+        }
+    }
+
+    /** Does only the last steps, unless they are done. */
+    void sort(Range range) {
+        if (range.isUnsorted()) {
+            RangeSorter sorter = range.sorter(it -> new RangeSorter(it, parts, steps));
+            sorter.run();
+            range.sorted(sorter);
         }
     }
 
@@ -123,11 +130,15 @@ final class RangeWriter {
             ObjectBytes contents,
             Compression compression,
             boolean mayBeWhole) {
-        if (parts.overlap().sentSince(range).isPresent() && isLonger(sink, key, contents.length())) {
+        RangePlan plan = range.plan();
+        ObjectPlan backup = plan.backup();
+        // A file with columns is compressed inside, and its dead letters are not compressed.
+        boolean isOfColumns = plan.columns() != null && (backup == null || !key.equals(backup.key()));
+        if (parts.overlap().sentSince(range).isPresent()
+                && isLonger(sink, key, contents, isOfColumns ? Compression.NONE : compression)) {
             steps.incrementAndGet();
             return; // The lost cluster's object begins with the same record, and may hold some that the backup lacks.
         }
-        RangePlan plan = range.plan();
         if (plan.records() > 0) {
             sink.discardInterrupted(key);
             if (contents.length() == 0 && !mayBeWhole && plan.canSortAnew()) {
@@ -144,15 +155,35 @@ final class RangeWriter {
         steps.incrementAndGet();
     }
 
-    /** Reads one byte, because listing needs another permission. */
-    private static boolean isLonger(ObjectStore sink, String key, long length) {
+    /** Compares the plain lengths, because another record can make a compressed object shorter. Listing needs another permission. */
+    private static boolean isLonger(ObjectStore sink, String key, ObjectBytes contents, Compression compression) {
         if (!sink.exists(key)) {
             return false;
         }
-        try (InputStream rest = sink.read(key, length, 1).orElseGet(InputStream::nullInputStream)) {
-            return rest.read() >= 0;
+        if (contents.length() == 0) {
+            return true;
+        }
+        boolean isPlain = compression == Compression.NONE;
+        try (InputStream stored = new BufferedInputStream(
+                (isPlain ? sink.read(key, contents.length(), 1) : sink.read(key))
+                        .orElseGet(InputStream::nullInputStream))) {
+            stored.mark(Integer.BYTES);
+            ObjectBytes beginning = ObjectBytes.of(stored.readNBytes(Integer.BYTES));
+            if (isPlain || beginning.length() == 0) {
+                return beginning.length() > 0;
+            }
+            stored.reset();
+            // The compression may have been changed after the backup.
+            return plainLength(stored, Compression.of(beginning, compression))
+                    > plainLength(contents.open(), compression);
         } catch (IOException e) {
             throw new ObjectStoreException("The object " + key + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    private static long plainLength(InputStream compressed, Compression compression) throws IOException {
+        try (InputStream plain = compression.plain(compressed)) {
+            return plain.transferTo(OutputStream.nullOutputStream());
         }
     }
 

@@ -11,6 +11,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordContents;
+import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.shard.Range.Entry;
@@ -411,13 +412,21 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
      */
     private void give(Range range, boolean again) {
         boolean isForEndpoint = range.plan().requestId() != null && !range.isAnswered();
+        Optional<Recipient> recipient = parts.target().output().recipient();
         if (isForEndpoint && again && writer.sink(range).exists(range.plan().key())) {
-            range.answeredBefore(parts.target()
-                    .output()
-                    .recipient()
-                    .filter(Recipient::isAllOrNothing)
-                    .isPresent(), writer.sink(range).exists(range.plan().deadLetterKey()));
+            range.answeredBefore(
+                    recipient.filter(Recipient::isAllOrNothing).isPresent(),
+                    writer.sink(range).exists(range.plan().deadLetterKey()));
             return;
+        }
+        if (isForEndpoint
+                && recipient.filter(Recipient::isAllOrNothing).isPresent()
+                && !RecordStep.late(range.plan().steps()).isEmpty()) {
+            if (range.isUnsorted()) {
+                stager.adoptRequest(range);
+                writer.sort(range);
+            }
+            stager.bindRequest(range, () -> prepare(range));
         }
         writer.give(range, false);
     }

@@ -155,13 +155,15 @@ public record Target(
 
     /**
      * The same for a record that may have been restored. If the outcome depends on another system, restored records get new names,
-     * because the lost cluster's objects may have other records, and would be taken for the outcome of this range.
+     * because the lost cluster's objects may have other records, and would be taken for the outcome of this range. So do
+     * files with columns, whose lengths do not tell which of two has more records.
      */
     RangePlan plan(ConsumerRecord first, Overlap overlap) {
         ObjectNames.Origin origin = new ObjectNames.Origin(first.stream(), first.arrivalMillis(), unique(first));
         return plan(
                 origin,
-                first.arrivalMillis() < overlap.arrivedBefore() && calls()
+                first.arrivalMillis() < overlap.arrivedBefore()
+                                && (calls() || output().schema().isPresent())
                         ? new ObjectNames.Origin(
                                 origin.stream(), origin.millis(), origin.unique() + "-" + overlap.arrivedBefore())
                         : origin);

@@ -16,11 +16,16 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records that are posted to an endpoint, and where they are when it does not take them. */
 class EndpointDeliveryTest {
 
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final long MEMORY = 64 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(300);
 
@@ -155,23 +160,73 @@ class EndpointDeliveryTest {
         assertThat(shard.endpoint.payloads()).isEqualTo(shard.payloads().subList(2, 4));
     }
 
-    @Test
-    void aRecordThatOnlyTheNextHolderCanTransformIsNotDroppedAsARepetition() {
-        TestShard shard = new TestShard(2);
+    private void transformAndSend(TestShard shard, Steps steps) {
         Target plain = TestShard.endpointTarget(TIMEOUT);
         Target target = new Target("d", "d-1", plain.arn(), List.of(RecordStep.function("clean", 0, 1)), plain.route());
-        Steps crash = () -> {
+        ShardDelivery holder = shard.hold(environment, target, steps, MEMORY);
+        assertThat(shard.unread()).allMatch(holder::take);
+        holder.cutEarly();
+        holder.abandon();
+    }
+
+    /** The first holder freezes at each step in turn, and the function fails for the first record at only one of the holders. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "0, 1"})
+    void holdersWhoseFunctionsFailDifferentlyDeliverEachRecordOnce(int firstFailures, int nextFailures)
+            throws IOException {
+        boolean wasRepeated = false;
+        for (int freeze = 1; ; freeze++) {
+            TestShard shard = new TestShard(2);
+            AtomicInteger stepsLeft = new AtomicInteger(freeze);
+            shard.function.failures = firstFailures;
+            transformAndSend(shard, () -> {
+                if (stepsLeft.decrementAndGet() == 0) {
+                    shard.function.failures = nextFailures;
+                    transformAndSend(shard, Steps.NONE);
+                }
+            });
+            List<Integer> numbers = new ArrayList<>();
+            for (String payload : shard.endpoint.payloads()) {
+                numbers.add(JSON.readTree(payload).path("n").asInt());
+            }
+            for (String line : shard.store.lines()) {
+                numbers.add(JSON.readTree(JSON.readTree(line).path("rawData").binaryValue())
+                        .path("n")
+                        .asInt());
+            }
+            assertThat(numbers).as("step %d", freeze).containsExactlyInAnyOrder(0, 1);
+            wasRepeated |= shard.endpoint.tries > 1;
+            if (stepsLeft.get() > 0) {
+                assertThat(shard.store.objects.keySet()).noneMatch(key -> key.contains(Staging.NAME));
+                break;
+            }
+        }
+        assertThat(wasRepeated).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"level 9", "denied", "copy deleted", "restored"})
+    void withoutAStagedRequestNoRecordIsDroppedAsARepetition(String cause) {
+        TestShard shard = new TestShard(2);
+        shard.featureLevel = cause.equals("level 9") ? 9 : shard.featureLevel;
+        shard.store.denies = key -> cause.equals("denied") && key.contains(Staging.NAME);
+        shard.function.failures = 1;
+        List<Prepared> leases = new ArrayList<>();
+        transformAndSend(shard, () -> {
+            if (shard.prepared != null) {
+                leases.add(shard.prepared);
+            }
             if (shard.endpoint.tries > 0) {
                 throw new IllegalStateException("the server has crashed");
             }
-        };
-        shard.function.failures = 1;
-        for (Steps steps : List.of(crash, Steps.NONE)) {
-            ShardDelivery holder = shard.hold(environment, target, steps, MEMORY);
-            assertThat(shard.records).allMatch(holder::take);
-            holder.cutEarly();
-            holder.abandon();
+        });
+        shard.store.objects.clear();
+        if (cause.equals("restored")) {
+            shard.prepared = leases.get(0);
+            shard.overlap = new Overlap(Long.MAX_VALUE, 0, number -> 0);
         }
+        transformAndSend(shard, Steps.NONE);
+
         assertThat(shard.endpoint.tries).isEqualTo(2);
         assertThat(shard.endpoint.payloads()).contains("{\"n\":0,\"seen\":true}");
     }

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.workers.http.EndpointException.Kind;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -71,6 +74,39 @@ class RestoredDeliveryTest {
         deliverLoseAndRestore(TestShard.target(Compression.NONE), 2);
 
         assertThat(shard.store.lines()).isEqualTo(payloads(5));
+    }
+
+    /** Another record can make a compressed object shorter. */
+    @Test
+    void compressedObjectsAreComparedByTheirRecords() {
+        Target target = TestShard.target(Compression.GZIP);
+        List<ConsumerRecord> same = LongStream.range(0, 100)
+                .mapToObj(offset -> TestShard.record(offset, 0, "{\"n\": 1}"))
+                .toList();
+        int count = IntStream.range(1, same.size())
+                .filter(it -> gzipLength(it) > gzipLength(it + 1))
+                .findFirst()
+                .orElseThrow();
+        deliver(target, same.subList(0, count));
+        restore();
+        deliver(target, same.subList(0, count + 1));
+        assertThat(shard.store.lines()).hasSize(count + 1);
+
+        restore();
+        deliver(target, same.subList(0, count));
+        assertThat(shard.store.lines()).hasSize(count + 1);
+    }
+
+    private static long gzipLength(int lines) {
+        ObjectBytes plain = ObjectBytes.of("{\"n\": 1}\n".repeat(lines).getBytes(StandardCharsets.UTF_8));
+        return Compression.GZIP.compress(plain, "").length();
+    }
+
+    @Test
+    void aParquetFileOfTheLostClusterIsNotComparedByItsLength() {
+        deliverLoseAndRestore(TestShard.parquetTarget("n integer"), 2);
+
+        assertThat(shard.store.files).hasSize(3);
     }
 
     @Test
