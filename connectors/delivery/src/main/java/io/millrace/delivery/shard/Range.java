@@ -140,7 +140,7 @@ final class Range {
     /** Gives up the request's ID and its staged copy, because a request with unknown records may have had that ID. */
     void renewRequest(long salt) {
         Staging staging = plan.staging();
-        plan = plan.withRequestId(uuid(plan.requestId() + "/" + salt));
+        plan = plan.withRenewedRequest(uuid(plan.requestId() + "/" + salt));
         plan = staging == null ? plan : plan.withStaging(staging.withRequest(null));
     }
 

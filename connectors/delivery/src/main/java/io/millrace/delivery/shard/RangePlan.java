@@ -93,6 +93,29 @@ record RangePlan(
         return with(records, steps, id, finishFailures);
     }
 
+    /** Also replaces the ID in the name of the object, from which a retry of errors takes it. */
+    RangePlan withRenewedRequest(String id) {
+        return new RangePlan(
+                bucket,
+                requestId == null ? key : key.replace(requestId, id),
+                deadLetterKey,
+                bucketOwner,
+                storageClass,
+                format,
+                compression,
+                records,
+                steps,
+                id,
+                options,
+                backup,
+                columns,
+                finishFailures,
+                orc,
+                load,
+                envelope,
+                staging);
+    }
+
     /** For records with which everything is done. */
     RangePlan withoutSteps() {
         return with(records, List.of(), requestId, finishFailures);

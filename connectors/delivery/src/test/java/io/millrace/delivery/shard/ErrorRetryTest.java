@@ -14,6 +14,7 @@ import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.FailedRecord;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordFormat;
+import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.name.DeliveryStreamNames;
 import io.millrace.delivery.shard.ErrorRetry.Outcome;
 import io.millrace.delivery.shard.TestShard.Steps;
@@ -188,15 +189,13 @@ class ErrorRetryTest {
         }
     }
 
-    /** It may have taken them the first time, and not have said so. */
-    @Test
-    void anEndpointGetsTheRequestThatItKnows() {
+    private static Target firehoseEndpoint(List<RecordStep> steps) {
         Target plain = TestShard.endpointTarget(Duration.ZERO);
-        Target target = new Target(
+        return new Target(
                 plain.name(),
                 plain.id(),
                 plain.arn(),
-                plain.steps(),
+                steps,
                 new Route(
                         plain.output(),
                         plain.route().bucket(),
@@ -214,6 +213,31 @@ class ErrorRetryTest {
                         plain.route().freshness(),
                         plain.route().size(),
                         Optional.empty()));
+    }
+
+    /** The lost cluster may have sent fewer records under the first ID. */
+    @Test
+    void aRequestWhoseIdWasRenewedIsRetriedWithTheNewId() {
+        Target target = firehoseEndpoint(List.of(RecordStep.function("clean", 0, 1)));
+        shard.records.clear();
+        shard.records.add(TestShard.record(0, 0, "{}"));
+        RangePlan plan = target.plan(shard.records.get(0)).withRecords(1);
+        shard.prepared = new Prepared(Mark.of(shard.records.get(0)), plan);
+        shard.overlap = new Overlap(Long.MAX_VALUE, 0, number -> 0);
+        shard.endpoint.refuses = Optional.of(Kind.TOO_LARGE);
+        deliver(target);
+
+        shard.overlap = Overlap.NONE;
+        shard.endpoint.refuses = Optional.empty();
+        ErrorRetry retry = shard.retry(environment, target, Steps.NONE);
+        assertThat(retry.next("s", "").orElseThrow().delivered()).isOne();
+        assertThat(shard.endpoint.requests).hasSize(1).doesNotContainKey(plan.requestId());
+    }
+
+    /** It may have taken them the first time, and not have said so. */
+    @Test
+    void anEndpointGetsTheRequestThatItKnows() {
+        Target target = firehoseEndpoint(List.of());
         shard.endpoint.refuses = Optional.of(Kind.TOO_LARGE);
         deliver(target);
         assertThat(shard.store.lines("bad/http-endpoint-failed/")).hasSize(6);
