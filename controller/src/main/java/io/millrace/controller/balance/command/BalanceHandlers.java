@@ -1,10 +1,8 @@
 package io.millrace.controller.balance.command;
 
 import io.millrace.common.error.ErrorCode;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.BalanceInfo;
-import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.PartitionInfo;
@@ -55,6 +53,17 @@ public final class BalanceHandlers {
 
     public static Outcome handle(MetadataImage image, Stamp stamp, BalanceCommand command) {
         return new BalanceHandlers(image, stamp.nowMillis()).decide(command);
+    }
+
+    /** Returns the records that cancel the handovers of a stream which is being deleted. Their targets may lack its fence. */
+    public static List<MetadataRecord> cancelHandovers(MetadataImage image, Stamp stamp, long streamUid) {
+        BalanceHandlers handlers = new BalanceHandlers(image, stamp.nowMillis());
+        return image.balance().moves().values().stream()
+                .filter(move -> move.getStreamUid() == streamUid && move.getPhase() == Phase.HANDING_OVER)
+                .flatMap(move -> Stream.of(
+                        phase(move, Phase.CANCELING),
+                        handlers.history(move, 0, "The stream was deleted during the handover.")))
+                .toList();
     }
 
     private Outcome decide(BalanceCommand command) {
@@ -175,10 +184,7 @@ public final class BalanceHandlers {
         StreamInfo stream = image.stream(move.getStreamUid()).orElseThrow();
         if (stream.status() != StreamStatus.ACTIVE
                 || stream.nextShardNumber() != move.getNextShardNumber()
-                || stream.mirror().getFenceEpoch() != move.getFenceEpoch()
-                || (image.cluster().allows(FeatureLevels.FENCED_DELETIONS)
-                        && stream.isDeleted()
-                        && DeletedStreams.deletedMillis(stream) >= move.getStartedMillis())) {
+                || stream.mirror().getFenceEpoch() != move.getFenceEpoch()) {
             return cancel(move, "The stream was changed during the handover.");
         }
         GroupId target = new GroupId(move.getToGroup());

@@ -7,6 +7,7 @@ import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
+import io.millrace.controller.balance.command.BalanceHandlers;
 import io.millrace.controller.command.CommandRefusals;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Stamp;
@@ -66,7 +67,10 @@ public final class DeleteStreamHandler {
         }
         Uids uids = new Uids(image);
         ProcessInfo fencing = new ProcessInfo.Fencing(uids.next(), stream.uid(), stamp.nowMillis());
-        return Outcome.done(uids.record(), renamed, MetadataRecords.process(fencing));
+        List<MetadataRecord> records =
+                new ArrayList<>(List.of(uids.record(), renamed, MetadataRecords.process(fencing)));
+        records.addAll(BalanceHandlers.cancelHandovers(image, stamp, stream.uid()));
+        return Outcome.done(records);
     }
 
     /** Begins to drop the shards of streams. */

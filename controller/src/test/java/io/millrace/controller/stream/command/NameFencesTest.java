@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
@@ -105,6 +106,54 @@ class NameFencesTest {
         world.accept(BalanceCommands.switchGroup(world.image().balance().moves().lastKey(), 1, 1));
 
         assertThat(DeletedStreams.named(world.image(), "s").get(0).allShards()).contains(first);
+    }
+
+    @Test
+    void aMoveIsCanceledEvenIfTheClocksWentBackBeforeTheDeletion() {
+        ShardInfo first = beginMove(world.stream("s").uid());
+        world.wait(Duration.ofSeconds(-1));
+        delete(FeatureLevels.FENCED_DELETIONS);
+
+        assertThat(afterTheSwitch(DeletedStreams.named(world.image(), "s").get(0).uid()))
+                .isEqualTo(first);
+    }
+
+    @Test
+    void aMoveIsCanceledEvenIfTheStreamIsUndeletedUnderAnotherName() {
+        long uid = world.stream("s").uid();
+        ShardInfo first = beginMove(uid);
+        delete(FeatureLevels.FENCED_DELETIONS);
+        world.accept(onlyWork().whenDone());
+        world.accept(UndeleteCommands.undelete("s", 0, "saved"));
+
+        assertThat(afterTheSwitch(uid)).isEqualTo(first);
+    }
+
+    @Test
+    void aFencedStreamCanMoveEvenIfTheClocksWentBack() {
+        long uid = world.stream("s").uid();
+        delete(FeatureLevels.FENCED_DELETIONS);
+        world.accept(onlyWork().whenDone());
+        world.wait(Duration.ofHours(-1));
+        ShardInfo first = beginMove(uid);
+
+        assertThat(afterTheSwitch(uid).group()).isNotEqualTo(first.group());
+    }
+
+    private ShardInfo beginMove(long streamUid) {
+        world.accept(MetadataCommands.raiseLevel(FeatureLevels.FENCED_DELETIONS));
+        ShardInfo first = firstShard(streamUid);
+        world.accept(BalanceCommands.move(streamUid, 0, first.group().value() % 3 + 1));
+        return first;
+    }
+
+    private ShardInfo afterTheSwitch(long streamUid) {
+        world.accept(BalanceCommands.switchGroup(world.image().balance().moves().lastKey(), 1, 1));
+        return firstShard(streamUid);
+    }
+
+    private ShardInfo firstShard(long streamUid) {
+        return world.image().stream(streamUid).orElseThrow().shard(new ShardId(0)).orElseThrow();
     }
 
     private void delete(int level) {
