@@ -58,7 +58,7 @@ public final class AdminApi implements BindableService {
                 .read(AdminServiceGrpc.getListStreamsMethod(), request -> Queries.listStreams(backend.image(), request))
                 .read(
                         AdminServiceGrpc.getListShardsMethod(),
-                        request -> new ShardListing(backend.image(), this::leader, time.wallMillis()).list(request))
+                        request -> new ShardListing(backend.image(), this::leader, time.clusterTime()).list(request))
                 .write(
                         AdminServiceGrpc.getSplitShardMethod(),
                         request -> AdminCommands.splitShard(request, backend.image()))

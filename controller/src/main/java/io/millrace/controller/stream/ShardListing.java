@@ -1,5 +1,6 @@
 package io.millrace.controller.stream;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.NodeId;
@@ -24,12 +25,12 @@ final class ShardListing {
 
     private final MetadataImage image;
     private final Function<ShardInfo, Optional<NodeId>> leader;
-    private final long nowMillis;
+    private final ClusterTime now;
 
-    ShardListing(MetadataImage image, Function<ShardInfo, Optional<NodeId>> leader, long nowMillis) {
+    ShardListing(MetadataImage image, Function<ShardInfo, Optional<NodeId>> leader, ClusterTime now) {
         this.image = image;
         this.leader = leader;
-        this.nowMillis = nowMillis;
+        this.now = now;
     }
 
     /**
@@ -57,7 +58,7 @@ final class ShardListing {
             response.setNextToken(PageTokens.write(
                     new PageTokens.Page(page.streamUid(), last, page.filter(), page.filterShard(), page.filterMillis()),
                     image.cluster().tokenKey(),
-                    nowMillis));
+                    now.millis()));
         }
         return response.build();
     }
@@ -72,7 +73,7 @@ final class ShardListing {
         if (!request.getExclusiveStartShardId().isEmpty()) {
             throw invalid("NextToken and ExclusiveStartShardId cannot be provided together.");
         }
-        return PageTokens.read(request.getNextToken(), image.cluster().tokenKey(), nowMillis);
+        return PageTokens.read(request.getNextToken(), image.cluster().tokenKey(), now.millis());
     }
 
     private PageTokens.Page firstPage(ListShardsRequest request) {
@@ -118,22 +119,24 @@ final class ShardListing {
 
     private Predicate<ShardInfo> filter(StreamInfo stream, PageTokens.Page page) {
         ShardFilterType type = ShardFilterType.forNumber(page.filter());
-        long horizon = Math.max(nowMillis - stream.retention().toMillis(), stream.createdMillis());
+        long horizon = now.expiryMillis() - stream.retention().toMillis();
         long time = Math.max(page.filterMillis(), horizon);
         return switch (type) {
             case FILTER_AFTER_SHARD_ID ->
                 shard -> shard.id().compareTo(new ShardId(page.filterShard())) > 0 && isOpenSince(shard, horizon);
-            case FILTER_AT_TRIM_HORIZON -> shard -> wasOpenAt(shard, horizon);
+            case FILTER_AT_TRIM_HORIZON -> shard -> wasOpenAt(stream, shard, horizon);
             case FILTER_AT_LATEST -> ShardInfo::isOpen;
-            case FILTER_AT_TIMESTAMP -> shard -> wasOpenAt(shard, time);
+            case FILTER_AT_TIMESTAMP -> shard -> wasOpenAt(stream, shard, time);
             case FILTER_FROM_TIMESTAMP -> shard -> isOpenSince(shard, time);
             case SHARD_FILTER_TYPE_UNSPECIFIED, FILTER_FROM_TRIM_HORIZON, UNRECOGNIZED ->
                 shard -> isOpenSince(shard, horizon);
         };
     }
 
-    private static boolean wasOpenAt(ShardInfo shard, long millis) {
-        return shard.createdMillis() <= millis && isOpenSince(shard, millis);
+    /** A shard without a known parent has the oldest records of its keys, so it stands for all earlier times too. */
+    private static boolean wasOpenAt(StreamInfo stream, ShardInfo shard, long millis) {
+        boolean isOldest = shard.parents().stream().allMatch(parent -> stream.shard(parent).isEmpty());
+        return (isOldest || shard.createdMillis() <= millis) && isOpenSince(shard, millis);
     }
 
     private static boolean isOpenSince(ShardInfo shard, long millis) {
