@@ -54,7 +54,9 @@ class TimeGoesBackIT {
                 return TestHandlers.Reply.OK;
             });
             client.functions()
-                    .create("function", FunctionSettings.ofStream("orders").url(url).build());
+                    .create(
+                            "function",
+                            FunctionSettings.ofStream("orders").url(url).build());
             client.queues().createOverStream("queue", "orders", StartPosition.latest(), QueueSettings.defaults());
             try (ConsumerGroup group = join(client)) {
                 Await.until("the group has a lease", () -> !group.shards().isEmpty());

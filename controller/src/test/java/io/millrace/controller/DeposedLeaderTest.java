@@ -138,7 +138,8 @@ class DeposedLeaderTest {
 
         cluster.logs.lead(ControllerCluster.controller(2));
 
-        Transactions decided = cluster.controllers.get(1).stateMachine().coordination().transactions();
+        Transactions decided =
+                cluster.controllers.get(1).stateMachine().coordination().transactions();
         assertThat(decided.find(producer.getTransactionalId()).map(TransactionState::getOutcome))
                 .contains(TransactionOutcome.TRANSACTION_COMMITTED);
         assertThat(response).isDone();

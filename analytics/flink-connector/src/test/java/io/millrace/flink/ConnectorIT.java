@@ -325,11 +325,16 @@ class ConnectorIT {
         put(stream, numbered(10, 17));
         var source = MillraceSource.of(
                 Map.of(
-                        "endpoint", server.endpoint(),
-                        "stream", stream,
-                        "scan.start", start,
-                        "scan.bounded", "true",
-                        "scan.child-start", "parents"),
+                        "endpoint",
+                        server.endpoint(),
+                        "stream",
+                        stream,
+                        "scan.start",
+                        start,
+                        "scan.bounded",
+                        "true",
+                        "scan.child-start",
+                        "parents"),
                 new SimpleStringSchema());
         var coordinator = new TestingSplitEnumeratorContext<ShardSplit>(1);
         var task = new TestingReaderContext();

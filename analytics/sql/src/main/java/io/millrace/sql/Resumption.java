@@ -72,8 +72,8 @@ final class Resumption {
 
     private void map(Path path, List<JobOperators.Operator> operators, JobOperators job) throws IOException {
         CheckpointMetadata metadata = load(path);
-        StateMapping mapping =
-                StateMapping.of(metadata.getOperatorStates(), operators, job.keepsStateInMemory() && state.hasSameQuery());
+        StateMapping mapping = StateMapping.of(
+                metadata.getOperatorStates(), operators, job.keepsStateInMemory() && state.hasSameQuery());
         for (OperatorState kept : mapping.kept()) {
             String uid = kept.getOperatorUid().orElse("");
             if (kept.isFullyFinished() && job.isUnboundedSource(uid)) {

@@ -105,7 +105,8 @@ class ContinuousQueryIT {
         }
         // Earlier versions know nothing of these files, and must find the same state after a rollback.
         try (Stream<Path> files = Files.walk(state)) {
-            List<Path> numbers = files.filter(file -> file.endsWith("operators")).toList();
+            List<Path> numbers =
+                    files.filter(file -> file.endsWith("operators")).toList();
             assertThat(numbers).isNotEmpty().allSatisfy(Files::delete);
         }
         server.streams().put("letters", "k", "a", "b");
@@ -183,7 +184,8 @@ class ContinuousQueryIT {
                     .filter(shard -> shard.isOpen())
                     .reduce((older, newer) -> newer)
                     .orElseThrow();
-            admin.splitShard("uneven", last.shardId(), last.range().start().next().next());
+            admin.splitShard(
+                    "uneven", last.shardId(), last.range().start().next().next());
             admin.awaitActive("uneven", Await.LIMIT);
         }
         try (Sql query = start(insert, "--once", "-p", "2")) {
@@ -208,9 +210,8 @@ class ContinuousQueryIT {
         server.streams().create("ended", 1);
         server.streams().create("endless", 1);
         server.streams().create("both_streams", 1);
-        String insert =
-                "INSERT INTO both_streams SELECT * FROM ended /*+ OPTIONS('scan.bounded' = '%s') */"
-                        + " UNION ALL SELECT * FROM endless";
+        String insert = "INSERT INTO both_streams SELECT * FROM ended /*+ OPTIONS('scan.bounded' = '%s') */"
+                + " UNION ALL SELECT * FROM endless";
         server.streams().put("ended", "k", "1");
         try (Sql query = start(insert.formatted(true))) {
             // The later checkpoints no longer have a position in the first stream.
@@ -244,8 +245,9 @@ class ContinuousQueryIT {
         List<RecordedEvent> events = RecordingFile.readAllEvents(syncs).stream()
                 .filter(event -> String.valueOf(event.getString("path")).startsWith(state.toString()))
                 .toList();
-        assertThat(events).as("syncs of a checkpoint's directory").anyMatch(event -> event.getString("path")
-                .matches(".*/chk-\\d+"));
+        assertThat(events)
+                .as("syncs of a checkpoint's directory")
+                .anyMatch(event -> event.getString("path").matches(".*/chk-\\d+"));
         // Flink deletes the checkpoints only after it has called its hooks.
         assertThat(events)
                 .filteredOn(event -> event.getString("path").contains("finished"))

@@ -12,9 +12,12 @@ import org.junit.jupiter.api.Test;
 
 /** Checkpoints of earlier versions, whose operators have no UIDs. */
 class StateMappingTest {
-    private static final Operator SOURCE = new Operator(Role.SOURCE, "source", "source", "Source: sales", new OperatorID(0, 1));
-    private static final Operator SUM = new Operator(Role.KEYED, "sum", "sum", "GroupAggregate[9]", new OperatorID(0, 2));
-    private static final Operator MAX = new Operator(Role.KEYED, "max", "max", "GroupAggregate[11]", new OperatorID(0, 3));
+    private static final Operator SOURCE =
+            new Operator(Role.SOURCE, "source", "source", "Source: sales", new OperatorID(0, 1));
+    private static final Operator SUM =
+            new Operator(Role.KEYED, "sum", "sum", "GroupAggregate[9]", new OperatorID(0, 2));
+    private static final Operator MAX =
+            new Operator(Role.KEYED, "max", "max", "GroupAggregate[11]", new OperatorID(0, 3));
 
     private static OperatorState state(String name, int position) {
         OperatorState state =

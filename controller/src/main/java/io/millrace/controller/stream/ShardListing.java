@@ -135,7 +135,8 @@ final class ShardListing {
 
     /** A shard without a known parent has the oldest records of its keys, so it stands for all earlier times too. */
     private static boolean wasOpenAt(StreamInfo stream, ShardInfo shard, long millis) {
-        boolean isOldest = shard.parents().stream().allMatch(parent -> stream.shard(parent).isEmpty());
+        boolean isOldest =
+                shard.parents().stream().allMatch(parent -> stream.shard(parent).isEmpty());
         return (isOldest || shard.createdMillis() <= millis) && isOpenSince(shard, millis);
     }
 

@@ -220,8 +220,9 @@ class ChosenDelaysIT {
         group = new ScriptedGroup(directory);
         group.append(1, null, List.of(group.members(at(1, 0), "01", "012"))).join();
 
-        DescribeReplicaRequest request =
-                DescribeReplicaRequest.newBuilder().setGroup(RaftCluster.GROUP.value()).build();
+        DescribeReplicaRequest request = DescribeReplicaRequest.newBuilder()
+                .setGroup(RaftCluster.GROUP.value())
+                .build();
         DescribeReplicaResponse response = Reply.<DescribeReplicaResponse>to(
                         reply -> group.cluster.host(SELF).checkpointService().describeReplica(request, reply))
                 .join();

@@ -211,17 +211,21 @@ class DoubtfulTailIT {
                     "it has a log",
                     () -> !cluster.machine(removed, METADATA).commands().isEmpty());
             cluster.crash(removed);
-            cluster.await("the members have changed", () -> others.stream()
-                    .anyMatch(member -> cluster.host(member.id())
-                            .setMembers(METADATA, others)
-                            .handle((done, failure) -> failure == null)
-                            .join()));
+            cluster.await(
+                    "the members have changed",
+                    () -> others.stream()
+                            .anyMatch(member -> cluster.host(member.id())
+                                    .setMembers(METADATA, others)
+                                    .handle((done, failure) -> failure == null)
+                                    .join()));
             tearAWrite(cluster.log(removed, METADATA, ""));
 
             cluster.restart(removed);
 
-            cluster.await("it has ended", () -> BackgroundFailures.claimFatalErrors().stream()
-                    .anyMatch(message -> message.contains("no longer a controller")));
+            cluster.await(
+                    "it has ended",
+                    () -> BackgroundFailures.claimFatalErrors().stream()
+                            .anyMatch(message -> message.contains("no longer a controller")));
         }
     }
 

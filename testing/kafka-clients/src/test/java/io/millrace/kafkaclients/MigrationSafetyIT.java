@@ -278,7 +278,9 @@ class MigrationSafetyIT {
                         .startsWith("1:")
                         .contains("lost records before offset 2 of partition 0 of topic rewritten");
             }
-            assertThat(run.apply("--promote --exclude rewritten")).startsWith("0:").contains("Verified");
+            assertThat(run.apply("--promote --exclude rewritten"))
+                    .startsWith("0:")
+                    .contains("Verified");
         }
     }
 
@@ -303,7 +305,13 @@ class MigrationSafetyIT {
             Await.until(
                     "Kafka has given up the second broker",
                     LIMIT,
-                    () -> admin.describeCluster().nodes().toCompletionStage().toCompletableFuture().join().size() == 1,
+                    () -> admin.describeCluster()
+                                    .nodes()
+                                    .toCompletionStage()
+                                    .toCompletableFuture()
+                                    .join()
+                                    .size()
+                            == 1,
                     () -> "");
 
             assertThat(Commands.run(once)).contains("offsets of groups are not final", "__consumer_offsets");
@@ -361,12 +369,13 @@ class MigrationSafetyIT {
         assertThat(promote("latin")).startsWith("0:").contains("copied 2 records");
 
         try (RawClient client = new RawClient(cluster.config(0).kafka().port())) {
-            MemoryRecords stored = (MemoryRecords) client.call(Requests.fetch("latin", 0, 1), 12, FetchResponseData.class)
-                    .responses()
-                    .get(0)
-                    .partitions()
-                    .get(0)
-                    .records();
+            MemoryRecords stored =
+                    (MemoryRecords) client.call(Requests.fetch("latin", 0, 1), 12, FetchResponseData.class)
+                            .responses()
+                            .get(0)
+                            .partitions()
+                            .get(0)
+                            .records();
             assertThat(ISO_8859_1.decode(stored.buffer()).toString()).contains("caf\u00e9");
         }
     }
@@ -668,8 +677,8 @@ class MigrationSafetyIT {
     void aTombstoneThatExpiresUnderTemporaryConfigsIsNoticed() throws Exception {
         create("purged", Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0"));
         // Transactions leave gaps in the offsets, as compaction does.
-        try (var writer =
-                cluster.kafka().producer(Map.of("bootstrap.servers", kafka.bootstrap(), "transactional.id", "purged"))) {
+        try (var writer = cluster.kafka()
+                .producer(Map.of("bootstrap.servers", kafka.bootstrap(), "transactional.id", "purged"))) {
             writer.initTransactions();
             writer.beginTransaction();
             writer.send(new ProducerRecord<>("purged", "deleted", "old")).get();

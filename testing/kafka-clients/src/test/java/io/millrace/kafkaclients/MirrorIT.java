@@ -466,10 +466,14 @@ class MirrorIT {
         put(west, "errands", "c");
         try (var consumer = west.kafka().shareConsumer("runners", List.of("errands"), Map.of())) {
             List<String> values = new ArrayList<>();
-            Await.until("the last record has arrived", LIMIT, () -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
-                return values.contains("c");
-            }, values::toString);
+            Await.until(
+                    "the last record has arrived",
+                    LIMIT,
+                    () -> {
+                        consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                        return values.contains("c");
+                    },
+                    values::toString);
             assertThat(values).contains("b");
         }
     }

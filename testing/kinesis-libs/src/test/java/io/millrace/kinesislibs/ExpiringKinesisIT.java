@@ -179,7 +179,8 @@ class ExpiringKinesisIT {
 
     @Test
     void anExpiryIsReportedAlthoughTheIteratorStaysValid() {
-        arrivalSeconds = Instant.now().minus(Duration.ofHours(24).minusMinutes(10)).getEpochSecond();
+        arrivalSeconds =
+                Instant.now().minus(Duration.ofHours(24).minusMinutes(10)).getEpochSecond();
         millisBehind = Duration.ofHours(23).toMillis();
         try (MillraceClient client = client();
                 KinesisMigration run = follower(client)) {
@@ -294,7 +295,9 @@ class ExpiringKinesisIT {
                 served.addAll(page.keySet());
                 yield Map.of(
                         "NextShardIterator",
-                        records.isEmpty() ? request.get("ShardIterator").asText() : String.valueOf(records.lastKey() + 1),
+                        records.isEmpty()
+                                ? request.get("ShardIterator").asText()
+                                : String.valueOf(records.lastKey() + 1),
                         "MillisBehindLatest",
                         millisBehind,
                         "Records",

@@ -19,13 +19,7 @@ import org.apache.flink.core.memory.DataInputDeserializer;
  * @param start the value that {@code scan.start} had when the job first started, or empty to use the present one
  */
 public record ShardSplit(
-        long streamUid,
-        String shardId,
-        long offset,
-        long watermark,
-        boolean ended,
-        List<String> children,
-        String start)
+        long streamUid, String shardId, long offset, long watermark, boolean ended, List<String> children, String start)
         implements SourceSplit, Serializable {
     public ShardSplit {
         children = List.copyOf(children);

@@ -41,8 +41,7 @@ public final class DeadLetters implements AutoCloseable {
      *
      * @param stream must exist when the first record is parked
      */
-    public DeadLetters(
-            String application, Optional<String> stream, Guard guard, Function<String, Producer> producers) {
+    public DeadLetters(String application, Optional<String> stream, Guard guard, Function<String, Producer> producers) {
         this.guard = guard;
         this.application = application;
         this.stream = stream;

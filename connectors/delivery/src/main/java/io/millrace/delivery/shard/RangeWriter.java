@@ -164,8 +164,8 @@ final class RangeWriter {
             return true;
         }
         boolean isPlain = compression == Compression.NONE;
-        try (InputStream stored = new BufferedInputStream(
-                (isPlain ? sink.read(key, contents.length(), 1) : sink.read(key))
+        try (InputStream stored =
+                new BufferedInputStream((isPlain ? sink.read(key, contents.length(), 1) : sink.read(key))
                         .orElseGet(InputStream::nullInputStream))) {
             stored.mark(Integer.BYTES);
             ObjectBytes beginning = ObjectBytes.of(stored.readNBytes(Integer.BYTES));

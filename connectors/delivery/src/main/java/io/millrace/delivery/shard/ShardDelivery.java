@@ -227,7 +227,8 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                         target.output().maxPayloads())) {
             return false; // The previous range is still being written.
         }
-        Range range = growing == null ? new Range(target.plan(entry.record(), parts.overlap()), entry.record()) : growing;
+        Range range =
+                growing == null ? new Range(target.plan(entry.record(), parts.overlap()), entry.record()) : growing;
         if (!parts.memory().grow(range.growth(entry))) {
             return false;
         }

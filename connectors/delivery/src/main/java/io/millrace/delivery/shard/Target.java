@@ -262,7 +262,9 @@ public record Target(
                 0,
                 steps,
                 recipient
-                        .map(it -> (it.isAllOrNothing() ? named : origin).uuid(id, ObjectNames.RECORDS).toString())
+                        .map(it -> (it.isAllOrNothing() ? named : origin)
+                                .uuid(id, ObjectNames.RECORDS)
+                                .toString())
                         .orElse(null),
                 recipient.flatMap(Recipient::options).orElse(null),
                 route.backup()

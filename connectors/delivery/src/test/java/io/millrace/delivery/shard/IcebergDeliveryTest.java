@@ -737,8 +737,8 @@ class IcebergDeliveryTest {
         environment.runFor(Duration.ofMinutes(1));
         TestLake.Server other = server();
         ConsumerRecord concurrent = record(1, "{'id': 5}");
-        beforeCommit =
-                () -> other.sink().append(List.of(new TableSink.Segment(List.of(row(other, concurrent)), concurrent, 0)));
+        beforeCommit = () ->
+                other.sink().append(List.of(new TableSink.Segment(List.of(row(other, concurrent)), concurrent, 0)));
         deliver("{'id': 4}");
         environment.runFor(Duration.ofMinutes(1));
         assertThat(lake.metadata().formatVersion()).isEqualTo(3);

@@ -473,7 +473,8 @@ class IcebergSimTest {
             assertThat(lake.objects.keySet()).as("files in use").containsAll(lake.usedKeys());
             assertThat(lake.objects.keySet().stream()
                             .filter(key -> key.contains("/millrace-d-1/") || key.contains(OWN_MANIFESTS))
-                            .filter(key -> !key.endsWith("/table-" + lake.metadata().uuid())))
+                            .filter(key ->
+                                    !key.endsWith("/table-" + lake.metadata().uuid())))
                     .as("the delivery's files")
                     .isSubsetOf(lake.usedKeys());
             check();

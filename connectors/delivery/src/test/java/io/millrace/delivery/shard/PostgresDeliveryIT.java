@@ -254,10 +254,18 @@ class PostgresDeliveryIT {
     void aDeliveryThatHadTheNameAfterTheBackupDoesNotCount() {
         put("{'n':0}", "{'n':1}");
         postgres.sql("CREATE TABLE other (id int, n int)");
-        delivery.setId("second").getSpecBuilder().getHttpBuilder().getPostgresBuilder().setName("other");
+        delivery.setId("second")
+                .getSpecBuilder()
+                .getHttpBuilder()
+                .getPostgresBuilder()
+                .setName("other");
         deliver(2);
 
-        delivery.setId("first").getSpecBuilder().getHttpBuilder().getPostgresBuilder().setName("t");
+        delivery.setId("first")
+                .getSpecBuilder()
+                .getHttpBuilder()
+                .getPostgresBuilder()
+                .setName("t");
         restore(1);
         deliver(2);
         assertThat(rows()).isEqualTo("0,1");

@@ -58,8 +58,8 @@ class FailureRecordsTest {
                 new byte[0],
                 1,
                 details)));
-        Step step =
-                new Step(Step.Kind.GIVE_UP, 0, new Position(0, 0), List.of(record), 1, Optional.empty(), "boom", 500, 0);
+        Step step = new Step(
+                Step.Kind.GIVE_UP, 0, new Position(0, 0), List.of(record), 1, Optional.empty(), "boom", 500, 0);
         byte[] document = new FailureRecords(SOURCE, "shardId-000000000000", events)
                 .documents(step, 2000, 0)
                 .get(0);

@@ -23,8 +23,8 @@ class BatchPlanTest {
     private static final StepResult ERROR = StepResult.failed(500, "boom");
 
     private long now = 1_000_000;
-    private BatchPlan plan =
-            new BatchPlan(new BatchRules(4, 0, 1, -1, 0, false, 0, true, true), ShardProgress.getDefaultInstance(), now);
+    private BatchPlan plan = new BatchPlan(
+            new BatchRules(4, 0, 1, -1, 0, false, 0, true, true), ShardProgress.getDefaultInstance(), now);
 
     private void use(BatchRules rules, ShardProgress stored) {
         plan = new BatchPlan(rules, stored, now);
@@ -81,7 +81,9 @@ class BatchPlanTest {
         take(0, 1, 2, 3);
         assertThat(Stream.of(ERROR, ERROR, ERROR).map(this::answer)).containsOnly("CALL 0123");
 
-        use(new BatchRules(batchSize, 0, 1, 1, 0, bisect, 0, true, true), plan.snapshot().progress());
+        use(
+                new BatchRules(batchSize, 0, 1, 1, 0, bisect, 0, true, true),
+                plan.snapshot().progress());
         plan.limit(maxBytes);
         List<String> givenUp = new ArrayList<>();
         for (int offset = 0; offset < 4 || !plan.isEmpty(); ) {
@@ -102,7 +104,9 @@ class BatchPlanTest {
     void aRetryDoesNotWaitForALastRecordThatWasErased() {
         take(0, 1);
         var unused = answer(ERROR);
-        use(new BatchRules(4, 0, 1, -1, 0, false, 0, true, true), plan.snapshot().progress());
+        use(
+                new BatchRules(4, 0, 1, -1, 0, false, 0, true, true),
+                plan.snapshot().progress());
         take(0);
 
         assertThat(start(now + 60_000)).isEmpty();
@@ -237,7 +241,9 @@ class BatchPlanTest {
     @Test
     void recordsThatTheStreamNoLongerHasCountAsExpired() {
         take(10, 11, 12);
-        use(new BatchRules(4, 0, 1, -1, 0, false, 0, true, true), plan.snapshot().progress());
+        use(
+                new BatchRules(4, 0, 1, -1, 0, false, 0, true, true),
+                plan.snapshot().progress());
         take(20);
 
         assertThat(answer(OK)).isEqualTo("CALL 20");

@@ -90,7 +90,8 @@ final class LeaseTableCopy {
             }
         });
         // The KCL deletes the lease of a finished shard, but the copy needs it for as long as the shard is open there.
-        // Unless the source may be reading a child of that shard, the lease is from a rehearsal, and would skip records.
+        // Unless the source may be reading a child of that shard, the lease is from a rehearsal, and would skip
+        // records.
         stored.forEach((key, lease) -> {
             if (ahead.getOrDefault(lease.copy().name(), -1) < lease.shard()
                     || !lease.copy().has(lease.shard())

@@ -240,7 +240,8 @@ final class Positions {
             Long end = ends.getOrDefault(offset.getTopicName(), Map.of()).get(offset.getPartition());
             long present = stored.getOrDefault(partition(offset), -1L);
             // An offset moves back only if the source's has, and not because another copier has come further.
-            // A share group may have acknowledged records here after an equal start, and only setting it brings them back.
+            // A share group may have acknowledged records here after an equal start, and only setting it brings them
+            // back.
             if (end != null
                     && (fetch.getShare()
                             || Math.min(offset.getOffset(), end) > present
@@ -259,7 +260,8 @@ final class Positions {
         }
         if (fetch.getShare()) {
             // A share group reads a partition that was added later from its beginning.
-            surplus.forEach(offset -> changes.add(offset.toBuilder().setOffset(0).build()));
+            surplus.forEach(
+                    offset -> changes.add(offset.toBuilder().setOffset(0).build()));
         } else {
             destination.deleteOffsets(fetch.getGroupName(), forCopies(surplus));
         }

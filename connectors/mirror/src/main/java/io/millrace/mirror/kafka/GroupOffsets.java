@@ -89,7 +89,8 @@ final class GroupOffsets {
         List<Integer> coordinators = source.coordinators().orElse(List.of());
         SourceGroups groups = source.groups(
                 copies.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet())::contains, thorough);
-        // Each broker lists the groups that it coordinates, and Kafka reports no error for those that have no such broker.
+        // Each broker lists the groups that it coordinates, and Kafka reports no error for those that have no such
+        // broker.
         boolean complete = !coordinators.contains(-1)
                 && coordinators.equals(source.coordinators().orElse(List.of()));
         written.keySet()
@@ -105,7 +106,8 @@ final class GroupOffsets {
             obstacles.add(0, "Kafka still has members of " + Names.some("group", groups.active()));
         }
         if (!complete) {
-            obstacles.add("Kafka may hide groups while a partition of " + KafkaSource.OFFSETS_TOPIC + " has no stable leader");
+            obstacles.add("Kafka may hide groups while a partition of " + KafkaSource.OFFSETS_TOPIC
+                    + " has no stable leader");
         } else if (thorough) {
             List<Finding> findings = leftBehind(groups);
             Finding.requireNoError(findings);
@@ -142,8 +144,9 @@ final class GroupOffsets {
             hidden.accept("Kafka may hide groups from this user, and those are not copied.");
         }
         if (source.coordinators().isEmpty()) {
-            findings.add(Finding.warning("Groups whose coordinator is down would be left out unnoticed. Allow Describe on topic "
-                    + KafkaSource.OFFSETS_TOPIC + ", or check that the list is complete."));
+            findings.add(Finding.warning(
+                    "Groups whose coordinator is down would be left out unnoticed. Allow Describe on topic "
+                            + KafkaSource.OFFSETS_TOPIC + ", or check that the list is complete."));
         }
         if (!groups.denied().isEmpty()) {
             hidden.accept("This user may not read the offsets of these groups, which are not copied: "
@@ -207,7 +210,8 @@ final class GroupOffsets {
         if (share) {
             // A share group has a start in every partition of its topics.
             stored.keySet().forEach(partition -> positions.putIfAbsent(partition, NO_START));
-            // Records after an equal start may have been acknowledged here, and only setting the start brings them back.
+            // Records after an equal start may have been acknowledged here, and only setting the start brings them
+            // back.
             stored.clear();
         }
         positions.forEach((partition, position) -> {

@@ -229,7 +229,8 @@ final class KafkaSource implements AutoCloseable {
         try {
             return Optional.of(describe(List.of(OFFSETS_TOPIC)).values().stream()
                     .flatMap(topic -> topic.partitions().stream())
-                    .map(partition -> partition.leader() == null ? -1 : partition.leader().id())
+                    .map(partition ->
+                            partition.leader() == null ? -1 : partition.leader().id())
                     .toList());
         } catch (MigrationException notTold) {
             return Optional.empty();

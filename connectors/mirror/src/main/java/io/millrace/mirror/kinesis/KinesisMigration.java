@@ -545,9 +545,10 @@ public final class KinesisMigration implements Migration {
         }
         if (!late.isEmpty()) {
             summary.forEach(settings.notices());
-            throw new MigrationException("The stream is promoted, but the source has later records that it lacks, or was"
-                    + " resharded: " + Names.all(late)
-                    + ". Stop the producers that still use the source, and send those records to Millrace.");
+            throw new MigrationException(
+                    "The stream is promoted, but the source has later records that it lacks, or was"
+                            + " resharded: " + Names.all(late)
+                            + ". Stop the producers that still use the source, and send those records to Millrace.");
         }
         summary.add(
                 verifies

@@ -91,7 +91,8 @@ class PositionsTest {
             }
             return request instanceof FetchOffsetsRequest
                     ? FetchOffsetsResponse.newBuilder()
-                            .addOffsets(KafkaOffset.newBuilder().setTopicName("s").setPartition(1))
+                            .addOffsets(
+                                    KafkaOffset.newBuilder().setTopicName("s").setPartition(1))
                             .build()
                     : request instanceof DescribeLayoutRequest ? COPY : null;
         });

@@ -145,7 +145,8 @@ public final class GroupCoordinator {
                 .flatMap(live -> live.workers().stream())
                 .filter(worker -> !worker.id().equals(join.worker()))
                 .map(Worker::failover);
-        return Stream.concat(joined, ahead.stream().map(other -> other.settings().failover()))
+        return Stream.concat(
+                        joined, ahead.stream().map(other -> other.settings().failover()))
                 .reduce(join.settings().failover(), LONGER);
     }
 
@@ -401,7 +402,9 @@ public final class GroupCoordinator {
         for (Lease lease : leases) {
             // A worker that is cut off misses the revocation, and goes on until its failover time is over.
             Duration failover = live.worker(lease.owner()).map(Worker::failover).orElse(Duration.ZERO);
-            live.revoke(lease, nowNanos + LONGER.apply(group.settings().drain(), failover).toNanos());
+            live.revoke(
+                    lease,
+                    nowNanos + LONGER.apply(group.settings().drain(), failover).toNanos());
             byOwner.computeIfAbsent(lease.owner(), owner -> new ArrayList<>())
                     .add(new LeaseEpoch(lease.shardUid(), lease.epoch()));
         }

@@ -51,7 +51,9 @@ public final class EncryptionHandlers {
     /** Returns a value that changes whenever a data key is added or wrapped again. Log entries contain it. */
     public static ByteString digest(StreamOptions options) {
         MessageDigest digest = MessageDigests.sha256();
-        options.encryption().getKeysList().forEach(key -> digest.update(key.getWrapped().toByteArray()));
+        options.encryption()
+                .getKeysList()
+                .forEach(key -> digest.update(key.getWrapped().toByteArray()));
         return ByteString.copyFrom(digest.digest());
     }
 

@@ -49,21 +49,17 @@ class EncryptionTest {
     private List<String> passphrases = List.of("first");
     private final MasterKeys masterKeys = MasterKeys.ofKeyring(() -> passphrases, environment.random("keys"));
     private CompletableFuture<Void> logIsReached = CompletableFuture.completedFuture(null);
-    private final DataKeyKeeper keeper = new DataKeyKeeper(
-            world::image,
-            this::propose,
-            masterKeys,
-            new TimeSource() {
-                @Override
-                public long wallMillis() {
-                    return world.nowMillis();
-                }
+    private final DataKeyKeeper keeper = new DataKeyKeeper(world::image, this::propose, masterKeys, new TimeSource() {
+        @Override
+        public long wallMillis() {
+            return world.nowMillis();
+        }
 
-                @Override
-                public long monotonicNanos() {
-                    return TimeUnit.MILLISECONDS.toNanos(world.nowMillis());
-                }
-            });
+        @Override
+        public long monotonicNanos() {
+            return TimeUnit.MILLISECONDS.toNanos(world.nowMillis());
+        }
+    });
 
     private final Queue<Runnable> polls = new ArrayDeque<>();
 
@@ -185,7 +181,9 @@ class EncryptionTest {
         keeper.renew(world.stream("s")).join();
         reached.complete(null);
 
-        assertThat(keys()).singleElement().satisfies(key -> assertThat(unwrap(key)).isNotEmpty());
+        assertThat(keys())
+                .singleElement()
+                .satisfies(key -> assertThat(unwrap(key)).isNotEmpty());
     }
 
     @Test

@@ -114,7 +114,8 @@ class NameFencesTest {
         world.wait(Duration.ofSeconds(-1));
         delete(FeatureLevels.FENCED_DELETIONS);
 
-        assertThat(afterTheSwitch(DeletedStreams.named(world.image(), "s").get(0).uid()))
+        assertThat(afterTheSwitch(
+                        DeletedStreams.named(world.image(), "s").get(0).uid()))
                 .isEqualTo(first);
     }
 
@@ -153,7 +154,10 @@ class NameFencesTest {
     }
 
     private ShardInfo firstShard(long streamUid) {
-        return world.image().stream(streamUid).orElseThrow().shard(new ShardId(0)).orElseThrow();
+        return world.image().stream(streamUid)
+                .orElseThrow()
+                .shard(new ShardId(0))
+                .orElseThrow();
     }
 
     private void delete(int level) {

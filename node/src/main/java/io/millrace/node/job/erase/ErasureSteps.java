@@ -167,8 +167,7 @@ public final class ErasureSteps {
         if (!freshness.confirm().join()) {
             return waiting(state, "Waiting for the controllers to respond.");
         }
-        StreamInfo stream =
-                view.image().stream(before.uid()).orElseThrow(() -> Refusals.streamNotFound(before.name()));
+        StreamInfo stream = view.image().stream(before.uid()).orElseThrow(() -> Refusals.streamNotFound(before.name()));
         if (state.getThroughIndex() == 0 && !tier.purge(replica, stream.uid())) {
             return waiting(state, "Deleting the abandoned uploads of group " + state.getGroup() + ".");
         }

@@ -166,8 +166,8 @@ public final class GroupPurger implements ReplicaPurger {
     /** A replica that is being moved has records on both of its servers. */
     private Set<NodeId> members(GroupId group) {
         MetadataImage image = view.image();
-        Set<NodeId> members = new LinkedHashSet<>(
-                image.group(group).map(GroupInfo::replicas).orElse(List.of()));
+        Set<NodeId> members =
+                new LinkedHashSet<>(image.group(group).map(GroupInfo::replicas).orElse(List.of()));
         for (ProcessInfo process : image.processes().values()) {
             if (process instanceof ProcessInfo.Relocating move && move.group().equals(group)) {
                 members.add(move.from());

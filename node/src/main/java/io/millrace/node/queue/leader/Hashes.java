@@ -55,8 +55,9 @@ final class Hashes {
         }
         return secret.get()
                 .exceptionallyCompose(failure -> needsSecret(keyed)
-                        .thenCompose(needed ->
-                                needed ? CompletableFuture.failedFuture(failure) : CompletableFuture.completedFuture(null)))
+                        .thenCompose(needed -> needed
+                                ? CompletableFuture.failedFuture(failure)
+                                : CompletableFuture.completedFuture(null)))
                 .thenCompose(hmac -> run(queue, hmac, keyed, step));
     }
 

@@ -90,7 +90,8 @@ public final class RocksRecords implements ReplicaRecords {
         }
         ShardView before = shard.view();
         long uid = before.uid();
-        // The ranges of an arriving shard come with its blocks, so the row that is read after them may promise too much.
+        // The ranges of an arriving shard come with its blocks, so the row that is read after them may promise too
+        // much.
         if (before.move().needsSource() && range.from() < before.offsets().local()) {
             throw BlockReader.moved(uid);
         }

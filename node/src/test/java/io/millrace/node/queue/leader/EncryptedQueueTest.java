@@ -181,7 +181,9 @@ class EncryptedQueueTest {
                 .setBody(ByteString.copyFromUtf8("a2"))
                 .build();
         var sent = queue.leader().send(List.of(message), "");
-        assertThat(queue.steps()).as("steps that the caller's thread has proposed").isEqualTo(before);
+        assertThat(queue.steps())
+                .as("steps that the caller's thread has proposed")
+                .isEqualTo(before);
         assertThat(calls.await(sent).getResults(0).getMessageId()).isNotEmpty();
     }
 

@@ -238,12 +238,12 @@ final class IcebergSink implements TableSink {
                     steps.incrementAndGet();
                 });
         List<Entry> rejected = rows.rejected();
-        Optional<String> key = replaced.map(Version::key).or(
-                () -> rejected.stream().findFirst().map(first -> errors.newKey(definition.stream(), first, name)));
+        Optional<String> key = replaced.map(Version::key)
+                .or(() -> rejected.stream().findFirst().map(first -> errors.newKey(definition.stream(), first, name)));
         String suffix =
                 definition.delivery().getSpec().getTypedTables() ? PendingErrors.SUFFIX : PendingErrors.LEGACY_SUFFIX;
-        Optional<String> staged = key.map(it -> errors.stage(
-                base, name + replaced.map(PendingErrors::replacing).orElse("") + suffix, it, rejected));
+        Optional<String> staged = key.map(it ->
+                errors.stage(base, name + replaced.map(PendingErrors::replacing).orElse("") + suffix, it, rejected));
         long newlyRejected = replaced.isPresent() ? 0 : rejected.size();
         return new Upload(base, millis, written, ends, staged, rows.acceptedRecords(), newlyRejected, new HashSet<>());
     }

@@ -91,7 +91,8 @@ final class Progress {
     Map<String, Position> positionsBefore(long millis) {
         Map<String, Position> positions = new TreeMap<>();
         properties.forEach((key, value) -> {
-            if (key.startsWith(prefix + SHARD) && of(key.substring(prefix.length())).latestArrivalMillis() < millis) {
+            if (key.startsWith(prefix + SHARD)
+                    && of(key.substring(prefix.length())).latestArrivalMillis() < millis) {
                 positions.put(key.substring(prefix.length()), Position.parse(value));
             }
         });
@@ -99,7 +100,8 @@ final class Progress {
     }
 
     /** Records a commit. The previous commit's errors must have been published. */
-    void advance(TableMetadata.Builder next, Map<String, ShardProgress> ends, long oldestUpload, Optional<String> errors) {
+    void advance(
+            TableMetadata.Builder next, Map<String, ShardProgress> ends, long oldestUpload, Optional<String> errors) {
         Map<String, String> changed = new HashMap<>();
         ends.forEach((shardId, shard) -> {
             changed.put(prefix + shardId, shard.last().toString());
@@ -129,7 +131,10 @@ final class Progress {
         String ranges = numbers.asRanges().stream()
                 .map(range -> range.lowerEndpoint() + "-" + (range.upperEndpoint() - 1))
                 .collect(Collectors.joining(","));
-        next.removeProperties(names(expired.keySet()).map(name -> prefix + name).filter(properties::containsKey).collect(Collectors.toSet()));
+        next.removeProperties(names(expired.keySet())
+                .map(name -> prefix + name)
+                .filter(properties::containsKey)
+                .collect(Collectors.toSet()));
         next.setProperties(Map.of(
                 prefix + EXPIRED_SHARDS,
                 ranges,

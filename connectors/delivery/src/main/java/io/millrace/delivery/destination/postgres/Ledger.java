@@ -169,8 +169,9 @@ final class Ledger {
     Set<Row> loadedLater(Connection connection, Source source, List<Row> rows) throws SQLException {
         Set<Row> loaded = new HashSet<>();
         for (List<Row> some : partition(source, rows)) {
-            try (PreparedStatement select = connection.prepareStatement(
-                    "SELECT n FROM unnest(?::text[]) WITH ORDINALITY AS given (id, n) JOIN " + table.sql() + " USING (id)")) {
+            try (PreparedStatement select =
+                    connection.prepareStatement("SELECT n FROM unnest(?::text[]) WITH ORDINALITY AS given (id, n) JOIN "
+                            + table.sql() + " USING (id)")) {
                 select.setArray(1, ownIds(connection, source, some));
                 try (ResultSet row = select.executeQuery()) {
                     while (row.next()) {
@@ -188,8 +189,8 @@ final class Ledger {
                 .collect(Collectors.toMap(row -> ownId(source, row), row -> row, (first, same) -> first))
                 .values();
         for (List<Row> some : partition(source, distinct)) {
-            try (PreparedStatement insert = connection.prepareStatement("INSERT INTO " + table.sql()
-                    + " (id, delivery, first_record) SELECT unnest(?::text[]), '', ''")) {
+            try (PreparedStatement insert = connection.prepareStatement(
+                    "INSERT INTO " + table.sql() + " (id, delivery, first_record) SELECT unnest(?::text[]), '', ''")) {
                 insert.setArray(1, ownIds(connection, source, some));
                 insert.executeUpdate();
             }

@@ -140,7 +140,8 @@ final class PostgresRecipient implements Recipient {
                     evolution.addColumns(connection);
                 }
                 Savepoint created = connection.setSavepoint();
-                var unusedClaim = ledger.claim(connection, "check", delivery, List.of(""), OptionalLong.empty(), Source.NONE);
+                var unusedClaim =
+                        ledger.claim(connection, "check", delivery, List.of(""), OptionalLong.empty(), Source.NONE);
                 ledger.finish(connection, "check", Set.of());
                 new Loader(connection, layout).probe();
                 connection.rollback(created);

@@ -65,12 +65,13 @@ class LedgerIT {
         List<Long> offsets = LongStream.range(from, to).boxed().toList();
         String batch = shard + "/" + from;
         Optional<Set<String>> missing = ledger.claim(
-                connection,
-                batch,
-                "d",
-                offsets.stream().map(it -> id(shard, it)).toList(),
-                sentSince,
-                Source.NONE).missing();
+                        connection,
+                        batch,
+                        "d",
+                        offsets.stream().map(it -> id(shard, it)).toList(),
+                        sentSince,
+                        Source.NONE)
+                .missing();
         ledger.finish(
                 connection,
                 batch,
