@@ -31,15 +31,16 @@ record StateMapping(List<OperatorState> kept, List<String> lost, List<String> ad
         List<OperatorState> kept = new ArrayList<>();
         List<String> lost = new ArrayList<>();
         for (OperatorState state : states) {
-            Optional<Operator> match = ownUid(state).isPresent()
+            Optional<String> uid = ownUid(state);
+            Optional<Operator> match = uid.isPresent()
                     ? operators.stream()
-                            .filter(operator -> ownUid(state).get().equals(operator.formerUid()))
+                            .filter(operator -> uid.equals(Optional.ofNullable(operator.formerUid())))
                             .findFirst()
                     : byName(state, states, operators).filter(operator -> trustsNames || operator.role() != Role.KEYED);
             if (match.isPresent() && unmatched.remove(match.get())) {
                 kept.add(renamed(state, match.get()));
             } else if (matters(state)) {
-                lost.add(ownUid(state).map(JobOperators::label).orElse(name(state)));
+                lost.add(uid.map(JobOperators::label).orElse(name(state)));
             }
         }
         return new StateMapping(
