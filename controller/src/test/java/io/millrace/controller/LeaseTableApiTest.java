@@ -3,6 +3,7 @@ package io.millrace.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -347,6 +348,24 @@ class LeaseTableApiTest {
         assertThat(keys()).containsExactly("ancient", "future", "text");
         expireBy("until");
         assertThat(refusal(() -> expireBy("created"))).hasMessageContaining("Disable it first");
+    }
+
+    @Test
+    void aJumpOfTheClocksExpiresNoItem() throws IOException {
+        start().ready();
+        var unused = tables(1).createTable(TABLE);
+        long now = cluster.env.time().wallMillis();
+        write(expiring("past", now / 1000 - 1));
+        write(expiring("future", now / 1000 + 3600));
+        long day = Duration.ofDays(1).toMillis();
+        cluster.clocks.forEach(clock -> clock.set(
+                new ClusterTime(now + day, ClusterTime.Doubt.NONE, new ClusterTime.Followed(day, now + 2 * day))));
+
+        expireBy("until");
+        cluster.env.runFor(ItemExpiry.INTERVAL);
+
+        Await.until("the expired item is gone", () -> !keys().contains("past"));
+        assertThat(keys()).containsExactly("future");
     }
 
     @Test

@@ -230,8 +230,8 @@ public final class Coordination implements GroupBackend, CoordinationLog {
     /** Removes the items of lease tables whose time to live has ended. A failure is made up for by the next call. */
     public void expireItemsSoon() {
         execute(() -> {
-            List<WrittenItem> due =
-                    coordinator.leads() ? ItemExpiry.due(state().tables(), time.wallMillis()) : List.of();
+            long now = time.clusterTime().expiryMillis();
+            List<WrittenItem> due = coordinator.leads() && now > 0 ? ItemExpiry.due(state().tables(), now) : List.of();
             if (!due.isEmpty()) {
                 itemWrites.offer(due, new WriteQueue.Reply<>() {
                     @Override
