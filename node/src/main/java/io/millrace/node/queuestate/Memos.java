@@ -2,27 +2,47 @@ package io.millrace.node.queuestate;
 
 import com.google.protobuf.ByteString;
 import io.millrace.proto.storage.v1.MemoRow;
+import io.millrace.proto.storage.v1.QueueRow;
 import java.util.Optional;
 
-/** What a queue remembers for a limited time about deduplication IDs and receive attempt IDs, by their hashes. */
+/**
+ * What a queue remembers for a limited time about deduplication IDs and receive attempt IDs, by their hashes. Memos expire by a time
+ * of their own, which leaves out the jumps of the cluster's. Otherwise a jump ahead would let a retry through, and after a jump back
+ * the queue would drop new messages until the time had caught up.
+ */
 final class Memos {
 
     private final RowBuffer rows;
+    private final QueueRow.Builder counters;
     private final byte[] prefix;
     private final byte[] expiriesPrefix;
     private final RankedIndex expiries;
 
-    Memos(RowBuffer rows, QueueKeys keys) {
+    Memos(RowBuffer rows, QueueKeys keys, QueueRow.Builder counters) {
         this.rows = rows;
+        this.counters = counters;
         prefix = keys.memos();
         expiriesPrefix = keys.memoExpiries();
         expiries = new RankedIndex(rows, expiriesPrefix);
     }
 
+    /** Leaves out a jump since the last step. Any queue can see one that went back, but only the leader one that went ahead. */
+    void noteTime(long now, long jumpMillis, long jumpedToMillis) {
+        long last = counters.getLastStepMillis();
+        long jumped = last > 0 && last < jumpedToMillis ? jumpMillis : 0;
+        counters.setMemoOffsetMillis(counters.getMemoOffsetMillis() - Math.min(jumped, now - last))
+                .setLastStepMillis(now);
+    }
+
+    /** Returns the time of the memos at a time of the cluster. */
+    long timeAt(long now) {
+        return now + counters.getMemoOffsetMillis();
+    }
+
     Optional<MemoRow> find(ByteString hash, long now) {
         return hash.isEmpty()
                 ? Optional.empty()
-                : stored(hash.toByteArray()).filter(memo -> memo.getExpiresMillis() > now);
+                : stored(hash.toByteArray()).filter(memo -> memo.getExpiresMillis() > timeAt(now));
     }
 
     void put(ByteString hash, MemoRow memo) {
@@ -38,11 +58,11 @@ final class Memos {
     }
 
     boolean hasExpired(long now) {
-        return !expiries.first(now, 1).isEmpty();
+        return !expiries.first(timeAt(now), 1).isEmpty();
     }
 
     void deleteExpired(long now, int limit) {
-        for (RankedIndex.Entry entry : expiries.first(now, limit)) {
+        for (RankedIndex.Entry entry : expiries.first(timeAt(now), limit)) {
             rows.delete(QueueKeys.key(prefix, entry.rest()));
             expiries.remove(entry.rank(), entry.rest());
         }

@@ -10,6 +10,7 @@ import io.millrace.node.queuestate.MessageTable.Message;
 import io.millrace.node.queuestate.StepResult.Outcome;
 import io.millrace.proto.storage.v1.AdmitStep;
 import io.millrace.proto.storage.v1.AdmittedRun;
+import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.Arrival;
 import io.millrace.proto.storage.v1.HashSecretRow;
 import io.millrace.proto.storage.v1.MemoRow;
@@ -70,7 +71,7 @@ final class QueueState {
         counters = stored.toBuilder();
         messages = new MessageTable(rows, keys, counters);
         flow = new MessageFlow(rows, keys, messages);
-        memos = new Memos(rows, keys);
+        memos = new Memos(rows, keys, counters);
         cursors = new Cursors(rows, keys);
         moved = new TransferredMessages(rows, keys);
         tasks = new RedriveTasks(counters);
@@ -79,6 +80,11 @@ final class QueueState {
 
     QueueView view() {
         return view;
+    }
+
+    /** Precedes a step of an entry, which stores what this has changed. */
+    void noteTime(Append entry) {
+        memos.noteTime(entry.getArrivalMillis(), entry.getJumpMillis(), entry.getJumpedToMillis());
     }
 
     /** Applies any step except a send or a drop. */
@@ -106,7 +112,7 @@ final class QueueState {
         memos.deleteExpired(now, 2 * step.getMessagesCount());
         if (step.getKeyedIds()) {
             counters.setKeyedIdsUntilMillis(
-                    Math.max(counters.getKeyedIdsUntilMillis(), now + step.getDeduplicationMillis()));
+                    Math.max(counters.getKeyedIdsUntilMillis(), memos.timeAt(now) + step.getDeduplicationMillis()));
         }
         List<StepResult.Sent.Entry> entries = new ArrayList<>();
         long offset = block.firstOffset();
@@ -126,7 +132,7 @@ final class QueueState {
                     memos.put(
                             arrival.getDeduplication(),
                             MemoRow.newBuilder()
-                                    .setExpiresMillis(now + step.getDeduplicationMillis())
+                                    .setExpiresMillis(memos.timeAt(now) + step.getDeduplicationMillis())
                                     .addSequences(sequence)
                                     .setOffset(offset)
                                     .setArrivalMillis(block.arrivalMillis())
@@ -242,7 +248,7 @@ final class QueueState {
         if (!taken.messages().isEmpty()) {
             tasks.edit(step.getTaskId(), task -> task.setBusyUntilMillis(now + step.getHideMillis()));
             if (!step.getAttempt().isEmpty()) {
-                MemoRow.Builder memo = MemoRow.newBuilder().setExpiresMillis(now + ATTEMPT_MILLIS);
+                MemoRow.Builder memo = MemoRow.newBuilder().setExpiresMillis(memos.timeAt(now) + ATTEMPT_MILLIS);
                 taken.messages()
                         .forEach(it -> memo.addSequences(it.sequence())
                                 .addReceipts(it.row().getReceipt()));

@@ -1,6 +1,8 @@
 package io.millrace.node.queuestate;
 
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.QueueRow;
 import io.millrace.proto.storage.v1.QueueStep;
 import java.nio.ByteBuffer;
@@ -9,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +32,27 @@ public final class QueueStates {
         }
     }
 
+    /** Applies a step of an entry. From {@link FeatureLevels#TIME_JUMPS}, memos last equally long whether or not the time jumps. */
+    public StepResult apply(QueueStep step, Append entry, int featureLevel, IntFunction<@Nullable SentBlock> blocks) {
+        return apply(step, entry.getArrivalMillis(), blocks, queue -> {
+            if (featureLevel >= FeatureLevels.TIME_JUMPS) {
+                queue.noteTime(entry);
+            }
+        });
+    }
+
     /**
-     * Applies a step.
+     * Applies a step without regard to jumps of the time.
      *
      * @param now the time of its log entry
      * @param blocks returns where the entry's block at a position was stored, or null if it was not
      */
     public StepResult apply(QueueStep step, long now, IntFunction<@Nullable SentBlock> blocks) {
+        return apply(step, now, blocks, queue -> {});
+    }
+
+    private StepResult apply(
+            QueueStep step, long now, IntFunction<@Nullable SentBlock> blocks, Consumer<QueueState> prepare) {
         if (step.hasDrop()) {
             QueueState dropped = queues.remove(step.getQueueUid());
             if (dropped != null) {
@@ -43,14 +60,14 @@ public final class QueueStates {
             }
             return new StepResult.Done(0);
         }
-        if (!step.hasSend()) {
-            return queue(step.getQueueUid()).apply(step, now);
+        SentBlock block = step.hasSend() ? blocks.apply(step.getSend().getBlock()) : null;
+        if (step.hasSend() && block == null) {
+            return new StepResult.Refused(
+                    ErrorCode.UNAVAILABLE, "The queue's shard did not accept the messages. Try again.");
         }
-        SentBlock block = blocks.apply(step.getSend().getBlock());
-        return block == null
-                ? new StepResult.Refused(
-                        ErrorCode.UNAVAILABLE, "The queue's shard did not accept the messages. Try again.")
-                : queue(step.getQueueUid()).send(step.getSend(), block, now);
+        QueueState queue = queue(step.getQueueUid());
+        prepare.accept(queue);
+        return block == null ? queue.apply(step, now) : queue.send(step.getSend(), block, now);
     }
 
     /** Hands over the changes of the steps since the last call. They must be stored before any other method is called. */

@@ -8,6 +8,7 @@ import static io.millrace.proto.storage.v1.MessageState.MESSAGE_READY;
 import static io.millrace.proto.storage.v1.MessageState.MESSAGE_RETRY;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.clock.ClockRule;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.proto.storage.v1.HashSecretRow;
 import io.millrace.proto.storage.v1.MessageState;
@@ -102,7 +103,7 @@ public final class QueueView {
 
     /** Returns whether the hash of a remembered deduplication ID may be keyed with the queue's secret. */
     public boolean remembersKeyedIds(long now) {
-        return counters.getKeyedIdsUntilMillis() > now;
+        return counters.getKeyedIdsUntilMillis() > memos.timeAt(now);
     }
 
     /** Returns whether a group has messages, or dead letters that keep it. */
@@ -195,6 +196,11 @@ public final class QueueView {
             }
         }
         return found;
+    }
+
+    /** Returns whether the time has gone back since the last step. The memos do not age until the next one. */
+    public boolean isAheadOf(long now) {
+        return counters.getLastStepMillis() - now > ClockRule.TOLERANCE.toMillis();
     }
 
     /** Returns whether a sweep is worth a log entry. */

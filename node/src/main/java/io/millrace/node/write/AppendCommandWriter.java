@@ -26,6 +26,9 @@ final class AppendCommandWriter {
     private static final int APPEND_BLOCKS = tag(2, 2);
     private static final int APPEND_QUEUE_STEPS = tag(3, 2);
     private static final int APPEND_NEXT_UID = tag(4, 0);
+    private static final int APPEND_PROBATION = tag(5, 0);
+    private static final int APPEND_JUMP = tag(6, 0);
+    private static final int APPEND_JUMPED_TO = tag(7, 0);
     private static final int BLOCK_SHARD = tag(1, 1);
     private static final int BLOCK_PRODUCER_HIGH = tag(2, 1);
     private static final int BLOCK_PRODUCER_LOW = tag(3, 1);
@@ -49,7 +52,7 @@ final class AppendCommandWriter {
      *     so that a replica of an earlier version stops instead of deciding otherwise
      */
     static ByteBuffer write(List<EntryBlock> blocks, long arrivalMillis, int clusterLevel) {
-        return write(blocks, List.of(), arrivalMillis, clusterLevel, 0);
+        return write(blocks, List.of(), arrivalMillis, clusterLevel, 0, TimeJumps.NONE);
     }
 
     /**
@@ -58,10 +61,20 @@ final class AppendCommandWriter {
      * @param nextUid that of the metadata with which the blocks were admitted
      */
     static ByteBuffer write(
-            List<EntryBlock> blocks, List<QueueStep> steps, long arrivalMillis, int clusterLevel, long nextUid) {
+            List<EntryBlock> blocks,
+            List<QueueStep> steps,
+            long arrivalMillis,
+            int clusterLevel,
+            long nextUid,
+            TimeJumps jumps) {
+        TimeJumps stated = clusterLevel >= FeatureLevels.TIME_JUMPS ? jumps : TimeJumps.NONE;
         long statedUid = clusterLevel >= FeatureLevels.FENCED_DELETIONS ? nextUid : 0;
         int featureLevel = steps.isEmpty() ? clusterLevel : Math.max(clusterLevel, FeatureLevels.QUEUES);
-        long append = field(APPEND_ARRIVAL, arrivalMillis) + field(APPEND_NEXT_UID, statedUid);
+        long append = field(APPEND_ARRIVAL, arrivalMillis)
+                + field(APPEND_NEXT_UID, statedUid)
+                + field(APPEND_PROBATION, stated.probationMillis())
+                + field(APPEND_JUMP, stated.jumpMillis())
+                + field(APPEND_JUMPED_TO, stated.jumpedToMillis());
         for (QueueStep step : steps) {
             append += 1 + varintSize(step.getSerializedSize()) + step.getSerializedSize();
         }
@@ -89,6 +102,9 @@ final class AppendCommandWriter {
             out.put(step.toByteArray());
         }
         varintField(out, APPEND_NEXT_UID, statedUid);
+        varintField(out, APPEND_PROBATION, stated.probationMillis());
+        varintField(out, APPEND_JUMP, stated.jumpMillis());
+        varintField(out, APPEND_JUMPED_TO, stated.jumpedToMillis());
         varintField(out, GROUP_COMMAND_FEATURE_LEVEL, featureLevel);
         return out.flip();
     }

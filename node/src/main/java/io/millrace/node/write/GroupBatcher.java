@@ -36,6 +36,7 @@ final class GroupBatcher implements AutoCloseable {
     private final TrafficMetrics metrics;
     private final AppendQueue queue;
     private final PendingStamps stamps = new PendingStamps();
+    private final TimeJumps.Watch watch = new TimeJumps.Watch();
 
     /**
      * Creates a batcher, whose work is done by {@link #run}.
@@ -141,8 +142,9 @@ final class GroupBatcher implements AutoCloseable {
     private CompletableFuture<Committed<GroupResult>> propose(EntryDraft entry, ClusterInfo known) {
         long stamp = stamps.begin(this::now);
         try {
+            TimeJumps jumps = watch.next(stamp, time.clusterTime(), time.monotonicNanos());
             CompletableFuture<Committed<GroupResult>> applied = log.propose(AppendCommandWriter.write(
-                    entry.blocks(), entry.steps(), stamp, known.featureLevel(), known.nextUid()));
+                    entry.blocks(), entry.steps(), stamp, known.featureLevel(), known.nextUid(), jumps));
             var unused = applied.whenComplete((committed, failure) -> stamps.end(stamp));
             return applied;
         } catch (RuntimeException e) {

@@ -147,6 +147,10 @@ public final class ImportWriter {
     private Append entry(ImportBlocksRequest request, long shardUid, @Nullable BlockCipher cipher) {
         Append.Builder entry =
                 Append.newBuilder().setArrivalMillis(context.env().time().wallMillis());
+        if (context.view().image().cluster().allows(FeatureLevels.TIME_JUMPS)) {
+            entry.setProbationMillis(
+                    Math.max(0, context.env().time().clusterTime().probationMillis()));
+        }
         Import.Builder imported = Import.newBuilder()
                 .setShardUid(shardUid)
                 .setFromOffset(offset(request.getFromOffset()))

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.Arrival;
 import io.millrace.proto.storage.v1.QueueStep;
 import io.millrace.proto.storage.v1.Settlement;
@@ -46,6 +48,40 @@ class QueueStatesTest {
 
         assertThat(hide(first.get(0), 5000)).isEqualTo(StepResult.Outcome.DONE);
         assertThat(offsets(attempt)).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void theDeduplicationWindowLeavesOutJumpsOfTheTime() {
+        Append.Builder entry = Append.newBuilder();
+        assertThat(isDuplicate(entry, 0)).isFalse();
+
+        entry.setJumpMillis(50L * HOUR).setJumpedToMillis(now + 50L * HOUR);
+        assertThat(isDuplicate(entry, 50L * HOUR + 1000)).isTrue();
+        assertThat(isDuplicate(entry, 298_000)).isTrue();
+        assertThat(isDuplicate(entry, 1000)).isFalse();
+
+        assertThat(queues.view(QUEUE).isAheadOf(now - 70L * HOUR)).isTrue();
+        assertThat(isDuplicate(entry.clear(), -70L * HOUR)).isTrue();
+        assertThat(queues.view(QUEUE).isAheadOf(now)).isFalse();
+        assertThat(queues.view(QUEUE).needsSweep(now + 300_000, 0)).isTrue();
+        assertThat(isDuplicate(entry, 299_000)).isTrue();
+        assertThat(isDuplicate(entry, 1000)).isFalse();
+    }
+
+    private boolean isDuplicate(Append.Builder entry, long laterMillis) {
+        now += laterMillis;
+        QueueStep.Builder step = QueueStep.newBuilder().setQueueUid(QUEUE);
+        step.getSendBuilder()
+                .setDeduplicationMillis(300_000)
+                .addMessagesBuilder()
+                .setDeduplication(ByteString.copyFromUtf8("same"));
+        StepResult result = queues.apply(
+                step.build(),
+                entry.setArrivalMillis(now).build(),
+                FeatureLevels.TIME_JUMPS,
+                block -> new QueueStates.SentBlock(SHARD, now, now));
+        queues.drainTo(rows);
+        return ((StepResult.Sent) result).entries().get(0).duplicate();
     }
 
     @Test

@@ -136,6 +136,23 @@ class ImportEntryTest {
         assertThat(shard().producerMemories()).hasSize(remaining).containsKey(KafkaSequences.producer(1004));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 1000", "47, 1005"})
+    void producersDoNotExpireForAJumpOnProbation(int hours, int remaining) {
+        for (int producer = 0; producer < 1005; producer++) {
+            shard().remember(
+                            KafkaSequences.producer(producer), new ProducerBlock(0, 0, 1, 1), producer, 2000, id -> {});
+        }
+        GroupCommand.Builder command = GroupCommand.newBuilder().setFeatureLevel(10);
+        command.getAppendBuilder()
+                .setArrivalMillis(Duration.ofDays(2).toMillis())
+                .setProbationMillis(Duration.ofHours(hours).toMillis());
+
+        var unused = state.apply(command.build(), 251, new Changes());
+
+        assertThat(shard().producerMemories()).hasSize(remaining);
+    }
+
     private AppendOutcome put() {
         GroupCommand.Builder command = GroupCommand.newBuilder();
         command.getAppendBuilder().setArrivalMillis(NOW).addBlocks(block().setProducerLow(1));

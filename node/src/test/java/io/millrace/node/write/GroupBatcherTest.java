@@ -1,12 +1,14 @@
 package io.millrace.node.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.env.ClusterClock;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.metadata.ClusterInfo;
@@ -19,6 +21,7 @@ import io.millrace.node.fake.Samples;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
+import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.testkit.Await;
@@ -44,6 +47,7 @@ class GroupBatcherTest {
     private final List<GroupBatcher> batchers = new ArrayList<>();
     private TimeSource time = env.time();
     private volatile Duration linger = Duration.ZERO;
+    private volatile int level = 1;
 
     @AfterEach
     void stop() {
@@ -129,6 +133,29 @@ class GroupBatcherTest {
         Await.until("stored", () -> outcomes.containsKey("b"));
         assertThat(command(0).getAppend().getArrivalMillis())
                 .isEqualTo(env.time().wallMillis() - 5000);
+    }
+
+    @Test
+    void entriesStateAJumpButDoNotMistakeADowntimeForOne() {
+        long day = Duration.ofDays(1).toMillis();
+        ClusterClock clock = new ClusterClock(env.time());
+        time = clock;
+        level = FeatureLevels.TIME_JUMPS;
+        GroupBatcher batcher = start(BatcherSettings.DEFAULTS);
+        for (int days : new int[] {2, 5, 7}) {
+            long now = env.time().wallMillis() + days * day;
+            clock.set(new ClusterTime(now, ClusterTime.Doubt.NONE, new ClusterTime.Followed(days * day, now + day)));
+            batcher.append(records(10, "k" + days));
+            Await.until("stored", () -> outcomes.containsKey("k" + days));
+            level = days == 5 ? FeatureLevels.TIME_JUMPS - 1 : level;
+        }
+        assertThat(List.of(command(0), command(1), command(2)))
+                .map(GroupCommand::getAppend)
+                .extracting(Append::getProbationMillis, Append::getJumpMillis, Append::getJumpedToMillis)
+                .containsExactly(
+                        tuple(2 * day, 0L, 0L),
+                        tuple(5 * day, 3 * day, env.time().wallMillis() + 5 * day),
+                        tuple(0L, 0L, 0L));
     }
 
     @Test
@@ -289,7 +316,7 @@ class GroupBatcherTest {
                 settings,
                 time,
                 () -> linger,
-                () -> new ClusterInfo("cluster", "", 1, 1),
+                () -> new ClusterInfo("cluster", "", 1, level),
                 ShardCiphers.NONE,
                 Runnable::run,
                 () -> notLeader,

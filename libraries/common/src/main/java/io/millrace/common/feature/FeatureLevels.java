@@ -326,6 +326,9 @@ public final class FeatureLevels {
     /** When the cluster's time goes back, the stored starts of groups, queues, functions and deliveries go back with it. */
     public static final int CORRECTED_STARTS = 10;
 
+    /** Producers, deduplication IDs and the order of transaction requests allow for jumps of the cluster's time. */
+    public static final int TIME_JUMPS = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 

@@ -171,7 +171,7 @@ public final class GroupState {
         sweepProducers(append, featureLevel, logIndex, changes);
         List<StepResult> steps = new ArrayList<>(append.getQueueStepsCount());
         for (QueueStep step : append.getQueueStepsList()) {
-            steps.add(queues.apply(step, append.getArrivalMillis(), number -> sentBlock(append, results, number)));
+            steps.add(queues.apply(step, append, featureLevel, number -> sentBlock(append, results, number)));
         }
         return new GroupResult.Appended(results, steps);
     }
@@ -240,8 +240,9 @@ public final class GroupState {
     }
 
     private void sweepProducers(Append append, int featureLevel, long logIndex, Changes changes) {
+        long expiryMillis = append.getArrivalMillis() - append.getProbationMillis();
         ProducerRetention.sweep(
-                shards.values(), featureLevel, logIndex, append.getArrivalMillis(), changes::producer, changes::shard);
+                shards.values(), featureLevel, logIndex, expiryMillis, changes::producer, changes::shard);
     }
 
     private GroupResult imported(Append append, int featureLevel, long logIndex, Changes changes) {

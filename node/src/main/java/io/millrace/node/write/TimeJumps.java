@@ -1,0 +1,37 @@
+package io.millrace.node.write;
+
+import io.millrace.common.clock.ClockRule;
+import io.millrace.common.clock.ClusterTime;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What a log entry says about jumps of the cluster's time, as the fields of millrace.storage.v1.Append with these names.
+ *
+ * <p>The probation also covers the time for which a cluster was down, whereas {@code jumpMillis} is only what the leader has seen
+ * itself. A queue must not mistake a downtime for a jump, because it would drop a new message that reuses an old ID.
+ */
+record TimeJumps(long probationMillis, long jumpMillis, long jumpedToMillis) {
+
+    static final TimeJumps NONE = new TimeJumps(0, 0, 0);
+
+    /** Finds jumps by comparing the times of successive entries with the monotonic clock. One thread. */
+    static final class Watch {
+        private boolean started;
+        private long lastMillis;
+        private long lastNanos;
+        private long jumpMillis;
+        private long jumpedToMillis;
+
+        TimeJumps next(long stampMillis, ClusterTime now, long nanos) {
+            long jump = stampMillis - lastMillis - TimeUnit.NANOSECONDS.toMillis(nanos - lastNanos);
+            if (started && !ClockRule.isSmall(jump)) {
+                jumpMillis = Math.max(0, jump);
+                jumpedToMillis = jump > 0 ? stampMillis : 0;
+            }
+            started = true;
+            lastMillis = stampMillis;
+            lastNanos = nanos;
+            return new TimeJumps(Math.max(0, now.probationMillis()), jumpMillis, jumpedToMillis);
+        }
+    }
+}
