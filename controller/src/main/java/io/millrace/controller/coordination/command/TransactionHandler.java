@@ -9,6 +9,7 @@ import static io.millrace.proto.storage.v1.TransactionPhase.TRANSACTION_ENDING;
 import static io.millrace.proto.storage.v1.TransactionPhase.TRANSACTION_IDLE;
 import static io.millrace.proto.storage.v1.TransactionPhase.TRANSACTION_OPEN;
 
+import io.millrace.common.clock.ClockRule;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.Stamp;
@@ -42,7 +43,8 @@ import java.util.TreeSet;
 
 /**
  * Decides the transaction commands of one log entry (ADR 0094). Each command sees the changes of those before it. A
- * command that is rejected has changed nothing, apart from the completion that it carries.
+ * command that is rejected has changed nothing, apart from the completion that it carries and an epoch that it has
+ * {@linkplain #endEpoch ended}.
  */
 public final class TransactionHandler {
     /** The order in which one client has sent its requests. */
@@ -318,9 +320,33 @@ public final class TransactionHandler {
         }
         RequestPosition last = command.hasOffsets() ? current.getOffsetsPosition() : current.getPosition();
         if (command.hasPosition() && REQUEST_ORDER.compare(command.getPosition(), last) < 0) {
-            throw TransactionRejections.overtaken(current);
+            if (current.getPhase() != TRANSACTION_IDLE || !isFarAhead(last, current)) {
+                throw TransactionRejections.overtaken(current);
+            }
+            // Without an open transaction, an end that keeps the epoch only asks for the last outcome.
+            if (!command.hasEnd() || command.getEnd().getNextEpoch()) {
+                throw endEpoch(current);
+            }
         }
         return current;
+    }
+
+    /** Returns whether the time has gone back so far that new connections would count as older for longer than the timeout. */
+    private boolean isFarAhead(RequestPosition position, TransactionState current) {
+        return image.cluster().allows(FeatureLevels.TIME_JUMPS)
+                && position.getConnectionMicros() / 1000 - stamp.nowMillis()
+                        > current.getTimeoutMillis() + ClockRule.TOLERANCE.toMillis();
+    }
+
+    /** Positions cannot tell a late request from a new one after the time has gone back, but a new epoch can. */
+    private GroupException endEpoch(TransactionState current) {
+        TransactionState.Builder next = current.toBuilder()
+                .setOutcome(TRANSACTION_TIMED_OUT)
+                .clearPosition()
+                .clearOffsetsPosition();
+        raiseEpoch(next);
+        store(next);
+        return TransactionRejections.timeWentBack(current);
     }
 
     private static boolean isCurrent(TransactionState current, TransactionCommand command) {

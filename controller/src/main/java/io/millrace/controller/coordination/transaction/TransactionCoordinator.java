@@ -19,6 +19,7 @@ import io.millrace.proto.storage.v1.TransactionPhase;
 import io.millrace.proto.storage.v1.TransactionState;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,10 @@ public final class TransactionCoordinator {
     private final Map<Long, Ending> endings = new TreeMap<>();
 
     private final Set<Long> timingOut = new HashSet<>();
+
+    /** When each open transaction was first seen, by number. It limits those during which the cluster's time goes back. */
+    private final Map<Long, Long> seen = new HashMap<>();
+
     private boolean leads;
     private boolean forgetting;
     private long nextExpiry;
@@ -276,15 +281,22 @@ public final class TransactionCoordinator {
         endings.values()
                 .removeIf(
                         ending -> ending.complete && !transactions.unfinished().containsKey(ending.state.getNumber()));
+        seen.keySet().removeIf(number -> !transactions.unfinished().containsKey(number));
         long wallMillis = settings.wallMillis().getAsLong();
         for (TransactionState state : transactions.unfinished().values()) {
             if (isEnding(state)) {
                 advance(ending(state));
-            } else if (wallMillis - state.getStartedMillis() > state.getTimeoutMillis()) {
+            } else if (ageMillis(state, wallMillis) > state.getTimeoutMillis()) {
                 timeOut(state);
             }
         }
         forgetUnused(transactions, wallMillis);
+    }
+
+    private long ageMillis(TransactionState state, long wallMillis) {
+        long now = now();
+        return Math.max(
+                wallMillis - state.getStartedMillis(), now - seen.computeIfAbsent(state.getNumber(), number -> now));
     }
 
     private void advance(Ending ending) {

@@ -77,6 +77,11 @@ public final class TransactionRejections {
                 subject(state) + " was used by a later request or connection. Connect again.");
     }
 
+    public static GroupException timeWentBack(TransactionState state) {
+        return GroupError.PRODUCER_FENCED.because(subject(state) + " no longer accepts the epoch " + state.getEpoch()
+                + ", because the cluster's time has gone back. Initialize the producer again.");
+    }
+
     /** Returns the error for a caller that does not speak Kafka's protocol. */
     public static MillraceException asError(GroupException rejection) {
         ErrorCode code = switch (rejection.error()) {

@@ -9,9 +9,12 @@ import static io.millrace.controller.coordination.transaction.TransactionRig.end
 import static io.millrace.controller.coordination.transaction.TransactionRig.init;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.transactionstate.TransactionLimits;
 import io.millrace.controller.coordination.transactionstate.Transactions;
+import io.millrace.proto.storage.v1.RequestPosition;
 import io.millrace.proto.storage.v1.TransactionState;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +46,46 @@ class TransactionCoordinatorTest {
         assertThat(rig.committedOffset(0)).isEqualTo(7);
         assertThat(rig.state.transactions().unstablePartitions(GROUP)).isEmpty();
         assertThat(rig.state.transactions().offsetBytes()).isZero();
+    }
+
+    @Test
+    void aTransactionTimesOutAlthoughTheTimeHasGoneBack() {
+        long number = begin(producer);
+        rig.turnTimeBack(Duration.ofDays(1));
+        rig.pass(Duration.ofMillis(TIMEOUT_MILLIS));
+        assertThat(rig.ended).isEmpty();
+        rig.pass(Duration.ofMillis(1));
+        assertThat(rig.ended).isEqualTo(Map.of(number, false));
+    }
+
+    @Test
+    void aProducerThatReconnectsAfterTheTimeHasGoneBackGetsANewEpoch() {
+        RequestPosition before = connection();
+        long aborted = rig.accept(add(producer, rig.replicaGroup).setPosition(before))
+                .getNumber();
+        rig.turnTimeBack(Duration.ofDays(1));
+        RequestPosition after = connection();
+        assertThat(rig.errorOf(end(producer, true, false).setPosition(after))).isEqualTo(GroupError.STALE_CONNECTION);
+        rig.accept(end(producer, false, false).setPosition(before));
+        assertThat(rig.errorOf(add(producer, rig.replicaGroup).setPosition(after)))
+                .as("before the upgrade")
+                .isEqualTo(GroupError.STALE_CONNECTION);
+        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.TIME_JUMPS));
+
+        rig.accept(end(producer, false, false).setPosition(after));
+        assertThat(rig.errorOf(add(producer, rig.replicaGroup).setPosition(after)))
+                .isEqualTo(GroupError.PRODUCER_FENCED);
+        TransactionState next = rig.accept(by(producer).setInit(TIMEOUT_MILLIS));
+        rig.accept(add(next, rig.replicaGroup).setPosition(after));
+
+        assertThat(rig.errorOf(end(producer, true, false).setPosition(before))).isEqualTo(GroupError.PRODUCER_FENCED);
+        assertThat(rig.ended).isEqualTo(Map.of(aborted, false));
+    }
+
+    private RequestPosition connection() {
+        return RequestPosition.newBuilder()
+                .setConnectionMicros(rig.world.nowMillis() * 1000)
+                .build();
     }
 
     @Test

@@ -52,6 +52,7 @@ final class TransactionRig implements CoordinationLog {
     CoordinationState state = CoordinationState.EMPTY;
     boolean groupsDown;
     int appliedEntries;
+    private long wentBackMillis;
     private final Deque<Runnable> timers = new ArrayDeque<>();
 
     record Step(int group, EndTransactions ends, CompletableFuture<Void> response) {}
@@ -69,7 +70,7 @@ final class TransactionRig implements CoordinationLog {
                     return step.response();
                 },
                 new TransactionCoordinator.Settings(
-                        world::nowMillis,
+                        () -> world.nowMillis() + wentBackMillis,
                         world::nowMillis,
                         (delay, task) -> timers.add(task),
                         () -> CompletableFuture.completedFuture(null),
@@ -150,6 +151,12 @@ final class TransactionRig implements CoordinationLog {
         world.wait(time);
         coordinator.tick();
         settle();
+    }
+
+    void turnTimeBack(Duration time) {
+        coordinator.tick();
+        wentBackMillis += time.toMillis();
+        world.wait(time.negated());
     }
 
     TransactionState accept(TransactionCommand.Builder command) {
