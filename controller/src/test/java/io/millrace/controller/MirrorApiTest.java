@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.controller.coordination.command.CoordinationHandlers;
+import io.millrace.proto.api.v1.CommitOffsetsRequest;
+import io.millrace.proto.api.v1.CopyFence;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
+import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
+import io.millrace.proto.api.v1.KafkaOffset;
 import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.api.v1.ListMirrorsRequest;
 import io.millrace.proto.api.v1.MirrorStatus;
@@ -19,6 +24,7 @@ import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.api.v1.ReportMirrorRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StreamLayout;
+import io.millrace.proto.storage.v1.CoordinationEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,6 +101,40 @@ class MirrorApiTest {
         cluster.heartbeats();
         var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         assertThat(follow().getReady()).isTrue();
+    }
+
+    @Test
+    void theFenceOfAWriteCountsOnceTheUpgradeIsFinalized() {
+        cluster.madeAtLevel(FeatureLevels.FENCED_POSITIONS - 1);
+        cluster.ready();
+        CopyFence own = CopyFence.newBuilder()
+                .setStreamUid(follow().getStreamUid())
+                .setOwner("mirror dr")
+                .build();
+        CopyFence other = own.toBuilder().setOwner("mirror other").build();
+        assertThat(commits(other)).isTrue();
+
+        cluster.heartbeats();
+        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
+        assertThat(commits(own)).isTrue();
+        assertThat(commits(other)).isFalse();
+        assertThat(commits(own.toBuilder().setPromotions(1).build())).isFalse();
+        assertThat(commits(own.toBuilder().setStreamUid(own.getStreamUid() + 1).build()))
+                .isFalse();
+        CoordinationEntry.Builder entry = CoordinationEntry.newBuilder();
+        entry.getKafkaGroupsBuilder().addCommandsBuilder().addCopies(own);
+        assertThat(CoordinationHandlers.featureLevel(entry.build())).isEqualTo(FeatureLevels.FENCED_POSITIONS);
+    }
+
+    private boolean commits(CopyFence fence) {
+        return !KafkaGroupServiceGrpc.newBlockingStub(cluster.channel(cluster.endpoint("c1")))
+                .commitOffsets(CommitOffsetsRequest.newBuilder()
+                        .setGroupName("k")
+                        .setGeneration(-1)
+                        .addOffsets(KafkaOffset.newBuilder().setTopicName("s"))
+                        .addCopies(fence)
+                        .build())
+                .hasError();
     }
 
     @Test

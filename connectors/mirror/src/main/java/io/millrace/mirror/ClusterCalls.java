@@ -127,14 +127,12 @@ public final class ClusterCalls {
     }
 
     /** Deletes any number of a Kafka consumer group's offsets. It fails as {@link #commit} does. */
-    public void deleteOffsets(String group, List<KafkaOffset> all) {
-        for (List<KafkaOffset> offsets : Lists.partition(all, MAX_OFFSETS)) {
+    public void deleteOffsets(DeleteOffsetsRequest all) {
+        DeleteOffsetsRequest none = all.toBuilder().clearOffsets().build();
+        for (List<KafkaOffset> offsets : Lists.partition(all.getOffsetsList(), MAX_OFFSETS)) {
             requireAccepted(call(
                     KafkaGroupServiceGrpc.getDeleteOffsetsMethod(),
-                    DeleteOffsetsRequest.newBuilder()
-                            .setGroupName(group)
-                            .addAllOffsets(offsets)
-                            .build()));
+                    none.toBuilder().addAllOffsets(offsets).build()));
         }
     }
 

@@ -86,7 +86,7 @@ final class LeaseTableCopy {
                     .map(LeaseItem::item)
                     .orElseGet(Attributes::getDefaultInstance);
             if (!item.equals(present)) {
-                writes.add(ifUnchanged(present).setPut(item).build());
+                writes.add(ifUnchanged(lease.copy(), present).setPut(item).build());
             }
         });
         // The KCL deletes the lease of a finished shard, but the copy needs it for as long as the shard is open there.
@@ -96,7 +96,7 @@ final class LeaseTableCopy {
             if (ahead.getOrDefault(lease.copy().name(), -1) < lease.shard()
                     || !lease.copy().has(lease.shard())
                     || lease.copy().shard(lease.shard()).getClosed()) {
-                writes.add(ifUnchanged(lease.item())
+                writes.add(ifUnchanged(lease.copy(), lease.item())
                         .setDelete(ItemKey.newBuilder()
                                 .setAttribute(table.getKeyAttribute())
                                 .setValue(key))
@@ -132,7 +132,7 @@ final class LeaseTableCopy {
     }
 
     /** A worker that takes the lease in the meantime raises its counter. */
-    private static ItemWrite.Builder ifUnchanged(Attributes present) {
+    private static ItemWrite.Builder ifUnchanged(StreamState copy, Attributes present) {
         AttributeTest.Builder counter = AttributeTest.newBuilder().setAttribute("leaseCounter");
         Conditions.Builder any = Conditions.newBuilder();
         any.addConditionsBuilder().setTest(counter.setExists(false).build());
@@ -140,6 +140,7 @@ final class LeaseTableCopy {
                 .setTest(counter.setEquals(present.getValuesOrDefault("leaseCounter", ZERO))
                         .build());
         return ItemWrite.newBuilder()
+                .addCopies(Site.fence(copy.layout()))
                 .setCondition(Condition.newBuilder().setAny(any))
                 .setWhenWritten(ReturnedItem.RETURNED_NOTHING);
     }

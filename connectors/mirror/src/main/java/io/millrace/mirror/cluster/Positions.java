@@ -9,7 +9,9 @@ import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.ClusterGroupConfigs;
 import io.millrace.proto.api.v1.Attributes;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
+import io.millrace.proto.api.v1.CopyFence;
 import io.millrace.proto.api.v1.CreateTableRequest;
+import io.millrace.proto.api.v1.DeleteOffsetsRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupResponse;
 import io.millrace.proto.api.v1.DescribeTableRequest;
@@ -263,14 +265,28 @@ final class Positions {
             surplus.forEach(
                     offset -> changes.add(offset.toBuilder().setOffset(0).build()));
         } else {
-            destination.deleteOffsets(fetch.getGroupName(), forCopies(surplus));
+            List<KafkaOffset> deleted = forCopies(surplus);
+            destination.deleteOffsets(DeleteOffsetsRequest.newBuilder()
+                    .setGroupName(fetch.getGroupName())
+                    .addAllOffsets(deleted)
+                    .addAllCopies(fences(deleted))
+                    .build());
         }
+        List<KafkaOffset> committed = forCopies(changes);
         destination.commit(CommitOffsetsRequest.newBuilder()
                 .setGroupName(fetch.getGroupName())
                 .setGeneration(-1)
                 .setShare(fetch.getShare())
-                .addAllOffsets(forCopies(changes))
+                .addAllOffsets(committed)
+                .addAllCopies(fences(committed))
                 .build());
+    }
+
+    private List<CopyFence> fences(List<KafkaOffset> offsets) {
+        return offsets.stream()
+                .map(offset -> Site.fence(copy(offset.getTopicName())))
+                .distinct()
+                .toList();
     }
 
     /** Returns those offsets in whose partitions the source's group has none. */
@@ -309,7 +325,8 @@ final class Positions {
     /**
      * Returns whether the source has been replaced or handed over since the positions were read. They are read by the stream's name, and
      * nothing may overwrite the final ones of a promotion, so this is asked just before they are stored. A forced promotion shows only in
-     * the copy, which is asked last because the source may be slow.
+     * the copy, which is asked last because the source may be slow. From feature level 10, the fence of the write covers the time
+     * after that.
      */
     private boolean areObsolete(String stream) {
         String owner = copy(stream).getOwner();
@@ -336,8 +353,9 @@ final class Positions {
             if (leases.isEmpty() || areObsolete(copy.name())) {
                 continue;
             }
-            ImportCheckpointsRequest.Builder request =
-                    ImportCheckpointsRequest.newBuilder().setGroupName(name);
+            ImportCheckpointsRequest.Builder request = ImportCheckpointsRequest.newBuilder()
+                    .setGroupName(name)
+                    .addCopies(Site.fence(copy(copy.name())));
             group.getStreamsList().stream()
                     .filter(stream -> stream.getStreamName().equals(copy.name()))
                     .forEach(request::setStream);

@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.MirrorName;
 import io.millrace.mirror.ClusterCalls;
+import io.millrace.proto.api.v1.CopyFence;
 import io.millrace.proto.api.v1.DemoteStreamRequest;
 import io.millrace.proto.api.v1.DescribeImportsRequest;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
@@ -22,6 +23,15 @@ import java.util.function.Predicate;
 
 /** The calls that a mirror makes to either cluster. Thread-safe; they block, and fail as those of {@link ClusterCalls} do. */
 record Site(ClusterCalls calls) {
+    /** Returns the condition that a copy has been neither promoted nor taken over since its layout was read. */
+    static CopyFence fence(StreamLayout copy) {
+        return CopyFence.newBuilder()
+                .setStreamUid(copy.getStreamUid())
+                .setOwner(copy.getOwner())
+                .setPromotions(copy.getLineage().getPromotions())
+                .build();
+    }
+
     Optional<StreamLayout> find(String stream) {
         return calls.find(
                 MirrorStreamServiceGrpc.getDescribeLayoutMethod(),

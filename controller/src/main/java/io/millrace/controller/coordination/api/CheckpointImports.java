@@ -6,6 +6,7 @@ import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.command.CoordinationHandlers;
 import io.millrace.controller.coordination.command.CoordinationOutcome;
+import io.millrace.controller.coordination.command.CopyFences;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
 import io.millrace.proto.api.v1.ImportCheckpointsResponse;
 import io.millrace.proto.api.v1.ImportedCheckpoint;
@@ -33,6 +34,7 @@ public final class CheckpointImports {
         backend.image().cluster().require(FeatureLevels.MIRROR_STREAMS, "mirror streams");
         ImportCheckpointsCommand.Builder command = ImportCheckpointsCommand.newBuilder()
                 .setGroup(GroupRequests.groupName(request.getGroupName()))
+                .addAllCopies(CopyFences.allowed(backend.image(), request.getCopiesList()))
                 .setStream(GroupRequests.starts(List.of(request.getStream()))
                         .iterator()
                         .next());

@@ -6,6 +6,7 @@ import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TopicIds;
+import io.millrace.controller.coordination.command.CopyFences;
 import io.millrace.controller.coordination.kafka.ClassicGroup;
 import io.millrace.controller.coordination.kafka.ServerAssignedGroup;
 import io.millrace.controller.coordination.kafkastate.GroupError;
@@ -164,6 +165,7 @@ final class KafkaGroupRequests {
         KafkaMemberState.Builder member = member(request.getMember());
         KafkaGroupCommand command = KafkaGroupCommand.newBuilder()
                 .setGroup(groupName(request.getGroupName()))
+                .addAllCopies(CopyFences.allowed(image, request.getCopiesList()))
                 .setCommit(KafkaOffsetCommit.newBuilder()
                         .setMemberId(member.getId())
                         .setInstanceId(member.getInstanceId())
@@ -187,6 +189,7 @@ final class KafkaGroupRequests {
                         .setPartition(offset.getPartition()));
         return KafkaGroupCommand.newBuilder()
                 .setGroup(groupName(request.getGroupName()))
+                .addAllCopies(CopyFences.allowed(image, request.getCopiesList()))
                 .setDeleteOffsets(deletion)
                 .build();
     }

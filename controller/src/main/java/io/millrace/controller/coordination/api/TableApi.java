@@ -92,7 +92,7 @@ public final class TableApi implements BindableService {
     }
 
     private CompletableFuture<WriteItemsResponse> write(WriteItemsRequest request) {
-        List<WrittenItem> writes = TableRequests.writes(request);
+        List<WrittenItem> writes = TableRequests.writes(request, backend.image());
         requireLevel(TableFeatures.areUsed(writes));
         CompletableFuture<WriteItemsResponse> answer = new CompletableFuture<>();
         backend.execute(() -> backend.itemWrites().offer(writes, new WriteQueue.Reply<>() {

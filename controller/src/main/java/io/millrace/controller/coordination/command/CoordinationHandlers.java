@@ -50,7 +50,7 @@ public final class CoordinationHandlers {
                 ImportCheckpointsHandler.decide(state, image, stamp, command.getImportCheckpoints());
             case DELETE_GROUP -> DeleteGroupHandler.decide(state, command.getDeleteGroup());
             case TABLE -> TableHandler.decide(state, image, stamp.nowMillis(), command.getTable());
-            case WRITE_ITEMS -> WriteItemsHandler.decide(state, stamp.nowMillis(), command.getWriteItems());
+            case WRITE_ITEMS -> WriteItemsHandler.decide(state, image, stamp.nowMillis(), command.getWriteItems());
             case ADD_COUNTS -> AddCountsHandler.decide(state, image, stamp.nowMillis(), command.getAddCounts());
             case KAFKA_GROUPS -> KafkaGroupHandler.decide(state, image, stamp, command.getKafkaGroups());
             case TRANSACTIONS -> TransactionHandler.decide(state, image, stamp, command.getTransactions());
@@ -62,6 +62,9 @@ public final class CoordinationHandlers {
 
     /** The level that a command needs: a controller that does not know of what is in it would decide otherwise. */
     public static int featureLevel(CoordinationEntry command) {
+        if (CopyFences.areUsed(command)) {
+            return FeatureLevels.FENCED_POSITIONS;
+        }
         if (command.hasDeleteIdleGroups()) {
             return FeatureLevels.IDLE_GROUPS;
         }

@@ -35,6 +35,10 @@ final class ImportCheckpointsHandler {
                     "Stream " + command.getStream().getStream()
                             + " is not a mirror stream, so it takes no checkpoints from a source.");
         }
+        Optional<CoordinationOutcome.Refused> late = CopyFences.refusal(image, command.getCopiesList());
+        if (late.isPresent()) {
+            return late.get();
+        }
         if (KafkaGroupHandler.belongsToServers(name, image)
                 || state.group(name).filter(ConsumerGroup::isHeld).isPresent()) {
             return CoordinationOutcome.refused(

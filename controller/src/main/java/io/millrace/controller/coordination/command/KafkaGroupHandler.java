@@ -75,6 +75,9 @@ public final class KafkaGroupHandler {
     private List<GroupError> decide(KafkaGroupCommand command) {
         String name = command.getGroup();
         creator = command.getCreator();
+        CopyFences.refusal(image, command.getCopiesList()).ifPresent(refusal -> {
+            throw GroupError.POLICY_VIOLATION.because(refusal.message());
+        });
         switch (command.getCommandCase()) {
             case COMMIT -> {
                 return command.getCommit().getShare()

@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.command;
 
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Accepted;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Answer;
@@ -36,10 +37,14 @@ final class WriteItemsHandler {
         this.nowMillis = nowMillis;
     }
 
-    static CoordinationOutcome decide(CoordinationState state, long nowMillis, WriteItemsCommand command) {
+    static CoordinationOutcome decide(
+            CoordinationState state, MetadataImage image, long nowMillis, WriteItemsCommand command) {
         WriteItemsHandler handler = new WriteItemsHandler(state.tables(), nowMillis);
-        List<ItemResult> results =
-                command.getWritesList().stream().map(handler::write).toList();
+        List<ItemResult> results = command.getWritesList().stream()
+                .map(write -> CopyFences.refusal(image, write.getCopiesList())
+                        .map(ItemResult::refused)
+                        .orElseGet(() -> handler.write(write)))
+                .toList();
         return new Accepted(handler.records, new Answer.Written(results));
     }
 

@@ -299,6 +299,9 @@ public final class FeatureLevels {
     /** Nodes list their stores, so that an erasure can wait for those of former replicas. */
     public static final int LISTED_STORES = 10;
 
+    /** A mirror's write of consumers' positions is rejected once the stream is no longer its copy. */
+    public static final int FENCED_POSITIONS = 10;
+
     /** A policy can limit destinations. An older server would take that condition key for absent. */
     public static final int DESTINATION_CONDITIONS = 10;
 
