@@ -140,6 +140,8 @@ public final class ImportApi extends ImportServiceGrpc.ImportServiceImplBase {
                 .setMirror(view.mirror().importsOnly())
                 .setSourcePosition(view.mirror().sourcePosition())
                 .setLastArrivalMillis(view.lastArrivalMillis())
+                .setCleanedBelow(
+                        replica.maintenance().space().cleanState(shard.uid()).cleanedBelow())
                 .build();
     }
 

@@ -18,8 +18,20 @@ import io.millrace.mirror.ClusterGroupConfigs;
 import io.millrace.mirror.Imports;
 import io.millrace.mirror.cluster.Mirror;
 import io.millrace.mirror.cluster.MirrorRun;
+import io.millrace.mirror.cluster.Rejoin;
+import io.millrace.proto.api.v1.AttributeValue;
+import io.millrace.proto.api.v1.Attributes;
+import io.millrace.proto.api.v1.CommitOffsetsRequest;
+import io.millrace.proto.api.v1.CreateTableRequest;
+import io.millrace.proto.api.v1.DeleteOffsetsRequest;
+import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
+import io.millrace.proto.api.v1.ImportCheckpointsRequest;
+import io.millrace.proto.api.v1.ItemWriteResult;
+import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.ReportMirrorRequest;
+import io.millrace.proto.api.v1.TableServiceGrpc;
+import io.millrace.proto.api.v1.WriteItemsRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestSettings;
 import io.millrace.testkit.cluster.TestCluster;
@@ -65,6 +77,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code millrace mirror} between two servers, with real clients. Each test has a stream and a mirror of its own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -285,10 +299,9 @@ class MirrorIT {
         assertThat(consumeUpTo(west, "split", "c")).containsExactly("b", "c");
     }
 
-    /** Returns a mirror of the streams with a prefix, whose durations the test controls, and which shows its requests to the copies. */
-    private Mirror mirror(String prefix, AtomicLong nanos, Consumer<Object> requests) {
-        ClusterCalls real = ClusterCalls.of(west.client());
-        ClusterCalls.Transport observed = new ClusterCalls.Transport() {
+    private static ClusterCalls observed(TestCluster cluster, Consumer<Object> requests) {
+        ClusterCalls real = ClusterCalls.of(cluster.client());
+        return new ClusterCalls(new ClusterCalls.Transport() {
             @Override
             public <Q, A> A idempotent(MethodDescriptor<Q, A> method, Q request) {
                 requests.accept(request);
@@ -299,11 +312,15 @@ class MirrorIT {
             public void pause(Duration time) {
                 real.pause(time);
             }
-        };
+        });
+    }
+
+    /** Returns a mirror of the streams with a prefix, whose durations the test controls, and which shows its requests. */
+    private Mirror mirror(String prefix, AtomicLong nanos, Consumer<Object> requests) {
         TimeSource time = new TimeSource() {
             @Override
             public long wallMillis() {
-                return west.environment().time().wallMillis();
+                return west.environment().time().wallMillis() + TimeUnit.NANOSECONDS.toMillis(nanos.get());
             }
 
             @Override
@@ -312,14 +329,14 @@ class MirrorIT {
             }
         };
         return new Mirror(
-                ClusterCalls.of(east.client()),
-                new ClusterCalls(observed),
+                observed(east, requests),
+                observed(west, requests),
                 new Mirror.Settings(
                         new MirrorName(prefix),
                         name -> name.startsWith(prefix),
                         any -> false,
                         "",
-                        Map.of(),
+                        Map.of("icy-kcl", "frozen"),
                         false,
                         Duration.ZERO),
                 new Mirror.Context(time, Runnable::run, Runnable::run, notice -> {}));
@@ -507,6 +524,94 @@ class MirrorIT {
     }
 
     @Test
+    void aFrozenMirrorChangesNoPositionsAfterAForcedPromotion() throws Exception {
+        TopicPartition read = new TopicPartition("frozen", 0);
+        ClusterCalls copy = ClusterCalls.of(west.client());
+        try (Admin source = east.kafka().admin(Map.of());
+                Admin rehearsal = west.kafka().admin(Map.of())) {
+            east.streams().create("frozen");
+            scale(east, "frozen", 2);
+            put(east, "frozen", "a");
+            assertThat(consumeUpTo(east, "frozen", "a")).containsExactly("a");
+            assertThat(toWest("run", "frozen", "--once")).startsWith("0:");
+            source.alterConsumerGroupOffsets("icy", Map.of(read, new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            source.alterShareGroupOffsets("icy-sharers", Map.of(read, 0L)).all().get();
+            rehearsal
+                    .alterConsumerGroupOffsets("icy", Map.of(new TopicPartition("frozen", 1), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+        }
+        storeLease(ClusterCalls.of(east.client()), "icy-kcl");
+        List<Object> requests = new CopyOnWriteArrayList<>();
+        assertThat(new MirrorRun(mirror("frozen", new AtomicLong(), requests::add))
+                        .catchUp()
+                        .problems())
+                .isEmpty();
+        // The requests arrive again, as those of a process that froze just before it sent them.
+        Map<String, Runnable> writes = new HashMap<>();
+        for (Object request : requests) {
+            if (request instanceof CommitOffsetsRequest commit) {
+                writes.put(commit.getShare() ? "starts" : "offsets", () -> copy.commit(commit));
+            } else if (request instanceof DeleteOffsetsRequest deletion) {
+                writes.put("deletion", () -> copy.deleteOffsets(deletion));
+            } else if (request instanceof ImportCheckpointsRequest checkpoints) {
+                writes.put(
+                        "checkpoints",
+                        () -> copy.call(MirrorStreamServiceGrpc.getImportCheckpointsMethod(), checkpoints));
+            } else if (request instanceof WriteItemsRequest items) {
+                writes.put("leases", () -> {
+                    ItemWriteResult result = copy.call(TableServiceGrpc.getWriteItemsMethod(), items)
+                            .getResults(0);
+                    if (!result.getErrorCode().isEmpty()) {
+                        throw new MillraceException(ErrorCode.RESOURCE_IN_USE, result.getErrorMessage());
+                    }
+                });
+            }
+        }
+        assertThat(accepted(writes)).containsExactlyInAnyOrder("offsets", "starts", "deletion", "checkpoints", "leases");
+
+        assertThat(force(west, "frozen")).startsWith("0:");
+        assertThat(accepted(writes)).isEmpty();
+
+        // After a failback, the stream is a copy with the same owner again.
+        assertThat(toEast("rejoin", "frozen")).startsWith("0:");
+        assertThat(toEast("promote", "frozen", "--kcl-stream", "icy-kcl=frozen"))
+                .startsWith("0:");
+        assertThat(accepted(writes)).isEmpty();
+    }
+
+    private static List<String> accepted(Map<String, Runnable> writes) {
+        List<String> accepted = new ArrayList<>();
+        writes.forEach((name, write) -> {
+            try {
+                write.run();
+                accepted.add(name);
+            } catch (MillraceException e) {
+                assertThat(e.code()).isEqualTo(ErrorCode.RESOURCE_IN_USE);
+            }
+        });
+        return accepted;
+    }
+
+    private static void storeLease(ClusterCalls cluster, String table) {
+        cluster.call(
+                TableServiceGrpc.getCreateTableMethod(),
+                CreateTableRequest.newBuilder()
+                        .setTableName(table)
+                        .setKeyAttribute("leaseKey")
+                        .build());
+        WriteItemsRequest.Builder request = WriteItemsRequest.newBuilder().setTableName(table);
+        Attributes.Builder lease = request.addWritesBuilder().getPutBuilder();
+        Map.of("leaseKey", "shardId-000000000001", "checkpoint", "TRIM_HORIZON")
+                .forEach((name, text) -> lease.putValues(
+                        name, AttributeValue.newBuilder().setS(text).build()));
+        lease.putValues("leaseCounter", AttributeValue.newBuilder().setN("1").build());
+        cluster.call(TableServiceGrpc.getWriteItemsMethod(), request.build());
+    }
+
+    @Test
     void groupsKeepTheirConfigsEvenWithoutOffsets() {
         east.streams().create("chores");
         east.streams().create("elsewhere");
@@ -642,6 +747,82 @@ class MirrorIT {
             producer.send(new ProducerRecord<>("table", "deleted", null)).get();
         }
         assertThat(toWest("promote", "table")).startsWith("0:");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cleanup.policy,delete", "delete.retention.ms,86400000"})
+    void reportsATombstoneThatWasRemovedUnderTemporaryConfigs(String config, String usual) throws Exception {
+        String topic = "temporary-" + config;
+        Map<String, String> eager = new HashMap<>(CompactionIT.EAGER);
+        eager.put("delete.retention.ms", "1");
+        Map<String, String> configs = new HashMap<>(eager);
+        configs.put(config, usual);
+        try (Admin admin = east.kafka().admin(Map.of());
+                var producer = east.kafka().producer(Map.of())) {
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
+                    .all()
+                    .get();
+            producer.send(new ProducerRecord<>(topic, "deleted", "old")).get();
+            assertThat(toWest("run", topic, "--once")).startsWith("0:");
+            producer.send(new ProducerRecord<>(topic, "other", "first")).get();
+            AtomicLong nanos = new AtomicLong();
+            // The mirror freezes after it has read the source's configs and offsets.
+            Mirror mirror = mirror(topic, nanos, request -> {
+                if (request instanceof GetRecordsRequest && nanos.compareAndSet(0, TimeUnit.MINUTES.toNanos(1))) {
+                    var unused = producer.send(new ProducerRecord<>(topic, "deleted", null));
+                    var unusedToo = producer.send(new ProducerRecord<>(topic, "other", "kept"));
+                    producer.flush();
+                    east.client().topics().configure(topic, eager, List.of());
+                    Await.until(
+                            "the tombstone is gone",
+                            LIMIT,
+                            () -> east.streams()
+                                    .texts(topic, ReaderOptions.polling())
+                                    .equals(List.of("kept")),
+                            () -> "");
+                    east.client().topics().configure(topic, configs, List.of());
+                }
+            });
+
+            assertThat(new MirrorRun(mirror).catchUp().problems().values())
+                    .singleElement()
+                    .asString()
+                    .contains("has missed tombstones", "offset 0");
+        }
+    }
+
+    @Test
+    void aSlowRejoinSavesTheRecordsOfACompactedTopic() throws Exception {
+        try (Admin admin = west.kafka().admin(Map.of());
+                var producer = west.kafka().producer(Map.of())) {
+            admin.createTopics(List.of(new NewTopic("lone", 1, (short) 1).configs(CompactionIT.EAGER)))
+                    .all()
+                    .get();
+            assertThat(toEast("run", "lone", "--once")).startsWith("0:");
+            assertThat(force(east, "lone")).startsWith("0:");
+            // The gap comes after the first page.
+            for (String key : List.of("a", "b", "c", "d", "d")) {
+                producer.send(new ProducerRecord<>("lone", key, "x".repeat(700_000)))
+                        .get();
+            }
+        }
+        Await.until(
+                "the topic is compacted",
+                LIMIT,
+                () -> west.streams().texts("lone", ReaderOptions.polling()).size() == 4,
+                () -> "");
+        AtomicLong nanos = new AtomicLong();
+        List<String> positions = new CopyOnWriteArrayList<>();
+        Mirror mirror = mirror("lone", nanos, request -> {
+            if (request instanceof ImportBlocksRequest blocks) {
+                nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+                assertThat(blocks.getSourcePosition()).doesNotContain("doubt");
+                positions.add(blocks.getSourcePosition());
+            }
+        });
+
+        assertThat(new Rejoin(mirror).run()).hasSize(1);
+        assertThat(positions).hasSizeGreaterThan(2);
     }
 
     @Test

@@ -177,7 +177,7 @@ public final class Mirror {
             context.notices()
                     .accept(
                             "Stream " + name
-                                    + " was behind for longer than delete.retention.ms, so its keys are being compared with the source's.");
+                                    + " was compacted at the source while the copy was behind, so its keys are being compared with the source's.");
             return new TombstoneAudit(this, auditRoom, copy.doubtMillis());
         });
         if (audit.advance(step.source(), copy)) {

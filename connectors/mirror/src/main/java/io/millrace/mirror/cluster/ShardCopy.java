@@ -31,6 +31,10 @@ import java.util.stream.Stream;
 final class ShardCopy {
     private static final int PAGE_BYTES = 1 << 20;
     private static final long STEP_MILLIS = 2000;
+
+    /** A copy that is less far behind trusts the present configs, so that a busy cleaner does not begin one audit after another. */
+    private static final long UNWATCHED_MILLIS = 10_000;
+
     private static final String SINCE = "since ";
     private static final String DOUBT = "doubt ";
 
@@ -166,10 +170,10 @@ final class ShardCopy {
         Long promotedAt = lineage.getPromotedAtMap().get(number);
         boolean onlyForcedGap =
                 promotedAt != null && from == promotedAt && page.gapsBelow() == promotedAt + lineage.getGap();
-        if (topic.isCompacted()
-                && page.gapsBelow() > 0
+        if (page.gapsBelow() > 0
                 && !onlyForcedGap
-                && observedMillis - sinceMillis() > tombstoneMillis) {
+                && ((topic.isCompacted() && observedMillis - sinceMillis() > tombstoneMillis)
+                        || wasCleanedUnwatched(from))) {
             doubtMillis = observedMillis;
         }
         if (page.missingBelow() == 0) {
@@ -185,6 +189,22 @@ final class ShardCopy {
         }
         route.notices().accept(missing + " The copy continues without them.");
         return leading && from == 0 ? page.missingBelow() : 0;
+    }
+
+    /**
+     * Returns whether the source has compacted uncopied records at a time when its configs may have been different. The source is asked
+     * after the page was read, because this process may have been frozen since the step began.
+     */
+    private boolean wasCleanedUnwatched(long from) {
+        // A copy under another name only saves the records of a rejoin, and nothing would settle its doubt.
+        return copy.name().equals(source.name())
+                && route.time().wallMillis() - sinceMillis() > UNWATCHED_MILLIS
+                && route.from()
+                        .state(source.layout())
+                        .orElseThrow(() -> new MillraceException(
+                                ErrorCode.UNAVAILABLE,
+                                "The source of stream " + source.name() + " has changed while it was read."))
+                        .isCleaned(number, from);
     }
 
     private boolean store(ImportState.Builder state, Page page, long first) {

@@ -74,6 +74,14 @@ record StreamState(StreamLayout layout, Map<Integer, LayoutShard> shards, Map<In
         return ends;
     }
 
+    /** Returns whether the cleaner has passed an offset of a shard. It stores its progress in the last shard of the partition. */
+    boolean isCleaned(int number, long offset) {
+        LayoutShard own = shard(number);
+        return shards.values().stream()
+                .filter(shard -> shard.getPartition() == own.getPartition())
+                .anyMatch(shard -> state(shard.getNumber()).getCleanedBelow() > own.getBaseOffset() + offset);
+    }
+
     /** Returns the last time at which the copy may have missed a tombstone, or 0 if that is ruled out. */
     long doubtMillis() {
         return open().stream()
