@@ -95,7 +95,7 @@ class AppliedEntriesIT {
     }
 
     @Test
-    void anEntryIsReadWhileItsFileWaitsForItsNewName() {
+    void anEntryIsReadWhileItsFileWaitsForItsNewName() throws IOException {
         long index = write(UTF_8.encode("early"));
         CompletableFuture<Void> resumed = new CompletableFuture<>();
         try (FaultyDisk disk = new FaultyDisk(cluster, node)) {
@@ -103,8 +103,12 @@ class AppliedEntriesIT {
             write(ByteBuffer.allocate(40_000));
             var unused = log.propose(ByteBuffer.allocate(40_000));
             assertThat(renaming).succeedsWithin(TIMEOUT);
+            // By the time a reader looks for the file, the log's worker may have created the next one.
+            Path next = Files.createFile(cluster.log(node, GROUP, "current/log_inprogress_1000"));
 
             assertThat(reader.command(index)).isEqualTo(UTF_8.encode("early"));
+            assertThat(next).as("an open file that is still empty").exists();
+            Files.delete(next);
         } finally {
             resumed.complete(null);
         }

@@ -3,8 +3,11 @@ package org.apache.ratis.server.raftlog.segmented;
 import io.millrace.raft.ratis.CorruptEntryException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Iterator;
 import org.apache.ratis.server.storage.RaftStorage;
 
 /**
@@ -27,12 +30,19 @@ final class SegmentFiles {
                 if (attempt == MAX_ATTEMPTS) {
                     throw new CorruptEntryException("its file " + name + " is missing");
                 }
-                name = LogSegmentPath.getLogSegmentPaths(storage).stream()
-                        .filter(found -> found.getStartEnd().getStartIndex() == segment.getStartIndex())
-                        .map(LogSegmentPath::getPath)
-                        .findFirst()
-                        .orElse(segment.getFile().toPath());
+                name = find(segment, storage);
             }
+        }
+    }
+
+    /** Ratis' own listing must not be used on a running log: it deletes an open file that is still empty. */
+    private static Path find(LogSegment segment, RaftStorage storage) throws IOException {
+        long first = segment.getStartIndex();
+        Path directory = storage.getStorageDir().getCurrentDir().toPath();
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(directory, "{log_inprogress_" + first + ",log_" + first + "-*[0-9]}")) {
+            Iterator<Path> found = files.iterator();
+            return found.hasNext() ? found.next() : segment.getFile().toPath();
         }
     }
 }
