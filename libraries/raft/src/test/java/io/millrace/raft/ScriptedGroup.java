@@ -151,6 +151,7 @@ final class ScriptedGroup implements AutoCloseable {
                                 .setRunning(true)
                                 .setLeads(true)
                                 .setVoter(true)
+                                .addMembers(cluster.members().get(2).id().value())
                                 .build());
                         response.onCompleted();
                     }
