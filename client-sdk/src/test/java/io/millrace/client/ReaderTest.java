@@ -340,7 +340,8 @@ class ReaderTest {
 
             assertThat(shards.millisBehindLatest()).isPositive();
 
-            Await.until("the reader has caught up", () -> shards.poll().isEmpty() && shards.millisBehindLatest() == 0);
+            assertThat(shards.poll().orElseThrow().records()).hasSize(1);
+            assertThat(shards.millisBehindLatest()).isZero();
         }
     }
 
