@@ -154,7 +154,7 @@ public final class PruneJob {
      *
      * @param deleteUnfinished whether to delete the unfinished backups that are older than a complete one
      * @param verified the folder of a backup that must be among those to keep
-     * @throws CommandFailure before anything is deleted, if one of those lacks a file
+     * @throws CommandFailure before anything is deleted, if one of those lacks a file or was made before one to delete
      */
     public Result run(int keep, boolean deleteUnfinished, Optional<String> verified) throws IOException {
         check(keep);
@@ -188,8 +188,14 @@ public final class PruneJob {
                     + " is not among the newest " + keep + ", which end with " + newest
                     + "; check the clocks of the machines that make backups");
         }
+        List<Backup> staying = new ArrayList<>();
         for (String folder : kept) {
-            checkFiles(Backup.open(place, folder), shared);
+            Backup backup = Backup.open(place, folder);
+            checkFiles(backup, shared);
+            staying.add(backup);
+        }
+        for (String folder : good.subList(0, good.size() - kept.size())) {
+            readable(folder).ifPresent(displaced -> staying.forEach(backup -> checkOrder(displaced, backup)));
         }
         old.addAll(complete.subList(0, firstKept));
         List<String> deleted = new ArrayList<>(old);
@@ -323,6 +329,26 @@ public final class PruneJob {
                         + " cannot be restored: " + place.locate(name)
                         + " is missing or has the wrong size. Make new backups until it is not among those to keep");
             }
+        }
+    }
+
+    /** Names come from the clock of the machine that made a backup, whereas the version of the metadata needs no clock. */
+    private static void checkOrder(Backup displaced, Backup kept) {
+        if (displaced.manifest().clusterId().equals(kept.manifest().clusterId())
+                && displaced.manifest().metadataVersion() > kept.manifest().metadataVersion()) {
+            throw CommandFailure.refused("nothing was deleted, because " + displaced.folder()
+                    + " has newer metadata than " + kept.folder() + ", which would be kept for its later name;"
+                    + " check the clocks of the machines that make backups, and delete the folder whose time is wrong");
+        }
+    }
+
+    /** A manifest that is archived or corrupt must not keep a backup from being deleted. */
+    private Optional<Backup> readable(String folder) throws IOException {
+        try {
+            return place.isArchived(folder + MANIFEST) ? Optional.empty() : Backup.read(place, folder);
+        } catch (CommandFailure e) {
+            progress.accept("warning: " + e.getMessage());
+            return Optional.empty();
         }
     }
 

@@ -380,6 +380,25 @@ class StoredBackupsTest implements Narrator {
     }
 
     @Test
+    void aBackupDatedInTheFutureDisplacesNoLaterOne() throws IOException {
+        place = new PlaceOptions().open(directory.toString());
+        List<String> made = List.of("20260101T000000Z", "20990101T000000Z", "20260103T000000Z", "20260104T000000Z");
+        for (String folder : made) {
+            try (BackupDraft draft = place.begin(folder, KeptFiles.NONE)) {
+                TestBackups.finish(draft, List.of(), made.indexOf(folder));
+            }
+        }
+
+        for (int keep : List.of(1, 2)) {
+            assertThatThrownBy(() -> prune(keep)).hasMessageContainingAll("check the clocks", made.get(1));
+        }
+        assertThat(verifyAll(place)).hasSize(4);
+
+        Files.writeString(directory.resolve(made.get(0)).resolve(BackupManifest.FILE), "corrupt");
+        assertThat(prune(3).deleted()).containsExactly(made.get(0));
+    }
+
+    @Test
     void twoBackupsOfTheSameSecondDoNotShareAFolder() throws IOException {
         start(Vendor.AMAZON, false, 0);
         String folder = backUp(1);

@@ -44,6 +44,10 @@ final class TestBackups {
     }
 
     static void finish(BackupDraft draft, List<StoredFile> files) throws IOException {
+        finish(draft, files, 1);
+    }
+
+    static void finish(BackupDraft draft, List<StoredFile> files, long metadataVersion) throws IOException {
         Backup.finish(
                 draft,
                 new BackupManifest(
@@ -53,7 +57,7 @@ final class TestBackups {
                         "",
                         "",
                         8,
-                        1,
+                        metadataVersion,
                         new BackupManifest.Positions(1, 1),
                         files,
                         1,
