@@ -328,14 +328,21 @@ public final class TransactionHandler {
                 throw endEpoch(current);
             }
         }
+        // A connection from before the time went back would outrank all newer ones.
+        if (command.hasPosition() && isAhead(command.getPosition(), 0) && !isAhead(last, 0)) {
+            throw TransactionRejections.overtaken(current);
+        }
         return current;
     }
 
     /** Returns whether the time has gone back so far that new connections would count as older for longer than the timeout. */
     private boolean isFarAhead(RequestPosition position, TransactionState current) {
+        return isAhead(position, current.getTimeoutMillis());
+    }
+
+    private boolean isAhead(RequestPosition position, long byMillis) {
         return image.cluster().allows(FeatureLevels.TIME_JUMPS)
-                && position.getConnectionMicros() / 1000 - stamp.nowMillis()
-                        > current.getTimeoutMillis() + ClockRule.TOLERANCE.toMillis();
+                && position.getConnectionMicros() / 1000 - stamp.nowMillis() > byMillis + ClockRule.TOLERANCE.toMillis();
     }
 
     /** Positions cannot tell a late request from a new one after the time has gone back, but a new epoch can. */

@@ -116,7 +116,7 @@ public final class Coordination implements GroupBackend, CoordinationLog {
                 (group, step) -> onThread(settings.groups().propose(group, new DataGroupCommand.End(step))),
                 new TransactionCoordinator.Settings(
                         () -> TimeUnit.NANOSECONDS.toMillis(time.monotonicNanos()),
-                        time::wallMillis,
+                        time::clusterTime,
                         later,
                         () -> onThread(proposer.upToDate()),
                         transactionMetrics::decided,

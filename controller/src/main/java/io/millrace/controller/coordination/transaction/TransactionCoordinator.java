@@ -1,5 +1,6 @@
 package io.millrace.controller.coordination.transaction;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.controller.coordination.command.TransactionHandler;
@@ -63,7 +64,7 @@ public final class TransactionCoordinator {
 
     private final Set<Long> timingOut = new HashSet<>();
 
-    /** When each open transaction was first seen, by number. It limits those during which the cluster's time goes back. */
+    /** When each open transaction was first seen, by number. It limits those during which the cluster's time jumps. */
     private final Map<Long, Long> seen = new HashMap<>();
 
     private boolean leads;
@@ -74,7 +75,6 @@ public final class TransactionCoordinator {
      * What a coordinator works with.
      *
      * @param millis a monotonic clock
-     * @param wallMillis milliseconds since the epoch
      * @param later runs a task on the coordinator's thread after a delay
      * @param barrier completes on the coordinator's thread once the state has all that was decided before the call
      * @param decided is told the outcome of each transaction that this coordinator ends
@@ -82,7 +82,7 @@ public final class TransactionCoordinator {
      */
     public record Settings(
             LongSupplier millis,
-            LongSupplier wallMillis,
+            Supplier<ClusterTime> time,
             BiConsumer<Duration, Runnable> later,
             Supplier<CompletableFuture<Void>> barrier,
             Consumer<TransactionOutcome> decided,
@@ -282,21 +282,22 @@ public final class TransactionCoordinator {
                 .removeIf(
                         ending -> ending.complete && !transactions.unfinished().containsKey(ending.state.getNumber()));
         seen.keySet().removeIf(number -> !transactions.unfinished().containsKey(number));
-        long wallMillis = settings.wallMillis().getAsLong();
+        long expiryMillis = settings.time().get().expiryMillis();
         for (TransactionState state : transactions.unfinished().values()) {
             if (isEnding(state)) {
                 advance(ending(state));
-            } else if (ageMillis(state, wallMillis) > state.getTimeoutMillis()) {
+            } else if (ageMillis(state, expiryMillis) > state.getTimeoutMillis()) {
                 timeOut(state);
             }
         }
-        forgetUnused(transactions, wallMillis);
+        forgetUnused(transactions, expiryMillis);
     }
 
-    private long ageMillis(TransactionState state, long wallMillis) {
+    /** For a day after a jump ahead, newer transactions have only the monotonic age, which a new leader counts from zero. */
+    private long ageMillis(TransactionState state, long expiryMillis) {
         long now = now();
         return Math.max(
-                wallMillis - state.getStartedMillis(), now - seen.computeIfAbsent(state.getNumber(), number -> now));
+                expiryMillis - state.getStartedMillis(), now - seen.computeIfAbsent(state.getNumber(), number -> now));
     }
 
     private void advance(Ending ending) {
@@ -329,7 +330,7 @@ public final class TransactionCoordinator {
         });
     }
 
-    private void forgetUnused(Transactions transactions, long wallMillis) {
+    private void forgetUnused(Transactions transactions, long expiryMillis) {
         if (forgetting) {
             return;
         }
@@ -337,7 +338,7 @@ public final class TransactionCoordinator {
         List<TransactionState> victims = List.of();
         if (now() >= nextExpiry) {
             nextExpiry = now() + EXPIRY_INTERVAL_MILLIS;
-            victims = IdEviction.expired(transactions, wallMillis, MAX_FORGOTTEN_AT_ONCE);
+            victims = IdEviction.expired(transactions, expiryMillis, MAX_FORGOTTEN_AT_ONCE);
         }
         if (victims.isEmpty() && excess >= EVICTION_BATCH) {
             victims = IdEviction.victims(transactions, Math.min(excess, MAX_FORGOTTEN_AT_ONCE));

@@ -59,6 +59,46 @@ class TransactionCoordinatorTest {
     }
 
     @Test
+    void aJumpAheadNeitherShortensNorSuspendsTheTimeout() {
+        long before = begin(producer);
+        rig.pass(Duration.ofMillis(TIMEOUT_MILLIS / 2));
+        rig.turnTimeAhead(Duration.ofDays(400));
+        rig.failOver(true);
+        rig.pass(Duration.ofMillis(TIMEOUT_MILLIS / 2));
+        assertThat(rig.ended).isEmpty();
+        rig.pass(Duration.ofMillis(1));
+        assertThat(rig.ended).isEqualTo(Map.of(before, false));
+
+        long after = begin(rig.accept(init(TransactionRig.ID)));
+        rig.pass(Duration.ZERO);
+        rig.pass(Duration.ofMillis(TIMEOUT_MILLIS + 1));
+        assertThat(rig.ended).containsEntry(after, false);
+    }
+
+    @Test
+    void anIdOutlivesAJumpAheadByADay() {
+        rig.turnTimeAhead(Duration.ofDays(400));
+        rig.pass(Duration.ofHours(23));
+        assertThat(rig.state.transactions().byId()).hasSize(1);
+        rig.pass(Duration.ofHours(1));
+        assertThat(rig.state.transactions().byId()).isEmpty();
+    }
+
+    @Test
+    void aLateEndFromBeforeTheTimeWentBackDoesNotEndTheNextTransaction() {
+        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.TIME_JUMPS));
+        long first = begin(producer);
+        RequestPosition before = connection();
+        rig.turnTimeBack(Duration.ofDays(1));
+        RequestPosition after = connection();
+        rig.accept(end(producer, true, false).setPosition(after));
+        rig.accept(add(producer, rig.replicaGroup).setPosition(after));
+
+        assertThat(rig.errorOf(end(producer, true, false).setPosition(before))).isEqualTo(GroupError.STALE_CONNECTION);
+        assertThat(rig.ended).isEqualTo(Map.of(first, true));
+    }
+
+    @Test
     void aProducerThatReconnectsAfterTheTimeHasGoneBackGetsANewEpoch() {
         RequestPosition before = connection();
         long aborted = rig.accept(add(producer, rig.replicaGroup).setPosition(before))

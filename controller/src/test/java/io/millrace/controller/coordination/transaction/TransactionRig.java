@@ -2,6 +2,8 @@ package io.millrace.controller.coordination.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.clock.ClockRule;
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
@@ -53,6 +55,7 @@ final class TransactionRig implements CoordinationLog {
     boolean groupsDown;
     int appliedEntries;
     private long wentBackMillis;
+    private ClusterTime.Followed followed = ClusterTime.Followed.NONE;
     private final Deque<Runnable> timers = new ArrayDeque<>();
 
     record Step(int group, EndTransactions ends, CompletableFuture<Void> response) {}
@@ -71,7 +74,7 @@ final class TransactionRig implements CoordinationLog {
                 },
                 new TransactionCoordinator.Settings(
                         () -> world.nowMillis() + wentBackMillis,
-                        world::nowMillis,
+                        () -> new ClusterTime(world.nowMillis(), ClusterTime.Doubt.NONE, followed),
                         (delay, task) -> timers.add(task),
                         () -> CompletableFuture.completedFuture(null),
                         outcome -> {},
@@ -157,6 +160,11 @@ final class TransactionRig implements CoordinationLog {
         coordinator.tick();
         wentBackMillis += time.toMillis();
         world.wait(time.negated());
+    }
+
+    void turnTimeAhead(Duration time) {
+        turnTimeBack(time.negated());
+        followed = new ClusterTime.Followed(time.toMillis(), world.nowMillis() + ClockRule.PROBATION.toMillis());
     }
 
     TransactionState accept(TransactionCommand.Builder command) {

@@ -1,6 +1,8 @@
 package io.millrace.kafka.net;
 
+import io.millrace.common.clock.ClockRule;
 import io.millrace.common.error.SafeText;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.kafka.KafkaSettings;
 import io.millrace.kafka.api.Backend;
 import io.millrace.kafka.api.ByteBudget;
@@ -61,10 +63,19 @@ final class Shared {
         return backend.environment().time().monotonicNanos();
     }
 
-    /** Returns the time of a new connection, which is later than that of all earlier ones. */
+    /**
+     * Returns the time of a new connection, which is later than that of all earlier ones unless the cluster's time has jumped back.
+     * Coordinators compare it with those of other servers, so it must follow such a jump.
+     */
     long acceptedMicros() {
         long now = TimeUnit.MILLISECONDS.toMicros(backend.environment().time().wallMillis());
-        return lastAcceptedMicros.updateAndGet(last -> Math.max(last + 1, now));
+        return lastAcceptedMicros.updateAndGet(last -> followsBack(last - now) ? now : Math.max(last + 1, now));
+    }
+
+    /** Below this level, a coordinator would reject the new connections of a producer until the time had caught up. */
+    private boolean followsBack(long micros) {
+        return TimeUnit.MICROSECONDS.toMillis(micros) > ClockRule.TOLERANCE.toMillis()
+                && backend.image().get().cluster().allows(FeatureLevels.TIME_JUMPS);
     }
 
     /** Counts and logs that the server closes a connection. */

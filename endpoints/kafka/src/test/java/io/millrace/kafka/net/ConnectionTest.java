@@ -62,6 +62,19 @@ class ConnectionTest {
     }
 
     @Test
+    void theNumbersOfConnectionsFollowTheTimeBack() {
+        long first = port.shared.acceptedMicros();
+        port.environment.skip(Duration.ofDays(-1));
+        assertThat(port.shared.acceptedMicros()).as("before the upgrade").isEqualTo(first + 1);
+
+        port.featureLevel = FeatureLevels.TIME_JUMPS;
+        long now = port.environment.time().wallMillis() * 1000;
+        assertThat(port.shared.acceptedMicros()).isEqualTo(now);
+        port.environment.skip(Duration.ofSeconds(-1));
+        assertThat(port.shared.acceptedMicros()).isEqualTo(now + 1);
+    }
+
+    @Test
     void writesStartTogetherAndAreAnsweredInOrderWhileOtherRequestsWait() {
         send(channel, frame(produce(1, 10), 9, 1));
         send(channel, frame(produce(0, 10), 9, 2));
