@@ -41,6 +41,7 @@ import io.millrace.controller.coordination.api.NodeTransactionCalls;
 import io.millrace.controller.coordination.api.ShareGroupApi;
 import io.millrace.controller.coordination.api.TableApi;
 import io.millrace.controller.coordination.api.TransactionApi;
+import io.millrace.controller.coordination.command.GroupStartTimes;
 import io.millrace.controller.coordination.job.Coordination;
 import io.millrace.controller.coordination.table.ItemExpiry;
 import io.millrace.controller.delivery.DeliveryApi;
@@ -204,7 +205,11 @@ public final class Controller implements AutoCloseable {
                 this::quotas,
                 new LoadStamps(this::image, liveness, env.time())::of);
         TimeKeeper time = new TimeKeeper(
-                env.time(), liveness, this::image, config.settings().placement());
+                env.time(),
+                liveness,
+                this::image,
+                () -> GroupStartTimes.withDefinitions(stateMachine.coordination(), image()),
+                config.settings().placement());
         LeaderDuties duties = new LeaderDuties(
                 this::image,
                 liveness,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.clock.ClockReading;
 import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.ClusterClock;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
@@ -11,14 +12,20 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.cluster.TimeKeeper;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
+import io.millrace.controller.coordination.command.Commands;
+import io.millrace.controller.coordination.command.GroupStartTimes;
+import io.millrace.controller.coordination.command.Groups;
 import io.millrace.controller.liveness.NodeLiveness;
 import io.millrace.controller.liveness.NodeReport;
 import io.millrace.controller.placement.PlacementSettings;
+import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes report; the clocks of each machine are right but for what a test adds. */
 class TimeKeeperTest {
@@ -28,9 +35,9 @@ class TimeKeeperTest {
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);
     private final NodeLiveness liveness = new NodeLiveness(env.time(), Duration.ofSeconds(5), () -> 0.85);
     private final ClusterClock clock = new ClusterClock(env.time());
-    private final World world = World.withGroups();
-    private final TimeKeeper keeper =
-            new TimeKeeper(clock, liveness, () -> image(FeatureLevels.KNOWN), PlacementSettings.DEFAULT);
+    private final Groups groups = new Groups();
+    private final World world = groups.world;
+    private final TimeKeeper keeper = keeper(FeatureLevels.KNOWN);
 
     @Test
     void nothingIsKnownBeforeAMajorityHasReported() {
@@ -90,11 +97,46 @@ class TimeKeeperTest {
                 new ClusterTime.Followed(DAY, env.time().wallMillis() + DAY));
         clock.set(followed);
         assertThat(keeper.due()).contains(followed);
-        TimeKeeper before =
-                new TimeKeeper(clock, liveness, () -> image(FeatureLevels.RAISED), PlacementSettings.DEFAULT);
-        assertThat(before.due())
+        assertThat(keeper(FeatureLevels.RAISED).due())
                 .as("a server of the last version could not read it")
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestartWithCorrectedClocksResumesNoEarlierThanAStart(boolean ofGroup) {
+        world.wait(Duration.ofDays(400));
+        deliver("left-by-a-jump");
+        world.wait(Duration.ofDays(-400)).accept(MetadataCommands.keepTime(ClusterTime.of(world.nowMillis())));
+        world.wait(Duration.ofMinutes(4));
+        if (ofGroup) {
+            groups.reading(Commands.latest("s"));
+        } else {
+            deliver("recent");
+        }
+
+        long behind = world.nowMillis() - DAY - env.time().wallMillis();
+        List.of("n1", "n2", "n3").forEach(node -> report(node, behind));
+
+        assertThat(keeper.look().millis()).isEqualTo(world.nowMillis());
+    }
+
+    private void deliver(String name) {
+        world.accept(MetadataCommands.putDefinition(PutDefinitionCommand.newBuilder()
+                .setKind(Deliveries.KIND)
+                .setName(name)
+                .setId(name)
+                .setStreamName("s")
+                .build()));
+    }
+
+    private TimeKeeper keeper(int level) {
+        return new TimeKeeper(
+                clock,
+                liveness,
+                () -> image(level),
+                () -> GroupStartTimes.withDefinitions(groups.state(), world.image()),
+                PlacementSettings.DEFAULT);
     }
 
     private MetadataImage image(int level) {

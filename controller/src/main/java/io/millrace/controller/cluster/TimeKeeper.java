@@ -18,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,7 @@ public final class TimeKeeper {
     private final ClusterClock clock;
     private final NodeLiveness liveness;
     private final Supplier<MetadataImage> image;
+    private final Supplier<LongStream> starts;
     private final PlacementSettings placement;
 
     /** The start of the leadership in which the nodes' time was adopted. Guarded by this, like the next field. */
@@ -39,11 +41,17 @@ public final class TimeKeeper {
 
     private NavigableMap<NodeId, Long> wrong = new TreeMap<>();
 
+    /** @param starts supplies the stored times at which readers start */
     public TimeKeeper(
-            ClusterClock clock, NodeLiveness liveness, Supplier<MetadataImage> image, PlacementSettings placement) {
+            ClusterClock clock,
+            NodeLiveness liveness,
+            Supplier<MetadataImage> image,
+            Supplier<LongStream> starts,
+            PlacementSettings placement) {
         this.clock = clock;
         this.liveness = liveness;
         this.image = image;
+        this.starts = starts;
         this.placement = placement;
     }
 
@@ -107,7 +115,8 @@ public final class TimeKeeper {
     }
 
     private Optional<ClusterTime> begin(HeardClocks clocks, int needed, boolean patient) {
-        ClusterTime kept = image.get().cluster().time();
+        // A reader would skip the records that are stamped between the stored time and its start.
+        ClusterTime kept = ClockRule.advanced(image.get().cluster().time(), starts.get());
         List<Long> shown =
                 clocks.readings().values().stream().map(TimeKeeper::best).toList();
         Optional<ClusterTime> agreed = ClockRule.first(shown, needed, kept);

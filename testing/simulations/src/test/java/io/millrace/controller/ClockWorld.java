@@ -84,6 +84,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.pcollections.TreePMap;
 
 /**
@@ -157,7 +158,7 @@ final class ClockWorld implements AutoCloseable {
         }
 
         private TimeKeeper keeper() {
-            return new TimeKeeper(clock, liveness, () -> image, PlacementSettings.DEFAULT);
+            return new TimeKeeper(clock, liveness, () -> image, LongStream::empty, PlacementSettings.DEFAULT);
         }
 
         private RetentionTask retention() {

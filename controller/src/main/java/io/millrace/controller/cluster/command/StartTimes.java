@@ -15,6 +15,7 @@ import io.millrace.proto.storage.v1.MetadataRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 
 /**
  * Moves the stored starts of readers back when the cluster's time goes back. {@code LATEST} is stored as a time, so a shard
@@ -53,6 +54,20 @@ public final class StartTimes {
                 ? kept.millis() - ahead
                 : time.followed().untilMillis() - ClockRule.PROBATION.toMillis();
         return OptionalLong.of(stepped - ClockRule.TOLERANCE.toMillis());
+    }
+
+    /** Returns the times that {@link #correctDefinitions} may move. */
+    public static LongStream ofDefinitions(MetadataImage image) {
+        return image.definitions().byKey().values().stream().flatMapToLong(definition -> switch (definition.getKind()) {
+            case Functions.KIND, Deliveries.KIND -> LongStream.of(definition.getCreatedMillis());
+            case Queues.KIND -> {
+                QueueSpec spec = Queues.spec(definition);
+                yield spec.getStart() == QueueStart.QUEUE_START_LATEST
+                        ? LongStream.of(spec.getStartMillis())
+                        : LongStream.empty();
+            }
+            default -> LongStream.empty();
+        });
     }
 
     private static DefinitionState correct(DefinitionState definition, long limit) {

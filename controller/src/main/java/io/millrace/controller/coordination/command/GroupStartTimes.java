@@ -11,7 +11,9 @@ import io.millrace.proto.storage.v1.CoordinationRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /** Applies the rule of {@link StartTimes} to consumer groups, and to their leases that have no checkpoint. Pure. */
 public final class GroupStartTimes {
@@ -20,13 +22,32 @@ public final class GroupStartTimes {
 
     /** Returns the consumer groups after a change of the metadata. */
     public static CoordinationState correct(CoordinationState state, MetadataImage before, MetadataImage after) {
+        OptionalLong limit = StartTimes.wentBackTo(before, after.cluster().time());
+        if (limit.isEmpty()) {
+            return state;
+        }
         List<CoordinationRecord> records = new ArrayList<>();
-        StartTimes.wentBackTo(before, after.cluster().time())
-                .ifPresent(limit -> state.groups().values().forEach(group -> correct(group, limit, records)));
+        long epoch = state.nextEpoch();
+        for (ConsumerGroup group : state.groups().values()) {
+            epoch = correct(group, limit.getAsLong(), epoch, records);
+        }
+        if (epoch > state.nextEpoch()) {
+            records.add(CoordinationRecord.newBuilder().setNextEpoch(epoch).build());
+        }
         return records.isEmpty() ? state : state.apply(records);
     }
 
-    private static void correct(ConsumerGroup group, long limit, List<CoordinationRecord> records) {
+    /** Returns the times at which consumer groups, queues, functions and deliveries start. */
+    public static LongStream withDefinitions(CoordinationState state, MetadataImage image) {
+        LongStream groups = state.groups().values().stream()
+                .flatMap(group -> group.streams().values().stream())
+                .flatMapToLong(start ->
+                        start instanceof LeasePosition.AtTimestamp at ? LongStream.of(at.millis()) : LongStream.empty());
+        return LongStream.concat(groups, StartTimes.ofDefinitions(image));
+    }
+
+    /** Returns the next unused epoch. */
+    private static long correct(ConsumerGroup group, long limit, long nextEpoch, List<CoordinationRecord> records) {
         LeasePosition corrected = new LeasePosition.AtTimestamp(limit);
         Map<String, LeasePosition> starts = new TreeMap<>();
         group.streams().forEach((stream, start) -> {
@@ -38,11 +59,17 @@ public final class GroupStartTimes {
             records.add(CoordinationCodec.encode(
                     group.with(group.settings(), group.streams().plusAll(starts))));
         }
+        long epoch = nextEpoch;
         for (Lease lease : group.leases().values()) {
             if (isAfter(lease.position(), limit)) {
-                records.add(CoordinationCodec.encode(group.name(), lease.at(corrected, lease.positionMillis())));
+                Lease moved = lease.at(corrected, lease.positionMillis());
+                // A holder learns the start only with a new epoch. One that has prepared a range has found its records.
+                boolean mayWait = lease.isHeld() && lease.prepared().isEmpty();
+                records.add(
+                        CoordinationCodec.encode(group.name(), mayWait ? moved.assigned(lease.owner(), epoch++) : moved));
             }
         }
+        return epoch;
     }
 
     private static boolean isAfter(LeasePosition position, long limit) {

@@ -1,15 +1,18 @@
 package io.millrace.controller.coordination.session;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.command.World;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.command.CoordinationHandlers;
 import io.millrace.controller.coordination.command.CoordinationOutcome;
+import io.millrace.controller.coordination.command.GroupStartTimes;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -59,6 +62,12 @@ final class FakeLog implements CoordinationLog {
             }
             decision.decided(outcome);
         });
+    }
+
+    void keepTime(ClusterTime time) {
+        MetadataImage before = image();
+        world.accept(MetadataCommands.keepTime(time));
+        state = GroupStartTimes.correct(state, before, image());
     }
 
     /** Commands that are proposed and not decided. */

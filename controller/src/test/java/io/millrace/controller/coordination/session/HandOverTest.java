@@ -2,6 +2,11 @@ package io.millrace.controller.coordination.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.clock.ClockRule;
+import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.coordination.GroupSettings;
 import io.millrace.controller.coordination.LeasePosition;
 import io.millrace.controller.coordination.command.Commands;
 import io.millrace.proto.storage.v1.CoordinationEntry;
@@ -45,6 +50,36 @@ class HandOverTest extends CoordinatorRig {
         assertThat(bob.held).containsOnlyKeys(moved.shardUid());
         assertThat(ann.released).containsExactly(moved);
         assertThat(ann.lost).isEmpty();
+    }
+
+    @Test
+    void aHolderWhoseStartMovesBackGetsItsLeaseAgain() {
+        log.world.accept(MetadataCommands.raiseLevel(FeatureLevels.CORRECTED_STARTS));
+        FakeSession ann = new FakeSession();
+        var join = Commands.join("g", GroupSettings.DEFAULT, Commands.latest("s"));
+        coordinator.join(ann, new JoinRequest(join.getJoinGroup(), "ann", "host", 0, List.of()));
+        log.settle();
+        List<LeaseEpoch> old = List.copyOf(ann.held.values());
+        LeaseEpoch delivering = old.get(0);
+        log.propose(
+                Commands.store(
+                        "g", Commands.prepare(delivering.shardUid(), delivering.epoch(), first(delivering), "state")),
+                new DecisionCallbacks(outcome -> {}, failure -> {}));
+        log.settle();
+
+        Duration back = Duration.ofDays(-1);
+        long now = log.world.wait(back).nowMillis();
+        log.keepTime(new ClusterTime(
+                now,
+                ClusterTime.Doubt.NONE,
+                new ClusterTime.Followed(back.toMillis(), now + ClockRule.PROBATION.toMillis())));
+        pass(Duration.ofSeconds(2), ann);
+
+        assertThat(ann.lost).map(LostLease::token).containsExactlyElementsOf(old.subList(1, 4));
+        assertThat(ann.held).hasSize(4).containsValue(delivering);
+        assertThat(ann.held.values()).map(LeaseEpoch::epoch).doesNotHaveDuplicates();
+        assertThat(ann.held.values()).allMatch(token -> token.epoch() < log.state().nextEpoch());
+        assertThat(stored(old.get(1))).isEqualTo(new LeasePosition.AtTimestamp(now - ClockRule.TOLERANCE.toMillis()));
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Decides when the cluster time follows the machines' clocks. A small difference from the majority is corrected
@@ -95,6 +96,17 @@ public final class ClockRule {
                 .min(Comparator.naturalOrder())
                 .orElse(kept.millis());
         return begin(shown, kept);
+    }
+
+    /**
+     * Returns the persisted time, advanced to the latest of some other stored times that it had not caught up with. Times that
+     * are much later come from a clock that was wrong, and are ignored.
+     */
+    public static ClusterTime advanced(ClusterTime kept, LongStream stored) {
+        return !kept.isKnown() ? kept : kept.plus(stored.map(millis -> millis - kept.millis())
+                .filter(ahead -> ahead > 0 && ahead <= AWAY.toMillis())
+                .max()
+                .orElse(0));
     }
 
     /** Returns whether two clocks with this difference agree. */
