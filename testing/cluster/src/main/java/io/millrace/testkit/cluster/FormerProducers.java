@@ -23,7 +23,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * Kafka producers that write one record to each partition and never return. They are only IDs in pipelined requests, because as
  * many real clients would take minutes to start. Not thread-safe.
  */
-final class FormerProducers {
+public final class FormerProducers {
 
     private static final int INIT_VERSION = 1;
     private static final int PRODUCE_VERSION = 7;
@@ -32,7 +32,7 @@ final class FormerProducers {
     private final int count;
     private final List<Long> ids = new ArrayList<>();
 
-    FormerProducers(int count) {
+    public FormerProducers(int count) {
         this.count = count;
     }
 
@@ -41,7 +41,7 @@ final class FormerProducers {
      *
      * @throws org.apache.kafka.common.errors.ApiException if a server rejects a request
      */
-    void write(String topic, List<TopicPartitionInfo> partitions) {
+    public void write(String topic, List<TopicPartitionInfo> partitions) {
         if (partitions.stream().anyMatch(partition -> partition.leader() == null)) {
             throw Errors.LEADER_NOT_AVAILABLE.exception(topic + " has a partition without a leader");
         }
