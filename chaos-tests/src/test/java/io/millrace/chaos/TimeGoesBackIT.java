@@ -123,7 +123,8 @@ class TimeGoesBackIT {
             cluster.kinesis().call("AmazonSQS.SetQueueAttributes", """
                     {"QueueUrl": "keyed", "Attributes": {"SqsManagedSseEnabled": "true"}}""");
             cluster.streams().createTopic("topic", 1);
-            Await.until("the partition has a leader", () -> partitions(admin).get(0).leader() != null);
+            Await.until(
+                    "the partition has a leader", () -> partitions(admin).get(0).leader() != null);
             FormerProducers producers = new FormerProducers(PRODUCERS);
             producers.write("topic", partitions(admin));
 
@@ -167,7 +168,8 @@ class TimeGoesBackIT {
 
     private static Sent send(QueueClient queues, String id) {
         NewMessage message = NewMessage.of("body").withGroupId("group").withDeduplicationId(id);
-        return new Sent(id, QUEUES.stream().map(name -> queues.send(name, message)).toList());
+        return new Sent(
+                id, QUEUES.stream().map(name -> queues.send(name, message)).toList());
     }
 
     private static List<TopicPartitionInfo> partitions(Admin admin) {

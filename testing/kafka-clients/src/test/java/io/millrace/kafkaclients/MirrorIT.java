@@ -570,7 +570,8 @@ class MirrorIT {
                 });
             }
         }
-        assertThat(accepted(writes)).containsExactlyInAnyOrder("offsets", "starts", "deletion", "checkpoints", "leases");
+        assertThat(accepted(writes))
+                .containsExactlyInAnyOrder("offsets", "starts", "deletion", "checkpoints", "leases");
 
         assertThat(force(west, "frozen")).startsWith("0:");
         assertThat(accepted(writes)).isEmpty();

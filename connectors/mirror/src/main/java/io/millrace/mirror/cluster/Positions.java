@@ -353,9 +353,8 @@ final class Positions {
             if (leases.isEmpty() || areObsolete(copy.name())) {
                 continue;
             }
-            ImportCheckpointsRequest.Builder request = ImportCheckpointsRequest.newBuilder()
-                    .setGroupName(name)
-                    .addCopies(Site.fence(copy(copy.name())));
+            ImportCheckpointsRequest.Builder request =
+                    ImportCheckpointsRequest.newBuilder().setGroupName(name).addCopies(Site.fence(copy(copy.name())));
             group.getStreamsList().stream()
                     .filter(stream -> stream.getStreamName().equals(copy.name()))
                     .forEach(request::setStream);

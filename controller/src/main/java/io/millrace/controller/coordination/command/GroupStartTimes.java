@@ -41,8 +41,9 @@ public final class GroupStartTimes {
     public static LongStream withDefinitions(CoordinationState state, MetadataImage image) {
         LongStream groups = state.groups().values().stream()
                 .flatMap(group -> group.streams().values().stream())
-                .flatMapToLong(start ->
-                        start instanceof LeasePosition.AtTimestamp at ? LongStream.of(at.millis()) : LongStream.empty());
+                .flatMapToLong(start -> start instanceof LeasePosition.AtTimestamp at
+                        ? LongStream.of(at.millis())
+                        : LongStream.empty());
         return LongStream.concat(groups, StartTimes.ofDefinitions(image));
     }
 
@@ -65,8 +66,8 @@ public final class GroupStartTimes {
                 Lease moved = lease.at(corrected, lease.positionMillis());
                 // A holder learns the start only with a new epoch. One that has prepared a range has found its records.
                 boolean mayWait = lease.isHeld() && lease.prepared().isEmpty();
-                records.add(
-                        CoordinationCodec.encode(group.name(), mayWait ? moved.assigned(lease.owner(), epoch++) : moved));
+                records.add(CoordinationCodec.encode(
+                        group.name(), mayWait ? moved.assigned(lease.owner(), epoch++) : moved));
             }
         }
         return epoch;

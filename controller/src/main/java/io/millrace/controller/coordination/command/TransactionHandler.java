@@ -342,7 +342,8 @@ public final class TransactionHandler {
 
     private boolean isAhead(RequestPosition position, long byMillis) {
         return image.cluster().allows(FeatureLevels.TIME_JUMPS)
-                && position.getConnectionMicros() / 1000 - stamp.nowMillis() > byMillis + ClockRule.TOLERANCE.toMillis();
+                && position.getConnectionMicros() / 1000 - stamp.nowMillis()
+                        > byMillis + ClockRule.TOLERANCE.toMillis();
     }
 
     /** Positions cannot tell a late request from a new one after the time has gone back, but a new epoch can. */

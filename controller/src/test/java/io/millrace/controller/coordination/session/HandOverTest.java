@@ -78,7 +78,8 @@ class HandOverTest extends CoordinatorRig {
         assertThat(ann.lost).map(LostLease::token).containsExactlyElementsOf(old.subList(1, 4));
         assertThat(ann.held).hasSize(4).containsValue(delivering);
         assertThat(ann.held.values()).map(LeaseEpoch::epoch).doesNotHaveDuplicates();
-        assertThat(ann.held.values()).allMatch(token -> token.epoch() < log.state().nextEpoch());
+        assertThat(ann.held.values())
+                .allMatch(token -> token.epoch() < log.state().nextEpoch());
         assertThat(stored(old.get(1))).isEqualTo(new LeasePosition.AtTimestamp(now - ClockRule.TOLERANCE.toMillis()));
     }
 

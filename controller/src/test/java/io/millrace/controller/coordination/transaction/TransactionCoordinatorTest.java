@@ -101,8 +101,8 @@ class TransactionCoordinatorTest {
     @Test
     void aProducerThatReconnectsAfterTheTimeHasGoneBackGetsANewEpoch() {
         RequestPosition before = connection();
-        long aborted = rig.accept(add(producer, rig.replicaGroup).setPosition(before))
-                .getNumber();
+        long aborted =
+                rig.accept(add(producer, rig.replicaGroup).setPosition(before)).getNumber();
         rig.turnTimeBack(Duration.ofDays(1));
         RequestPosition after = connection();
         assertThat(rig.errorOf(end(producer, true, false).setPosition(after))).isEqualTo(GroupError.STALE_CONNECTION);

@@ -103,10 +103,12 @@ public final class ClockRule {
      * are much later come from a clock that was wrong, and are ignored.
      */
     public static ClusterTime advanced(ClusterTime kept, LongStream stored) {
-        return !kept.isKnown() ? kept : kept.plus(stored.map(millis -> millis - kept.millis())
-                .filter(ahead -> ahead > 0 && ahead <= AWAY.toMillis())
-                .max()
-                .orElse(0));
+        return !kept.isKnown()
+                ? kept
+                : kept.plus(stored.map(millis -> millis - kept.millis())
+                        .filter(ahead -> ahead > 0 && ahead <= AWAY.toMillis())
+                        .max()
+                        .orElse(0));
     }
 
     /** Returns whether two clocks with this difference agree. */
