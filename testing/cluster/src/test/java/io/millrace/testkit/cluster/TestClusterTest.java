@@ -91,7 +91,7 @@ class TestClusterTest {
                     .setting("raft.segment-size", "1MiB")
                     .start()) {
                 cluster.streams().create("orders");
-                // Without its directory, the log cannot begin its next file.
+                // Without its directory, the log cannot sync its entries.
                 Files.move(cluster.config(2).data().dir().resolve("raft/log"), directory.resolve("lost"));
 
                 Await.until("the third server is broken", () -> {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
@@ -113,12 +114,20 @@ class BufferedWriteChannel implements Closeable {
         if (bytes > syncedBytes) {
             try {
                 LogDisk.sync(path, file);
+                throwIfDeleted();
                 mark.advance(bytes);
             } catch (IOException e) {
                 syncFailure = e;
                 throw e;
             }
             syncedBytes = bytes;
+        }
+    }
+
+    /** A deleted file can still be written and synced, but its entries end with the process. */
+    private void throwIfDeleted() throws IOException {
+        if (Files.notExists(path)) {
+            throw new IOException("the open log file " + path + " has been deleted or moved");
         }
     }
 

@@ -1,6 +1,7 @@
 package org.apache.ratis.server.raftlog.segmented;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,6 +35,20 @@ class BufferedWriteChannelTest {
         } finally {
             diskIsFree.complete(null);
             syncs.shutdown();
+        }
+    }
+
+    @Test
+    void aFileThatHasLostItsNameIsNotReportedAsSynced(@TempDir Path groupDir) throws IOException {
+        Path file = Files.createDirectories(groupDir.resolve("current")).resolve("log_inprogress_7");
+        try (BufferedWriteChannel channel = BufferedWriteChannel.open(file.toFile(), false, ByteBuffer.allocate(100))) {
+            channel.writeToBuffer(10, buffer -> buffer.put(new byte[10]));
+            channel.flush();
+            Files.delete(file);
+            channel.writeToBuffer(10, buffer -> buffer.put(new byte[10]));
+
+            assertThatThrownBy(channel::flush).hasMessageContaining("log_inprogress_7 has been deleted");
+            assertThat(syncedBytes(groupDir)).isEqualTo(10);
         }
     }
 
