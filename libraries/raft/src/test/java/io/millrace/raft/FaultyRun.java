@@ -8,6 +8,8 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.LogPosition;
 import io.millrace.raft.FaultyNetwork.Weather;
+import io.millrace.raft.log.Commands;
+import io.millrace.raft.log.LogFiles;
 import io.millrace.raft.ratis.LogDisk.Step;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.RecordingStateMachine.Applied;
@@ -28,7 +30,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /**
  * Writes to a group of three on four real hosts, under the faults that a seed chooses. Ratis has its own threads and clocks, so a seed
@@ -82,7 +87,7 @@ final class FaultyRun implements AutoCloseable {
         spare = cluster.addHost();
         for (NodeId node : cluster.nodes()) {
             disks.put(node, new FaultyDisk(cluster, node));
-            disks.get(node).beforeEachStep(this::diskStep);
+            disks.get(node).beforeEachStep((step, path) -> diskStep(node, step, path));
         }
         members.forEach(member -> cluster.restart(member.id()));
     }
@@ -183,7 +188,7 @@ final class FaultyRun implements AutoCloseable {
         }
     }
 
-    private void diskStep(Step step, Path path) {
+    private void diskStep(NodeId node, Step step, Path path) {
         if (step == Step.TRUNCATE) {
             rules.count("truncations");
         } else if (step == Step.RENAME && path.endsWith("installation")) {
@@ -191,6 +196,33 @@ final class FaultyRun implements AutoCloseable {
         }
         // The rare steps would otherwise hardly ever be slow.
         stall(step == Step.WRITE || step == Step.SYNC ? stallChance : 0.5, "stalls");
+        if (step == Step.RENAME && LogFiles.isSegment(path)) {
+            readBeforeRenaming(node);
+        }
+    }
+
+    /** The log has already given a file its new name in memory, so a read of one of its entries must look for it. */
+    private void readBeforeRenaming(NodeId node) {
+        Division replica = replica(node);
+        if (replica == null) {
+            return;
+        }
+        try {
+            RaftLog log = replica.getRaftLog();
+            // The newest applied entry may still be in the cache.
+            long index = Math.min(replica.getInfo().getLastAppliedIndex() - 1, log.getLastCommittedIndex());
+            LogEntryProto entry = log.get(index);
+            if (entry != null && entry.hasStateMachineLogEntry()) {
+                isCommitted(new Applied(
+                        new LogPosition(entry.getTerm(), entry.getIndex()),
+                        UTF_8.decode(Commands.of(entry)).toString()));
+                rules.count("reads during a renaming");
+            }
+        } catch (RaftLogIOException unreadable) {
+            rules.require(false, unreadable.getMessage());
+        } catch (IllegalStateException closing) {
+            // A host that crashes or leaves closes its log before its worker ends.
+        }
     }
 
     private boolean failsToSend() {

@@ -131,7 +131,7 @@ final class RaftRules implements AutoCloseable {
         return earlier == null;
     }
 
-    private void require(boolean holds, String violation) {
+    void require(boolean holds, String violation) {
         if (!holds && violations.size() < MAX_VIOLATIONS) {
             violations.add(violation);
         }

@@ -27,6 +27,7 @@ class RaftRulesIT {
             "stalls",
             "failed sends",
             "reads of the log",
+            "reads during a renaming",
             "crashes",
             "truncations",
             "installations",
