@@ -70,6 +70,7 @@ final class KafkaGroupActions {
                     .needsOnGroup("millrace:Checkpoint", it -> it.getGroupName())
                     .carriesData()
                     .logs("group_name !generation !retention_millis !share !connection_micros !sequence")
+                    .logsIn("CopyFence", "!stream_uid !owner !promotions")
                     .logsIn("KafkaOffset", "topic_name partition offset !leader_epoch !metadata !lag !stream_uid"),
             harmless(KafkaGroupServiceGrpc.getFetchOffsetsMethod())
                     .needsOnGroup(DESCRIBE, it -> it.getGroupName())
