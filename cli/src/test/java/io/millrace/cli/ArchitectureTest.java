@@ -137,7 +137,7 @@ class ArchitectureTest {
                             not(
                                     nameMatching(
                                             "io.millrace.proto.api.v1.((FollowSource|PromoteStream|DemoteStream)Request"
-                                                    + "|Lineage|LayoutShard|MirroredSettings|Partitioning|StreamMode|RecordDistribution)(\\$.*)?")))
+                                                    + "|CopyFence|Lineage|LayoutShard|MirroredSettings|Partitioning|StreamMode|RecordDistribution)(\\$.*)?")))
                     // ACLs and quotas are stored as these values too, so that they read back exactly as they were
                     // written. A caller is a plain value that selects a quota.
                     .and(not(
