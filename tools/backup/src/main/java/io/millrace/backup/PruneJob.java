@@ -26,7 +26,8 @@ import java.util.regex.Pattern;
  *
  * <p>It lists the shared files first, and the folders after that. If every folder has a manifest, a backup that it has missed began
  * later. Such a backup names only files of those manifests, and new files, which are not in the list. If a folder has no manifest, no
- * shared file is deleted.
+ * shared file is deleted. It lists the folders until it finds no further one, because another pruner may have deleted a listed backup
+ * in favor of a new one that needs the same files.
  *
  * <p>It can also delete the unfinished backups that a complete one has overtaken. Their commands were usually killed, but one may still
  * run, and must then fail. A backup writes the hash of its manifest, checks that its folder has exactly its own files, and writes the
@@ -239,8 +240,12 @@ public final class PruneJob {
 
         List<String> unfinished = new ArrayList<>();
         Set<String> named = new HashSet<>();
-        for (String folder : shared.isEmpty() ? List.<String>of() : folders()) {
-            if (!gone.contains(folder)) {
+        Set<String> seen = new HashSet<>(gone);
+        for (boolean foundMore = !shared.isEmpty(); foundMore; ) {
+            List<String> unseen =
+                    folders().stream().filter(folder -> !seen.contains(folder)).toList();
+            foundMore = seen.addAll(unseen);
+            for (String folder : unseen) {
                 Optional<Backup> backup = Backup.read(place, folder);
                 if (backup.isPresent()) {
                     named.addAll(backup.get().manifest().shared().values());

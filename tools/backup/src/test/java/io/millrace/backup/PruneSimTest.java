@@ -10,6 +10,7 @@ import io.millrace.backup.place.MemoryPlace;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.testkit.Seeds;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -130,6 +131,34 @@ class PruneSimTest {
             calls = call.get();
         }
         assertThat(resumed).isPositive();
+    }
+
+    @Test
+    void aPrunerThatFreezesDeletesNoFileOfALaterBackup() throws IOException {
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        for (int step = 0, calls = 1; step < calls; step++) {
+            objects.clear();
+            backUp(place, true, List.of(1));
+            AtomicInteger call = new AtomicInteger();
+            int chosen = step;
+            Runnable overtake = () -> {
+                try {
+                    if (call.getAndIncrement() == chosen) {
+                        backUp(place, true, List.of(1));
+                        assertThat(prune(place, 1).deleted()).hasSize(1);
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            };
+            try {
+                prune(new MemoryPlace(objects, overtake, scratch), 1);
+            } catch (CommandFailure gaveUp) {
+                assertThat(call.get()).isGreaterThan(chosen);
+            }
+            check(place, step);
+            calls = Math.max(calls, call.get());
+        }
     }
 
     @Test
