@@ -162,7 +162,7 @@ public final class DiskFiles implements LogFiles {
         }
         // What was opened is the file that was found, if that has the name still.
         if (found(path).filter(now -> now.id().equals(file.id())).isPresent()) {
-            PlainLog log = new PlainLog(channel);
+            PlainLog log = new PlainLog(channel, path);
             return Optional.of(file.isCompressed() ? new CompressedLog(log, path) : log);
         }
         channel.close();

@@ -6,13 +6,21 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A file as it is. */
 final class PlainLog implements OpenLog {
 
-    private final FileChannel channel;
+    private static final Logger LOG = LoggerFactory.getLogger(PlainLog.class);
 
-    PlainLog(FileChannel channel) {
+    private final FileChannel channel;
+    private final Path path;
+    private boolean hasWarned;
+
+    PlainLog(FileChannel channel, Path path) {
+        this.path = path;
         this.channel = channel;
     }
 
@@ -38,6 +46,13 @@ final class PlainLog implements OpenLog {
             channel.force(false);
         } catch (IOException e) {
             // Some file systems cannot sync, or not for a reader. Their lines must still be sent.
+            if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn(
+                        "{} cannot be synced, so lines that are appended after a power failure can be skipped: {}",
+                        path,
+                        e.toString());
+            }
         }
     }
 

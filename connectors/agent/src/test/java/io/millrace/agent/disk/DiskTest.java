@@ -282,10 +282,30 @@ class DiskTest {
     }
 
     @Test
+    void aFileThatCannotBeSyncedIsReportedOnce() throws IOException {
+        Path file = Files.write(directory.resolve("app.log"), bytes("line\n"));
+        PlainLog closed = new PlainLog(FileChannel.open(file), file);
+        closed.close();
+        Logger log = (Logger) LoggerFactory.getLogger(PlainLog.class);
+        ListAppender<ILoggingEvent> events = new ListAppender<>();
+        events.start();
+        log.addAppender(events);
+        try {
+            closed.sync();
+            closed.sync();
+        } finally {
+            log.detachAppender(events);
+        }
+        assertThat(events.list)
+                .singleElement()
+                .satisfies(event -> assertThat(event.getFormattedMessage()).startsWith(file + " cannot be synced"));
+    }
+
+    @Test
     void programsReadWhatIsHeldOpen() throws IOException {
         byte[] text = bytes("0123456789\n".repeat(50_000));
         Path file = Files.write(directory.resolve("app.log"), text);
-        try (PlainLog log = new PlainLog(FileChannel.open(file))) {
+        try (PlainLog log = new PlainLog(FileChannel.open(file), file)) {
             Files.delete(file);
             try (InputStream same = new ProgramOutput(log.stream(), "cat")) {
                 assertThat(same.readAllBytes()).isEqualTo(text);
