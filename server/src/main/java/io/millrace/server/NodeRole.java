@@ -56,6 +56,7 @@ final class NodeRole implements AutoCloseable {
     private final ClusterEnvironment environment;
     private final NodeStorage storage;
     private final RaftReplicaHost replicas;
+    private final long incarnation;
     private final AssignmentReconciler reconciler;
     private final MembershipApi membership;
     private final ImageFollower follower;
@@ -98,7 +99,8 @@ final class NodeRole implements AutoCloseable {
                 new DamageReports(context.fatal(), environment.time()));
         ControllerFreshness freshness = new ControllerFreshness(controllers, cluster, environment.timers());
         membership = new MembershipApi(cluster, freshness, replicas);
-        reconciler = new AssignmentReconciler(cluster, freshness, replicas, jobs, environment);
+        incarnation = environment.random("incarnation").nextLong();
+        reconciler = new AssignmentReconciler(cluster, freshness, replicas, incarnation, jobs, environment);
         follower = new ImageFollower(
                 config.node().id(), controllers.controllers(), channels, environment, cluster::imageChanged);
         controllers.onLeader(follower::prefer);
@@ -257,7 +259,7 @@ final class NodeRole implements AutoCloseable {
                 config.node().zone(),
                 config.advertisedEndpoint(),
                 config.advertisedRaftAddress(),
-                environment.random("incarnation").nextLong(),
+                incarnation,
                 Version.current(),
                 config.roles().stream()
                         .map(role -> role.name().toLowerCase(Locale.ROOT))

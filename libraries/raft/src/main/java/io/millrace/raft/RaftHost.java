@@ -242,10 +242,24 @@ public final class RaftHost implements AutoCloseable {
      */
     public synchronized <R> CommandLog<R> create(
             GroupId group, List<RaftMember> members, ReplicatedStateMachine<R> state) {
+        requireMember(group, members);
+        return begin(group, members, state, Optional.empty());
+    }
+
+    /**
+     * Creates the local replica of a group that may be new, or may have run with an earlier disk of this server. It is one of the
+     * {@link #waitingGroups} until all other members say that they are empty too, or until it could be {@linkplain #rebuild rebuilt}.
+     */
+    public synchronized <R> CommandLog<R> createOrRebuild(
+            GroupId group, List<RaftMember> members, ReplicatedStateMachine<R> state) {
+        requireMember(group, members);
+        return begin(group, members, state, Optional.of(Founding.IF_ALL_ARE_EMPTY));
+    }
+
+    private void requireMember(GroupId group, List<RaftMember> members) {
         if (members.stream().noneMatch(member -> member.id().equals(config.self()))) {
             throw new IllegalArgumentException(config.self() + " is not among the members of " + group);
         }
-        return begin(group, members, state, Optional.empty());
     }
 
     /**

@@ -12,6 +12,7 @@ import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
+import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.raft.log.GroupUuid;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.BackgroundFailures;
@@ -234,7 +235,17 @@ final class RaftCluster implements LogCluster {
 
     /** If the group is not on the host's disk at its next start, it is begun as one that has run before. */
     void hasRun(NodeId node) {
-        node(node).hasRun = true;
+        node(node).beginning = RaftHost::rebuild;
+    }
+
+    /** If the group is not on the host's disk at its next start, the other members must say whether it has run before. */
+    void mayHaveRun(NodeId node) {
+        node(node).beginning = RaftHost::createOrRebuild;
+    }
+
+    private interface Beginning {
+        CommandLog<String> begin(
+                RaftHost host, GroupId group, List<RaftMember> members, ReplicatedStateMachine<String> state);
     }
 
     @Override
@@ -310,7 +321,7 @@ final class RaftCluster implements LogCluster {
         private final Map<GroupId, RecordingStateMachine> machines = new ConcurrentHashMap<>();
         private final Map<GroupId, CommandLog<String>> logs = new ConcurrentHashMap<>();
         private List<GroupId> first = groups;
-        private boolean hasRun;
+        private Beginning beginning = RaftHost::create;
         private CollectorRegistry metrics = new CollectorRegistry();
         private volatile RaftHost host;
         private volatile Server server;
@@ -354,7 +365,7 @@ final class RaftCluster implements LogCluster {
         }
 
         private CommandLog<String> begin(GroupId group) {
-            return hasRun ? host.rebuild(group, members, machine(group)) : host.create(group, members, machine(group));
+            return beginning.begin(host, group, members, machine(group));
         }
 
         private RecordingStateMachine machine(GroupId group) {

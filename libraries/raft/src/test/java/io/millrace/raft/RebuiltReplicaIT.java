@@ -78,6 +78,35 @@ class RebuiltReplicaIT {
         awaitAll("acknowledged", "more", "and more");
     }
 
+    @Test
+    void aReplicaThatMayBeNewDoesNotElectOneThatIsBehind() {
+        cluster.crash(second);
+        cluster.write(RaftCluster.GROUP, "missed");
+        cluster.crash(whole);
+        cluster.crash(first);
+        cluster.wipe(first);
+        cluster.mayHaveRun(first);
+        cluster.restart(second);
+        cluster.restart(first);
+        cluster.host(first).retryWaiting();
+        assertThat(cluster.host(first).waitingGroups()).containsExactly(RaftCluster.GROUP);
+
+        cluster.restart(whole);
+        awaitAll("acknowledged", "missed");
+    }
+
+    @Test
+    void replicasThatMayBeNewFoundTheGroupIfAllAreEmpty() {
+        cluster.nodes().forEach(cluster::crash);
+        for (NodeId node : cluster.nodes()) {
+            cluster.wipe(node);
+            cluster.mayHaveRun(node);
+            cluster.restart(node);
+        }
+        cluster.write(RaftCluster.GROUP, "first");
+        awaitAll("first");
+    }
+
     private void awaitAll(String... commands) {
         cluster.nodes()
                 .forEach(node -> cluster.await(

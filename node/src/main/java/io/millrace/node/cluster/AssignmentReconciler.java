@@ -10,9 +10,12 @@ import io.millrace.common.metadata.NodeInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
@@ -23,6 +26,9 @@ import org.slf4j.MDC;
  *
  * <p>Only by metadata that the leading controller has confirmed. A server that was just started follows the nearest controller, its
  * own, which may not have caught up: by that image a replica that moved here lately belongs elsewhere, and would be deleted.
+ *
+ * <p>A group without shards may have elected leaders too, and a member that forgot its votes could give one term two leaders. A group
+ * is known to be new to this node only if it was created after this process had registered.
  */
 public final class AssignmentReconciler implements AutoCloseable {
 
@@ -32,7 +38,11 @@ public final class AssignmentReconciler implements AutoCloseable {
     private final ClusterView view;
     private final MetadataFreshness freshness;
     private final ReplicaHost host;
+    private final long incarnation;
     private final Executor worker;
+    /** The groups of the first image in which this process is registered. */
+    private final AtomicReference<@Nullable Set<GroupId>> earlierGroups = new AtomicReference<>();
+
     private final AtomicBoolean queued = new AtomicBoolean();
     private final Timers.Timer retries;
 
@@ -40,13 +50,20 @@ public final class AssignmentReconciler implements AutoCloseable {
      * Begins to look.
      *
      * @param freshness confirms the image before anything is done
+     * @param incarnation the number with which this process registers
      * @param worker one thread, owned by the caller
      */
     public AssignmentReconciler(
-            ClusterView view, MetadataFreshness freshness, ReplicaHost host, Executor worker, Environment env) {
+            ClusterView view,
+            MetadataFreshness freshness,
+            ReplicaHost host,
+            long incarnation,
+            Executor worker,
+            Environment env) {
         this.view = view;
         this.freshness = freshness;
         this.host = host;
+        this.incarnation = incarnation;
         this.worker = worker;
         this.retries = env.timers().every(RETRY, this::changed);
     }
@@ -54,6 +71,9 @@ public final class AssignmentReconciler implements AutoCloseable {
     /** Looks at the image again, soon. Thread-safe; does not block. */
     public void changed() {
         MetadataImage image = view.image();
+        if (earlierGroups.get() == null && isRegistered(image)) {
+            earlierGroups.compareAndSet(null, Set.copyOf(image.groups().keySet()));
+        }
         if (image.version() == 0
                 || AssignmentPlan.between(host.groups(), image, view.self()).isEmpty()) {
             return;
@@ -61,6 +81,12 @@ public final class AssignmentReconciler implements AutoCloseable {
         if (queued.compareAndSet(false, true)) {
             var unused = freshness.confirm().thenAccept(this::confirmed);
         }
+    }
+
+    private boolean isRegistered(MetadataImage image) {
+        return image.node(view.self())
+                .filter(self -> self.incarnation() == incarnation)
+                .isPresent();
     }
 
     private void confirmed(boolean current) {
@@ -87,7 +113,7 @@ public final class AssignmentReconciler implements AutoCloseable {
         AssignmentPlan plan = AssignmentPlan.between(host.groups(), image, view.self());
         plan.remove().forEach(group -> attempt("remove", group, () -> host.remove(group)));
         for (GroupInfo group : plan.create()) {
-            attempt("create", group.id(), () -> host.create(group.id(), members(group, image)));
+            attempt("create", group.id(), () -> create(group.id(), members(group, image)));
         }
         for (GroupInfo group : plan.rebuild()) {
             attempt("rebuild", group.id(), () -> host.rebuild(group.id(), members(group, image)));
@@ -97,6 +123,15 @@ public final class AssignmentReconciler implements AutoCloseable {
         }
         for (GroupInfo group : plan.update()) {
             attempt("update", group.id(), () -> host.update(group.id(), members(group, image)));
+        }
+    }
+
+    private void create(GroupId group, List<NodeInfo> members) {
+        Set<GroupId> earlier = earlierGroups.get();
+        if (earlier == null || earlier.contains(group)) {
+            host.createOrRebuild(group, members);
+        } else {
+            host.create(group, members);
         }
     }
 

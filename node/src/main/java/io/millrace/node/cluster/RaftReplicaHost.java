@@ -90,6 +90,11 @@ public final class RaftReplicaHost implements ReplicaHost {
     }
 
     @Override
+    public void createOrRebuild(GroupId group, List<NodeInfo> members) {
+        begin(group, replica -> raft.createOrRebuild(group, raftMembers(members), replica));
+    }
+
+    @Override
     public void rebuild(GroupId group, List<NodeInfo> members) {
         begin(group, replica -> raft.rebuild(group, raftMembers(members), replica));
     }

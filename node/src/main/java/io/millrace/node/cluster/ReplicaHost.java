@@ -22,6 +22,14 @@ public interface ReplicaHost {
     void create(GroupId group, List<NodeInfo> members);
 
     /**
+     * Makes this node's replica of a group that may have run with an earlier disk of this node. It does not count before all
+     * others have said whether it has.
+     *
+     * @param members all members, this node among them
+     */
+    void createOrRebuild(GroupId group, List<NodeInfo> members);
+
+    /**
      * Makes this node's replica of a group that has run and whose replica here is gone, for its disk was replaced. It does not
      * count before all others run.
      *

@@ -108,6 +108,9 @@ class MembershipApiTest {
         public void create(GroupId group, List<NodeInfo> members) {}
 
         @Override
+        public void createOrRebuild(GroupId group, List<NodeInfo> members) {}
+
+        @Override
         public void rebuild(GroupId group, List<NodeInfo> members) {}
 
         @Override

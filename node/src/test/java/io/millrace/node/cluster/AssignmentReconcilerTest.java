@@ -25,13 +25,14 @@ import org.junit.jupiter.api.Test;
 class AssignmentReconcilerTest {
 
     private static final NodeId SELF = new NodeId("a");
+    private static final long INCARNATION = 2;
 
     private final ManualEnvironment env = new ManualEnvironment();
     private final FakeCluster cluster = new FakeCluster(SELF);
     private final Confirmations controller = new Confirmations();
     private final Replicas replicas = new Replicas();
     private final AssignmentReconciler reconciler =
-            new AssignmentReconciler(cluster, controller, replicas, Runnable::run, env);
+            new AssignmentReconciler(cluster, controller, replicas, INCARNATION, Runnable::run, env);
 
     @BeforeEach
     void follow() {
@@ -65,7 +66,18 @@ class AssignmentReconcilerTest {
     }
 
     @Test
+    void aGroupFromBeforeTheRegistrationMayHaveRunWithAnEarlierDisk() {
+        cluster.learn(group("a", "b", "c"));
+        controller.answer(true);
+        replicas.held.clear();
+        register();
+        controller.answer(true);
+        assertThat(replicas.done).containsExactly("create or rebuild group-1", "create or rebuild group-1");
+    }
+
+    @Test
     void aNewGroupIsCreatedAndOneThatHoldsShardsRebuilt() {
+        register();
         cluster.learn(group("a", "b", "c"));
         controller.answer(true);
         assertThat(replicas.done).containsExactly("create group-1");
@@ -73,6 +85,10 @@ class AssignmentReconcilerTest {
         cluster.learn(Samples.stream(StreamStatus.ACTIVE), Samples.record(Samples.shard(0, 1, Samples.GROUP)));
         controller.answer(true);
         assertThat(replicas.done).containsExactly("create group-1", "rebuild group-1");
+    }
+
+    private void register() {
+        cluster.learn(MetadataRecords.node(new NodeInfo(SELF, "zone-a", "grpc:a", "raft:a", INCARNATION, "test")));
     }
 
     private static MetadataRecord group(String... members) {
@@ -127,6 +143,11 @@ class AssignmentReconcilerTest {
         @Override
         public void create(GroupId group, List<NodeInfo> members) {
             hold("create", group, members);
+        }
+
+        @Override
+        public void createOrRebuild(GroupId group, List<NodeInfo> members) {
+            hold("create or rebuild", group, members);
         }
 
         @Override

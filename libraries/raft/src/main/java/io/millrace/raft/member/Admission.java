@@ -62,7 +62,7 @@ public final class Admission {
                     : new Decision(
                             Step.WAIT,
                             "it is empty, and " + silent
-                                    + " may have the cluster's data and have not responded; start all controllers");
+                                    + " may have the cluster's data and have not responded; start them");
         }
         List<DescribeReplicaResponse> running = answers.values().stream()
                 .filter(DescribeReplicaResponse::getRunning)
