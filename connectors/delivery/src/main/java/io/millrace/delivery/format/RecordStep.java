@@ -82,6 +82,11 @@ public record RecordStep(
         return !steps.isEmpty() && steps.get(0).kind == Kind.DECODE;
     }
 
+    /** Whether a function or a registry decides which records fail, so that two runs of these steps can differ. */
+    public static boolean canVary(List<RecordStep> steps) {
+        return decodes(steps) || steps.stream().anyMatch(step -> step.kind == Kind.CALL_FUNCTION);
+    }
+
     /** Finds partition keys. */
     public static RecordStep keys(String query) {
         return new RecordStep(Kind.EXTRACT_KEYS, "", query, 0, 0, true);

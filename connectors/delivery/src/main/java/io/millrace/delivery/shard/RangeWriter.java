@@ -4,6 +4,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
+import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
@@ -132,9 +133,14 @@ final class RangeWriter {
             boolean mayBeWhole) {
         RangePlan plan = range.plan();
         ObjectPlan backup = plan.backup();
+        boolean isBackup = backup != null && key.equals(backup.key());
         // A file with columns is compressed inside, and its dead letters are not compressed.
-        boolean isOfColumns = plan.columns() != null && (backup == null || !key.equals(backup.key()));
+        boolean isOfColumns = plan.columns() != null && !isBackup;
+        // Such a range keeps its names only if it was prepared during the backup, and so has the same end in both
+        // clusters. Other records may have failed there, so a mix of both clusters' objects could lack some.
+        boolean mustReplace = RecordStep.canVary(plan.steps()) && !isBackup && contents.length() > 0;
         if (parts.overlap().sentSince(range).isPresent()
+                && !mustReplace
                 && isLonger(sink, key, contents, isOfColumns ? Compression.NONE : compression)) {
             steps.incrementAndGet();
             return; // The lost cluster's object begins with the same record, and may hold some that the backup lacks.

@@ -156,16 +156,18 @@ public record Target(
     /**
      * The same for a record that may have been restored. If the outcome depends on another system, restored records get new names,
      * because the lost cluster's objects may have other records, and would be taken for the outcome of this range. So do
-     * files with columns, whose lengths do not tell which of two has more records.
+     * files with columns, whose lengths do not tell which of two has more records. The new names are as long as the original
+     * ones, so a store that took those takes them too.
      */
     RangePlan plan(ConsumerRecord first, Overlap overlap) {
-        ObjectNames.Origin origin = new ObjectNames.Origin(first.stream(), first.arrivalMillis(), unique(first));
+        ObjectNames.Origin origin = new ObjectNames.Origin(first.stream(), first.arrivalMillis(), unique(first, ""));
+        boolean isRenamed = first.arrivalMillis() < overlap.arrivedBefore()
+                && (isRemote() || RecordStep.canVary(steps) || output().schema().isPresent());
         return plan(
                 origin,
-                first.arrivalMillis() < overlap.arrivedBefore()
-                                && (calls() || output().schema().isPresent())
+                isRenamed
                         ? new ObjectNames.Origin(
-                                origin.stream(), origin.millis(), origin.unique() + "-" + overlap.arrivedBefore())
+                                origin.stream(), origin.millis(), unique(first, "/" + overlap.arrivedBefore()))
                         : origin);
     }
 
@@ -324,10 +326,12 @@ public record Target(
     /**
      * Shard, offset and place in an aggregated record, so that names sort as the records do, and a hash of what else tells two ranges apart: the
      * delivery and the age of the shard. It never tells the time of writing: a range that is written again gets the same names.
+     *
+     * @param restore identifies the restore that gives the range new names, or is empty
      */
-    private String unique(ConsumerRecord first) {
-        byte[] hash = MessageDigests.sha256()
-                .digest((id + "/" + first.stream() + "/" + first.sequenceNumber()).getBytes(StandardCharsets.UTF_8));
+    private String unique(ConsumerRecord first, String restore) {
+        String seed = id + "/" + first.stream() + "/" + first.sequenceNumber() + restore;
+        byte[] hash = MessageDigests.sha256().digest(seed.getBytes(StandardCharsets.UTF_8));
         return String.format(
                 Locale.ROOT,
                 "-%06d-%016x-%04x%s",

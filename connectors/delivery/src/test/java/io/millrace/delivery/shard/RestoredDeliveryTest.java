@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.format.Compression;
+import io.millrace.delivery.format.Decoder;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordStep;
+import io.millrace.delivery.format.UnprocessableException;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.workers.http.EndpointException.Kind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -170,5 +173,63 @@ class RestoredDeliveryTest {
         deliverLoseAndRestore(target, 8);
         assertThat(shard.store.lines("bad/")).hasSize(1);
         assertThat(shard.store.lines("data/")).contains("{\"n\":0,\"seen\":true}");
+    }
+
+    /** Each cluster has one record in its file and the other in its error output, but not the same one. */
+    @Test
+    void aRangePreparedDuringTheBackupLosesNoRecordIfTheFunctionFailsForAnother() {
+        Target target = TransformedDeliveryTest.target(
+                "data/", RecordStep.function("clean", 0, 1), new RecordStep(RecordStep.Kind.APPEND_DELIMITER, "\n"));
+        List<ConsumerRecord> both =
+                List.of(TestShard.record(0, 0, "{\"n\": 0}" + " ".repeat(200)), TestShard.record(1, 0, "{\"n\": 1}"));
+        shard.function.failures = 1;
+        deliver(target, both);
+        assertThat(shard.store.lines("data/")).containsExactly("{\"n\":1,\"seen\":true}");
+
+        restore();
+        shard.prepared = new Prepared(
+                Mark.of(both.get(1)), target.plan(both.get(0)).withRecords(both.size()));
+        shard.functions = (endpoint, request) -> {
+            shard.function.failures = shard.function.asked.size() == 3 ? 1 : 0;
+            return shard.function.call(endpoint, request);
+        };
+        deliver(target, both);
+
+        assertThat(shard.function.asked).hasSize(4);
+        assertThat(shard.store.lines("data/")).containsExactly("{\"n\":0,\"seen\":true}");
+        assertThat(shard.store.lines("bad/"))
+                .singleElement()
+                .asString()
+                .contains(Base64.getEncoder().encodeToString(both.get(1).data()));
+    }
+
+    @Test
+    void aLongerFileOfTheLostClusterHidesNoRecordThatOnlyTheRestoredOneCanDecode() {
+        RecordStep step = RecordStep.decode("");
+        deliver(TestShard.target(Compression.NONE).decoding(step, failingFor(1)), records(0, 8));
+        restore();
+        deliver(TestShard.target(Compression.NONE).decoding(step, failingFor(2)), records(0, 5));
+
+        assertThat(shard.store.lines("data/")).containsAll(payloads(8).subList(0, 8));
+    }
+
+    private static Decoder failingFor(long offset) {
+        return (record, step) -> {
+            if (record.sequenceNumber().offset() == offset) {
+                throw UnprocessableException.misfit("its schema is unknown");
+            }
+            return new Decoder.Decoded(record, null);
+        };
+    }
+
+    @Test
+    void newNamesAreNotTooLongForAStoreThatTookTheOriginalOnes() {
+        Target target = TestShard.parquetTarget("n integer");
+        int limit = target.plan(NEW.get(0)).key().length();
+        shard.store.refuses = key -> key.length() > limit;
+
+        deliverLoseAndRestore(target, 2);
+
+        assertThat(shard.checkpoint).isEqualTo(Mark.of(NEW.get(NEW.size() - 1)));
     }
 }
