@@ -163,12 +163,10 @@ public record Target(
         ObjectNames.Origin origin = new ObjectNames.Origin(first.stream(), first.arrivalMillis(), unique(first, ""));
         boolean isRenamed = first.arrivalMillis() < overlap.arrivedBefore()
                 && (isRemote() || RecordStep.canVary(steps) || output().schema().isPresent());
-        return plan(
-                origin,
-                isRenamed
-                        ? new ObjectNames.Origin(
-                                origin.stream(), origin.millis(), unique(first, "/" + overlap.arrivedBefore()))
-                        : origin);
+        // A restored cluster compares files of one name by their lengths, so those must have been made in the same way.
+        String form = output() instanceof Output.Plain ? "/" + output().format() + steps : "";
+        String variant = isRenamed ? "/" + overlap.arrivedBefore() : form;
+        return plan(origin, new ObjectNames.Origin(origin.stream(), origin.millis(), unique(first, variant)));
     }
 
     /**
@@ -327,10 +325,10 @@ public record Target(
      * Shard, offset and place in an aggregated record, so that names sort as the records do, and a hash of what else tells two ranges apart: the
      * delivery and the age of the shard. It never tells the time of writing: a range that is written again gets the same names.
      *
-     * @param restore identifies the restore that gives the range new names, or is empty
+     * @param variant what else must give the range other names; may be empty
      */
-    private String unique(ConsumerRecord first, String restore) {
-        String seed = id + "/" + first.stream() + "/" + first.sequenceNumber() + restore;
+    private String unique(ConsumerRecord first, String variant) {
+        String seed = id + "/" + first.stream() + "/" + first.sequenceNumber() + variant;
         byte[] hash = MessageDigests.sha256().digest(seed.getBytes(StandardCharsets.UTF_8));
         return String.format(
                 Locale.ROOT,

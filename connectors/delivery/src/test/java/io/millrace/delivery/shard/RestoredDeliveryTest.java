@@ -223,6 +223,18 @@ class RestoredDeliveryTest {
     }
 
     @Test
+    void aFileFromAnotherVersionOfTheDeliveryHidesNoRecord() {
+        Target plain = TestShard.target(Compression.NONE);
+        RecordStep padding = new RecordStep(RecordStep.Kind.APPEND_DELIMITER, " ".repeat(100));
+        deliver(new Target(plain.name(), plain.id(), plain.arn(), List.of(padding), plain.route()), records(0, 1));
+        assertThat(shard.store.lines()).singleElement().asString().hasSizeGreaterThan(100);
+        restore();
+        deliver(plain, records(0, 5));
+
+        assertThat(shard.store.lines()).containsAll(payloads(5).subList(0, 5));
+    }
+
+    @Test
     void newNamesAreNotTooLongForAStoreThatTookTheOriginalOnes() {
         Target target = TestShard.parquetTarget("n integer");
         int limit = target.plan(NEW.get(0)).key().length();
