@@ -1,5 +1,6 @@
 package io.millrace.delivery.format;
 
+import io.millrace.common.hash.MessageDigests;
 import io.millrace.objectstore.Content;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -7,8 +8,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 
 /** Contents of an object while it grows. They lie in pieces, so growing copies nothing. One thread at a time. */
@@ -48,6 +52,17 @@ public final class ObjectBytes extends OutputStream implements Content {
             }
         }
         return lines;
+    }
+
+    /** Returns the SHA-256 hash of the bytes, in hexadecimal. */
+    public String hash() {
+        MessageDigest hash = MessageDigests.sha256();
+        try (InputStream in = new DigestInputStream(open(), hash)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory cannot be read", e);
+        }
+        return HexFormat.of().formatHex(hash.digest());
     }
 
     /** Bytes of memory. */

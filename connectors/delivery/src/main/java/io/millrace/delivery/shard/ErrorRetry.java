@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Delivers again what stands among the errors of a delivery, one object at a time, as the delivery is defined now. What still cannot be
- * delivered stays in its object. An interrupted try does no harm: the next one gives the same records the same names and ids. Thread-safe;
+ * delivered stays in its object. An interrupted try does no harm: the next one repeats its files or its request. Thread-safe;
  * calls wait.
  *
  * <p>A server does this, because the user who runs the command has neither the bucket's address nor its credentials. It reads each object
@@ -189,13 +189,18 @@ public final class ErrorRetry {
             return new Outcome(object, 0, records.size(), refusal.get());
         }
         ObjectBytes left = new ObjectBytes();
+        List<RetriedFiles> staged = new ArrayList<>();
         for (boolean finished : new boolean[] {false, true}) {
             List<FailedRecord> some = records.stream()
                     .filter(record -> (record.stage() == Stage.FINISHED) == finished)
                     .toList();
             if (!some.isEmpty()) {
+                String origin = identity(object, some);
+                Optional<RetriedFiles> files = RetriedFiles.of(parts, stream, origin);
+                files.ifPresent(staged::add);
                 try {
-                    left.take(deliver(stream, object, some));
+                    left.take(files.flatMap(RetriedFiles::resume)
+                            .orElseGet(() -> deliver(stream, object, some, origin, files)));
                 } catch (EndpointException notLoaded) {
                     return new Outcome(object, 0, records.size(), String.valueOf(notLoaded.getMessage()));
                 }
@@ -214,6 +219,7 @@ public final class ErrorRetry {
                             .traits()
                             .withEncoding(contents.compression().contentEncoding()));
         }
+        staged.forEach(RetriedFiles::finish);
         return new Outcome(object, records.size() - Math.min(leftCount, records.size()), leftCount, reason);
     }
 
@@ -226,8 +232,8 @@ public final class ErrorRetry {
     }
 
     /** Writes what can be delivered, and gives back the lines of the rest. */
-    private ObjectBytes deliver(String stream, String object, List<FailedRecord> records) {
-        String origin = identity(object, records);
+    private ObjectBytes deliver(
+            String stream, String object, List<FailedRecord> records, String origin, Optional<RetriedFiles> files) {
         Optional<RetriedLoad> load = RetriedLoad.of(parts, origin);
         Optional<ObjectBytes> resumed = load.flatMap(RetriedLoad::resume);
         if (resumed.isPresent()) {
@@ -262,7 +268,7 @@ public final class ErrorRetry {
             Optional<RangeLoader> loader = RangeLoader.of(parts);
             loader.ifPresent(it -> it.identify(range, origin));
             range.compress();
-            writer.store(range, false);
+            files.ifPresentOrElse(it -> it.begin(range, left), () -> writer.store(range, false));
             loader.ifPresent(it -> it.stage(range));
             load.ifPresent(it -> it.begin(range, left));
             return left;

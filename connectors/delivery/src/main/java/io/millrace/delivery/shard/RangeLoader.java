@@ -61,13 +61,7 @@ final class RangeLoader {
 
     /** Gives records from the error output their ID, which differs if another attempt delivers other ones of them. */
     void identify(Range range, String origin) {
-        MessageDigest hash = MessageDigests.sha256();
-        try (InputStream in = new DigestInputStream(range.records().open(), hash)) {
-            in.transferTo(OutputStream.nullOutputStream());
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot be read", e);
-        }
-        range.identified(LoadPlan.of(origin + "/" + HexFormat.of().formatHex(hash.digest()), output));
+        range.identified(LoadPlan.of(origin + "/" + range.records().hash(), output));
     }
 
     /** Returns whether an earlier holder has written the range's manifest, so that only the load remains. */

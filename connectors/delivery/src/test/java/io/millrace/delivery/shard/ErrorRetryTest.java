@@ -27,11 +27,17 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Records that could not be delivered, and can be now. */
 class ErrorRetryTest {
+
+    private static final Target TRANSFORMED = TransformedDeliveryTest.target(
+            "data/", RecordStep.function("clean", 0, 1), new RecordStep(RecordStep.Kind.APPEND_DELIMITER, "\n"));
 
     private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
     private final TestShard shard = new TestShard(6);
@@ -165,7 +171,7 @@ class ErrorRetryTest {
     /** Killed before and after each call; the next try gives the records the same names. */
     @Test
     void eachRecordIsDeliveredOnceWhereverATryEnds() {
-        for (int step = 1; step <= 4; step++) {
+        for (int step = 1; step <= 6; step++) {
             int last = step;
             shard.checkpoint = null;
             shard.store.objects.clear();
@@ -180,12 +186,64 @@ class ErrorRetryTest {
                         })
                         .next("s", "");
             } catch (StackOverflowError killed) {
-                assertThat(shard.store.lines("dead/")).hasSize(step == 4 ? 0 : 1);
+                assertThat(shard.store.lines("dead/")).hasSize(step == 6 ? 0 : 1);
             }
             Optional<Outcome> unused =
                     shard.retry(environment, as(RecordFormat.TEXT), Steps.NONE).next("s", "");
             assertThat(shard.store.lines("data/")).as("step " + step).hasSize(6).containsOnlyOnce("two");
             assertThat(shard.store.lines("dead/")).isEmpty();
+        }
+    }
+
+    /** Returns a shard whose two records are in the error output, because their function has failed. */
+    private TestShard withFailedRecords() {
+        TestShard failed = new TestShard(2);
+        failed.function.failures = 2;
+        ShardDelivery delivery = failed.hold(environment, TRANSFORMED, Steps.NONE, 64 << 20);
+        failed.unread().forEach(delivery::take);
+        delivery.cutEarly();
+        assertThat(failed.store.lines("bad/")).hasSize(2);
+        return failed;
+    }
+
+    private void retry(TestShard failed, int failures, Steps steps) {
+        failed.function.failures = failures;
+        var unused = failed.retry(environment, TRANSFORMED, steps).next("s", "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 0"})
+    void overlappingAttemptsLoseNoRecord(int firstFailures, int secondFailures) {
+        for (int step = 1; step <= 6; step++) {
+            TestShard failed = withFailedRecords();
+            int[] left = {step};
+            retry(failed, firstFailures, () -> {
+                if (--left[0] == 0) {
+                    retry(failed, secondFailures, Steps.NONE);
+                }
+            });
+            assertThat(left[0]).isNotPositive();
+            retry(failed, 0, Steps.NONE);
+            assertThat(Set.copyOf(failed.store.lines("data/"))).as("step " + step).hasSize(2);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 0"})
+    void aCrashRepeatsNoRecordIfTheFunctionThenFailsForOthers(int firstFailures, int secondFailures) {
+        for (int step = 1; step <= 5; step++) {
+            TestShard failed = withFailedRecords();
+            int[] left = {step};
+            assertThatThrownBy(() -> retry(failed, firstFailures, () -> {
+                        if (--left[0] == 0) {
+                            throw new StackOverflowError("killed");
+                        }
+                    }))
+                    .hasMessage("killed");
+            retry(failed, secondFailures, Steps.NONE);
+            retry(failed, 0, Steps.NONE);
+            assertThat(failed.store.lines("data/")).as("step " + step).hasSize(2).doesNotHaveDuplicates();
+            assertThat(failed.store.objects.keySet()).allMatch(key -> key.startsWith("data/"));
         }
     }
 
