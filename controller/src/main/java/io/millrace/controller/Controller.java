@@ -231,7 +231,8 @@ public final class Controller implements AutoCloseable {
         PartitionNumbering numbering = new PartitionNumbering(this::image, ends, proposer, env.time());
         EncryptionSettings encryption = config.encryption()
                 .orElseGet(() ->
-                        new EncryptionSettings(MasterKeys.ofKeyring(List::of, env.random("data-keys")), () -> false));
+                        new EncryptionSettings(MasterKeys.ofKeyring(List::of, env.random("data-keys")), () -> false))
+                .checkedAgainst(this::image, liveness::view);
         DataKeyKeeper keys = new DataKeyKeeper(this::image, proposer::propose, encryption.masterKeys(), env.time());
         EncryptingProposer commands =
                 new EncryptingProposer(this::image, proposer::propose, this::nodesHave, encryption, env.timers());

@@ -254,7 +254,8 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 new MissingKeys(
                         Set.copyOf(request.getMissingKeys().getStreamUidsList()),
                         request.getMissingKeys().getUnwrapping(),
-                        request.getMissingKeys().getReason()),
+                        request.getMissingKeys().getReason(),
+                        Set.copyOf(request.getMissingKeys().getPassphrasesList())),
                 request.getCores(),
                 request.getCleanerStallsMap(),
                 request.getJobStallsList(),

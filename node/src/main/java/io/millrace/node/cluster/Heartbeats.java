@@ -267,7 +267,8 @@ public final class Heartbeats implements AutoCloseable {
         request.setMissingKeys(MissingKeysReport.newBuilder()
                 .addAllStreamUids(missing.streams())
                 .setUnwrapping(missing.unwrapping())
-                .setReason(missing.reason()));
+                .setReason(missing.reason())
+                .addAllPassphrases(missing.passphrases()));
         return request;
     }
 

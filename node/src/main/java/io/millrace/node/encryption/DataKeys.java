@@ -189,7 +189,8 @@ public final class DataKeys {
         return new MissingKeys(
                 streams,
                 !absent.isEmpty() && failure.isEmpty(),
-                failure.map(it -> String.valueOf(it.cause().getMessage())).orElse(""));
+                failure.map(it -> String.valueOf(it.cause().getMessage())).orElse(""),
+                masterKeys.passphrases());
     }
 
     /** Returns the keys that are needed and not unwrapped. A key is needed until its successor is older than the retention. */

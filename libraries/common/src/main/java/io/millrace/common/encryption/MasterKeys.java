@@ -10,9 +10,11 @@ import io.millrace.proto.storage.v1.DataKeyState;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -39,6 +41,7 @@ public final class MasterKeys {
     private final String defaultKey;
     private final Executor calls;
     private final RandomSource random;
+    private final Consumer<String> passphraseCheck;
 
     /**
      * @param remote the external services that are configured
@@ -58,6 +61,30 @@ public final class MasterKeys {
         this.defaultKey = defaultKey;
         this.calls = calls;
         this.random = random;
+        passphraseCheck = fingerprint -> {};
+    }
+
+    private MasterKeys(MasterKeys keys, Consumer<String> passphraseCheck) {
+        keyring = keys.keyring;
+        services = keys.services;
+        wrapping = keys.wrapping;
+        defaultKey = keys.defaultKey;
+        calls = keys.calls;
+        random = keys.random;
+        this.passphraseCheck = passphraseCheck;
+    }
+
+    /** Returns the same master keys, but the keyring wraps nothing if a check throws for the first of its {@link #passphrases}. */
+    public MasterKeys checkedBy(Consumer<String> check) {
+        return new MasterKeys(this, check);
+    }
+
+    /**
+     * Returns fingerprints by which servers compare their passphrases. They are not stretched, so that a cluster without
+     * encrypted streams stretches nothing, and must therefore not be stored or logged.
+     */
+    public Set<String> passphrases() {
+        return Set.copyOf(keyring.versions());
     }
 
     /** Returns master keys that come from passphrases alone. */
@@ -153,6 +180,9 @@ public final class MasterKeys {
         String salt = salt(cluster);
         return call(wrapping, salt, service -> {
             Wrapped wrapped = service.wrap(masterKey(keyId), streamUid, plain);
+            if (!service.isRemote()) {
+                keyring.currentVersion().ifPresent(passphraseCheck);
+            }
             if (!MessageDigest.isEqual(plain, service.unwrap(wrapped, streamUid))) {
                 throw new MillraceException(
                         ErrorCode.KEY_INVALID,

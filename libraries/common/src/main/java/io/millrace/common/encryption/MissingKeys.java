@@ -13,8 +13,9 @@ import java.util.Set;
  *     counts only once an attempt has failed.
  * @param unwrapping whether keys are being unwrapped, and no attempt has failed
  * @param reason why an attempt has failed; empty if none has
+ * @param passphrases its {@link MasterKeys#passphrases}, which tell what it would lack; empty if its version does not say
  */
-public record MissingKeys(Set<Long> streams, boolean unwrapping, String reason) {
+public record MissingKeys(Set<Long> streams, boolean unwrapping, String reason, Set<String> passphrases) {
 
     /** The value for a node that has all its keys. */
     public static final MissingKeys NONE = new MissingKeys(Set.of(), false, "");
@@ -23,6 +24,11 @@ public record MissingKeys(Set<Long> streams, boolean unwrapping, String reason) 
 
     public MissingKeys {
         streams = Set.copyOf(streams);
+        passphrases = Set.copyOf(passphrases);
+    }
+
+    public MissingKeys(Set<Long> streams, boolean unwrapping, String reason) {
+        this(streams, unwrapping, reason, Set.of());
     }
 
     /** Returns a phrase such as "stream a" or "streams a, b, c and 2 more", or an empty one if none of them exists. */

@@ -84,6 +84,12 @@ public final class TestCluster implements AutoCloseable {
         servers.restart(server);
     }
 
+    /** Starts a stopped server with these settings in place of the original ones, without waiting until it is ready. */
+    public void restart(int server, Map<String, String> changes) {
+        requireOwn();
+        servers.restart(server, changes);
+    }
+
     /** Restarts one server after another as the manual says, with these settings in place of the original ones. */
     public void roll(Map<String, String> changes) {
         for (int server = 0; server < endpoints().size(); server++) {

@@ -8,12 +8,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.StatusRuntimeException;
 import io.millrace.cli.Commands;
 import io.millrace.client.EncryptionStatus;
 import io.millrace.client.Producer;
 import io.millrace.client.ReaderOptions;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.record.BlockHeader;
+import io.millrace.proto.api.v1.AdminServiceGrpc;
+import io.millrace.proto.api.v1.UpdateStreamSettingsRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -29,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
@@ -228,6 +234,58 @@ class EncryptionIT {
                     start + ", \"KeyARN\": \"arn:aws:kms:us-east-1:000000000000:key/k\"}}");
             assertThat(firehose(cluster, "DescribeDeliveryStream", name + "}"))
                     .contains("CUSTOMER_MANAGED_CMK", "key/k");
+        }
+    }
+
+    @Test
+    void noKeyDependsOnAPassphraseThatIsMistypedOnOneServer() {
+        try (TestCluster cluster = TestCluster.builder(directory)
+                .servers(3)
+                .unlimited()
+                .setting("encryption.keyring", OLD)
+                .start()) {
+            cluster.streams().create("orders");
+            cluster.streams().create("later");
+            cluster.client().encryption().start("orders", "k");
+            assertThat(cluster.kinesis().put("orders", "kept")).isTrue();
+
+            // Each server has its own typing error, so it does not matter which one leads.
+            restartAll(cluster, server -> NEW + server + "," + OLD);
+            Await.until(
+                    "the leader has dealt with its first passphrase",
+                    () -> startEncryption(cluster, "later").matches("done|.*have not reported the first passphrase.*"));
+            String outcome = startEncryption(cluster, "later");
+            restartAll(cluster, server -> NEW + "," + OLD);
+
+            assertThat(cluster.kinesis().get("orders")).containsExactly("kept*");
+            assertThat(outcome).contains("have not reported the first passphrase");
+            cluster.stop(2);
+            cluster.client().encryption().start("later", "k");
+        }
+    }
+
+    private static void restartAll(TestCluster cluster, IntFunction<String> keyring) {
+        IntStream.range(0, 3).forEach(cluster::stop);
+        IntStream.range(0, 3)
+                .forEach(server -> cluster.restart(server, Map.of("encryption.keyring", keyring.apply(server))));
+        cluster.awaitReady();
+    }
+
+    /** Makes one attempt, whereas a client would retry until its timeout. */
+    private static String startEncryption(TestCluster cluster, String stream) {
+        ManagedChannel channel =
+                ManagedChannelBuilder.forTarget(cluster.endpoint()).usePlaintext().build();
+        try {
+            var unused = AdminServiceGrpc.newBlockingStub(channel)
+                    .updateStreamSettings(UpdateStreamSettingsRequest.newBuilder()
+                            .setStreamName(stream)
+                            .setEncryptionKeyId("k")
+                            .build());
+            return "done";
+        } catch (StatusRuntimeException e) {
+            return String.valueOf(e.getMessage());
+        } finally {
+            channel.shutdownNow();
         }
     }
 
