@@ -176,6 +176,18 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
+         * Sets a callback that is invoked when records that are encrypted at rest arrive, before they are processed. The
+         * servers use this for their own workers, and applications do not need it. The callback must not block.
+         *
+         * @param callback the callback
+         * @return this builder
+         */
+        public Builder onEncryptedRecords(Runnable callback) {
+            draft.onEncrypted = callback;
+            return this;
+        }
+
+        /**
          * Fetches records by long polling, which shares each shard's 2 MB/s with other polling readers. This is the
          * default.
          *

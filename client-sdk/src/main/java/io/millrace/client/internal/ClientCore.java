@@ -348,7 +348,7 @@ public final class ClientCore implements AutoCloseable {
                         settings.application(),
                         settings.failures().deadLetterStream(),
                         new DeadLetterEncryption(
-                                encryption, admin, parts.environment().time()),
+                                encryption, admin, parts.environment().time(), settings.onEncrypted()),
                         stream -> workerProducer(stream, ClientTracing.NONE, block -> {})),
                 new OutputProducers((stream, stamp) -> workerProducer(stream, parts.tracing(), stamp)),
                 AggregateDecoder::decode,

@@ -171,7 +171,12 @@ public final class FunctionEngine implements AutoCloseable {
                 handler(function),
                 cluster.client().get(),
                 cluster.image(),
-                new EncryptedCopies(function, cluster.image(), settings.secrets(), cluster.encrypter()),
+                new EncryptedCopies(
+                        function,
+                        cluster.image(),
+                        settings.secrets(),
+                        cluster.encrypter(),
+                        stream -> cluster.client().get().encryption().keyId(stream)),
                 settings.buckets(),
                 environment,
                 metrics,

@@ -28,21 +28,25 @@ public final class DeadLetterEncryption implements DeadLetters.Guard {
     private final EncryptionClient encryption;
     private final AdminClient admin;
     private final TimeSource time;
+    private final Runnable onEncrypted;
     private final Set<String> seenEncrypted = ConcurrentHashMap.newKeySet();
     private final Map<String, Check> checksBySource = new HashMap<>();
 
     /** A check from before the source's first encrypted record does not cover that record. */
     private record Check(long atNanos, boolean hadSeenEncrypted) {}
 
-    public DeadLetterEncryption(EncryptionClient encryption, AdminClient admin, TimeSource time) {
+    /** @param onEncrypted is run when encrypted records arrive */
+    public DeadLetterEncryption(EncryptionClient encryption, AdminClient admin, TimeSource time, Runnable onEncrypted) {
         this.encryption = encryption;
         this.admin = admin;
         this.time = time;
+        this.onEncrypted = onEncrypted;
     }
 
     @Override
     public void noteEncrypted(String source) {
         seenEncrypted.add(source);
+        onEncrypted.run();
     }
 
     /**

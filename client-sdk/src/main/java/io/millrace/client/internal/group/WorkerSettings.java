@@ -31,6 +31,7 @@ import java.util.Optional;
  * @param closeTimeout how long close waits for processors
  * @param deaggregate whether aggregated records are unpacked
  * @param definitionId the ID of the delivery or function that the worker runs; empty for an application
+ * @param onEncrypted is run when records that are encrypted at rest arrive, before they are processed
  */
 public record WorkerSettings(
         String application,
@@ -48,7 +49,8 @@ public record WorkerSettings(
         int threads,
         Duration closeTimeout,
         boolean deaggregate,
-        String definitionId) {
+        String definitionId,
+        Runnable onEncrypted) {
 
     /** Longest wait of one poll for a first record. */
     static final Duration POLL_WAIT = Duration.ofSeconds(5);
@@ -83,6 +85,7 @@ public record WorkerSettings(
         public int lanes = 8;
         public boolean deaggregate = true;
         public String definitionId = "";
+        public Runnable onEncrypted = () -> {};
         public int threads = 64;
         public Duration closeTimeout = Duration.ofSeconds(30);
 
@@ -132,7 +135,8 @@ public record WorkerSettings(
                     threads,
                     closeTimeout,
                     deaggregate,
-                    definitionId);
+                    definitionId,
+                    onEncrypted);
         }
     }
 

@@ -14,6 +14,7 @@ import io.millrace.proto.storage.v1.LaneProgress;
 import io.millrace.proto.storage.v1.ShardProgress;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -29,21 +30,31 @@ public final class EncryptedCopies {
     private final Supplier<MetadataImage> image;
     private final EndpointKeys secrets;
     private final BiConsumer<FailureDestination, String> encrypter;
+    private final Function<String, Optional<String>> keyIds;
+    private volatile boolean hasSeenEncrypted;
 
     /**
      * Creates the guard of one function.
      *
      * @param encrypter encrypts a stream or queue with a master key, and returns when the nodes know of it
+     * @param keyIds asks the controllers for the master key of a stream
      */
     public EncryptedCopies(
             FunctionInfo function,
             Supplier<MetadataImage> image,
             EndpointKeys secrets,
-            BiConsumer<FailureDestination, String> encrypter) {
+            BiConsumer<FailureDestination, String> encrypter,
+            Function<String, Optional<String>> keyIds) {
         this.function = function;
         this.image = image;
         this.secrets = secrets;
         this.encrypter = encrypter;
+        this.keyIds = keyIds;
+    }
+
+    /** Notes that encrypted records have arrived. They can come from another server before this one's metadata says so. */
+    public void noteEncrypted() {
+        hasSeenEncrypted = true;
     }
 
     private Optional<StreamOptions> encrypted(String stream) {
@@ -57,8 +68,14 @@ public final class EncryptedCopies {
      */
     public void protectDestination(long nowMillis) {
         FailureDestination destination = function.getSpec().getOnFailure();
-        Optional<StreamOptions> source = encrypted(function.getSpec().getStreamName());
-        if (source.isEmpty() || !(destination.hasStreamName() || destination.hasQueueName())) {
+        if (!(destination.hasStreamName() || destination.hasQueueName())) {
+            return;
+        }
+        String source = function.getSpec().getStreamName();
+        Optional<String> sourceKey = encrypted(source)
+                .map(StreamOptions::encryptionKeyId)
+                .or(() -> hasSeenEncrypted ? keyIds.apply(source) : Optional.empty());
+        if (sourceKey.isEmpty()) {
             return;
         }
         String name = destination.hasStreamName()
@@ -74,13 +91,13 @@ public final class EncryptedCopies {
         if (!isSettled) {
             encrypter.accept(
                     destination,
-                    own.map(StreamInfo::options).orElseGet(source::get).encryptionKeyId());
+                    own.map(stream -> stream.options().encryptionKeyId()).orElseGet(sourceKey::get));
         }
     }
 
     /** Returns progress as it is stored. A window's state and a handler's error may contain parts of records. */
     public ShardProgress sealed(ShardProgress progress) {
-        if (encrypted(function.getSpec().getStreamName()).isEmpty()
+        if ((!hasSeenEncrypted && encrypted(function.getSpec().getStreamName()).isEmpty())
                 || !image.get().cluster().allows(FeatureLevels.SEALED_FUNCTIONS)) {
             return progress;
         }

@@ -84,6 +84,7 @@ public final class StreamWorker implements FunctionWorker {
         ConsumerGroup.Builder builder = context.client().consumerGroup(Functions.group(context.name())).stream(
                         spec.getStreamName(), start(context.function()))
                 .definitionId(context.function().getId())
+                .onEncryptedRecords(context.copies()::noteEncrypted)
                 .manualCheckpoints()
                 .deaggregate(spec.getDeaggregate())
                 .onFailure(OFFER_AGAIN)

@@ -2,8 +2,10 @@ package io.millrace.functions.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.EndpointKeys;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -18,10 +20,12 @@ import io.millrace.proto.storage.v1.DataKeyState;
 import io.millrace.proto.storage.v1.EncryptionState;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.MirrorStreamState;
+import io.millrace.proto.storage.v1.ShardProgress;
 import io.millrace.proto.storage.v1.StreamState;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class EncryptedCopiesTest {
@@ -29,6 +33,34 @@ class EncryptedCopiesTest {
     private static final long MUCH_LATER_MILLIS = 3_600_000;
 
     private MetadataImage image = MetadataImage.EMPTY;
+    private final List<String> requestedKeys = new ArrayList<>();
+    private final EncryptedCopies copies = new EncryptedCopies(
+            FunctionInfo.newBuilder()
+                    .setSpec(FunctionSpec.newBuilder()
+                            .setStreamName("source")
+                            .setOnFailure(FailureDestination.newBuilder().setStreamName("failed")))
+                    .build(),
+            () -> image,
+            new EndpointKeys(
+                    () -> SealingKeys.of(List.of("a key of this test")),
+                    new SimulatedEnvironment(1).random("secrets")),
+            (destination, keyId) -> requestedKeys.add(keyId),
+            stream -> Optional.of("current key of " + stream));
+
+    @Test
+    void encryptedRecordsCountEvenIfTheMetadataIsLate() {
+        learn(MetadataRecords.cluster(image.cluster().withFeatureLevel(FeatureLevels.KNOWN)));
+        ShardProgress.Builder progress = ShardProgress.newBuilder();
+        progress.getWindowBuilder().setState(ByteString.copyFromUtf8("secret"));
+        copies.protectDestination(MUCH_LATER_MILLIS);
+        assertThat(requestedKeys).isEmpty();
+        assertThat(copies.sealed(progress.build())).isEqualTo(progress.build());
+
+        copies.noteEncrypted();
+        copies.protectDestination(MUCH_LATER_MILLIS);
+        assertThat(requestedKeys).containsExactly("current key of source");
+        assertThat(copies.sealed(progress.build()).getWindow().getState()).isEmpty();
+    }
 
     @Test
     void aDestinationIsNotTrustedUntilItsShardsAreFenced() {
@@ -39,18 +71,6 @@ class EncryptedCopiesTest {
                         MirrorStreamState.newBuilder().setStreamUid(2).setFenceEpoch(FENCE)),
                 MetadataRecords.process(
                         new ProcessInfo.Resharding(FENCE, 2, 0, 0, 0, ProcessInfo.ReshardPhase.SEALING, List.of())));
-        List<String> requestedKeys = new ArrayList<>();
-        EncryptedCopies copies = new EncryptedCopies(
-                FunctionInfo.newBuilder()
-                        .setSpec(FunctionSpec.newBuilder()
-                                .setStreamName("source")
-                                .setOnFailure(FailureDestination.newBuilder().setStreamName("failed")))
-                        .build(),
-                () -> image,
-                new EndpointKeys(
-                        () -> SealingKeys.of(List.of("a key of this test")),
-                        new SimulatedEnvironment(1).random("secrets")),
-                (destination, keyId) -> requestedKeys.add(keyId));
 
         copies.protectDestination(MUCH_LATER_MILLIS);
         assertThat(requestedKeys).containsExactly("key of failed");

@@ -35,7 +35,18 @@ import io.millrace.client.QueueSettings;
 import io.millrace.client.ReceiveOptions;
 import io.millrace.client.StartPosition;
 import io.millrace.client.kpl.KplAggregator;
+import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.delivery.EndpointKeys;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.record.UserRecord;
+import io.millrace.functions.call.EncryptedCopies;
+import io.millrace.functions.call.EventSource;
+import io.millrace.functions.call.FunctionMetrics;
+import io.millrace.functions.call.HandlerClient;
+import io.millrace.functions.call.WorkerContext;
+import io.millrace.functions.stream.StreamWorker;
+import io.millrace.proto.api.v1.FunctionInfo;
+import io.millrace.proto.api.v1.StartType;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.NpmPackage;
@@ -44,10 +55,15 @@ import io.millrace.testkit.TestHandlers;
 import io.millrace.testkit.TestHandlers.Reply;
 import io.millrace.testkit.Tool;
 import io.millrace.testkit.cluster.TestCluster;
+import io.millrace.workers.http.AllowedHosts;
+import io.millrace.workers.http.Endpoint;
+import io.millrace.workers.http.EndpointCaller;
+import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -70,6 +86,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -758,6 +775,65 @@ class FunctionsIT {
         client.functions().update(name, changed -> changed.batchSize(2));
         putEncrypted(name, "after the worker has opened its stored progress");
         awaitCounts(name, new Counts(3, 0, 2, 1, 0, 0));
+    }
+
+    @Test
+    void aWorkerWithLateMetadataStoresNoFailureInClear() throws IOException {
+        var unused = stream("late");
+        unused = stream("late-failed");
+        client.encryption().start("late", EncryptionClient.DEFAULT_KEY_ID);
+        putEncrypted("late", "card-3400");
+        FunctionInfo.Builder function = FunctionInfo.newBuilder().setName("late");
+        function.getSpecBuilder()
+                .setStreamName("late")
+                .setBatchSize(1)
+                .setParallelization(1)
+                .setMaxRetries(0)
+                .getOnFailureBuilder()
+                .setStreamName("late-failed");
+        function.getSpecBuilder().getStartBuilder().setType(StartType.TRIM_HORIZON);
+
+        StreamWorker worker = workerWithoutMetadata(function.build());
+        try {
+            Await.until("the record is given up", () -> failedIn("late-failed").contains("card-3400"));
+        } finally {
+            worker.close();
+        }
+        assertThat(client.encryption().keyId("late-failed")).isPresent();
+        assertThat(logsWith("card-3400")).isEmpty();
+    }
+
+    private StreamWorker workerWithoutMetadata(FunctionInfo function) {
+        URI url = URI.create(handlers.serve(function.getName(), (event, attempt) -> Reply.ERROR));
+        EndpointCaller caller = new EndpointCaller(
+                AllowedHosts.ALL,
+                SystemDefaultDnsResolver.INSTANCE,
+                cluster.environment().timers(),
+                Await.LIMIT,
+                1);
+        EncryptedCopies copies = new EncryptedCopies(
+                function,
+                () -> MetadataImage.EMPTY,
+                new EndpointKeys(
+                        () -> SealingKeys.of(List.of("a key of this test")),
+                        cluster.environment().random("secrets")),
+                (destination, keyId) -> client.encryption().start(destination.getStreamName(), keyId),
+                client.encryption()::keyId);
+        return new StreamWorker(
+                new WorkerContext(
+                        function,
+                        new EventSource("us-east-1", "000000000000", "stream-arn", "function-arn"),
+                        new HandlerClient(new Endpoint(url, Map.of(), List.of(), false), caller, false),
+                        client,
+                        () -> MetadataImage.EMPTY,
+                        copies,
+                        bucket -> {
+                            throw new UnsupportedOperationException();
+                        },
+                        cluster.environment(),
+                        new FunctionMetrics(new CollectorRegistry()),
+                        () -> true),
+                Optional.empty());
     }
 
     @Test
