@@ -751,9 +751,10 @@ class MirrorIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"cleanup.policy,delete", "delete.retention.ms,86400000"})
-    void reportsATombstoneThatWasRemovedUnderTemporaryConfigs(String config, String usual) throws Exception {
-        String topic = "temporary-" + config;
+    @CsvSource({"cleanup.policy,delete,60", "delete.retention.ms,86400000,60", "cleanup.policy,delete,2", "cleanup.policy,delete,0"})
+    void reportsATombstoneThatWasRemovedUnderTemporaryConfigs(String config, String usual, int frozenSeconds)
+            throws Exception {
+        String topic = "temporary-" + frozenSeconds + "-" + config;
         Map<String, String> eager = new HashMap<>(CompactionIT.EAGER);
         eager.put("delete.retention.ms", "1");
         Map<String, String> configs = new HashMap<>(eager);
@@ -767,9 +768,10 @@ class MirrorIT {
             assertThat(toWest("run", topic, "--once")).startsWith("0:");
             producer.send(new ProducerRecord<>(topic, "other", "first")).get();
             AtomicLong nanos = new AtomicLong();
-            // The mirror freezes after it has read the source's configs and offsets.
+            // The mirror freezes after it has read the source's configs and offsets, or it all happens between two steps.
             Mirror mirror = mirror(topic, nanos, request -> {
-                if (request instanceof GetRecordsRequest && nanos.compareAndSet(0, TimeUnit.MINUTES.toNanos(1))) {
+                if ((frozenSeconds == 0 || request instanceof GetRecordsRequest)
+                        && nanos.compareAndSet(0, TimeUnit.SECONDS.toNanos(frozenSeconds) + 1)) {
                     var unused = producer.send(new ProducerRecord<>(topic, "deleted", null));
                     var unusedToo = producer.send(new ProducerRecord<>(topic, "other", "kept"));
                     producer.flush();

@@ -32,8 +32,14 @@ final class ShardCopy {
     private static final int PAGE_BYTES = 1 << 20;
     private static final long STEP_MILLIS = 2000;
 
-    /** A copy that is less far behind trusts the present configs, so that a busy cleaner does not begin one audit after another. */
+    /**
+     * A copy that is less far behind trusts present configs that let the cleaner overtake it, so that a busy cleaner does not begin
+     * one audit after another.
+     */
     private static final long UNWATCHED_MILLIS = 10_000;
+
+    /** For this long, a copy that keeps up relies on the step's state of the source, which spares a call for each shard. */
+    private static final long FRESH_MILLIS = 1000;
 
     private static final String SINCE = "since ";
     private static final String DOUBT = "doubt ";
@@ -52,6 +58,9 @@ final class ShardCopy {
     /** How long the source keeps tombstones. The copy's own config may be longer, because of the {@link DeletionDelay}. */
     private final long tombstoneMillis;
 
+    /** Whether the source's configs let it compact records that are younger than {@link #UNWATCHED_MILLIS}. */
+    private final boolean cleansEagerly;
+
     private final long observedMillis;
     private long doubtMillis;
 
@@ -65,9 +74,12 @@ final class ShardCopy {
         original = source.state(number);
         before = copy.state(number);
         topic = TopicInfo.NONE.withConfigs(copy.layout().getSettings().getConfigsMap());
-        tombstoneMillis = TopicInfo.NONE
-                .withConfigs(source.layout().getSettings().getConfigsMap())
-                .deleteRetentionMillis();
+        TopicInfo configs =
+                TopicInfo.NONE.withConfigs(source.layout().getSettings().getConfigsMap());
+        tombstoneMillis = configs.deleteRetentionMillis();
+        cleansEagerly = configs.isCompacted()
+                && configs.minCompactionLagMillis() <= UNWATCHED_MILLIS
+                && Math.min(configs.segmentMillis(), configs.maxCompactionLagMillis()) <= UNWATCHED_MILLIS;
         doubtMillis = before.getSourcePosition().isEmpty()
                 ? parents().mapToLong(ShardCopy::doubtMillis).max().orElse(0)
                 : doubtMillis(before);
@@ -197,14 +209,24 @@ final class ShardCopy {
      */
     private boolean wasCleanedUnwatched(long from) {
         // A copy under another name only saves the records of a rejoin, and nothing would settle its doubt.
-        return copy.name().equals(source.name())
-                && route.time().wallMillis() - sinceMillis() > UNWATCHED_MILLIS
-                && route.from()
-                        .state(source.layout())
-                        .orElseThrow(() -> new MillraceException(
-                                ErrorCode.UNAVAILABLE,
-                                "The source of stream " + source.name() + " has changed while it was read."))
-                        .isCleaned(number, from);
+        if (!copy.name().equals(source.name())) {
+            return false;
+        }
+        long now = route.time().wallMillis();
+        if (now - sinceMillis() <= UNWATCHED_MILLIS) {
+            if (cleansEagerly || isNew()) {
+                return false;
+            }
+            if (now - observedMillis <= FRESH_MILLIS) {
+                return source.isCleaned(number, from);
+            }
+        }
+        return route.from()
+                .state(source.layout())
+                .orElseThrow(() -> new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        "The source of stream " + source.name() + " has changed while it was read."))
+                .isCleaned(number, from);
     }
 
     private boolean store(ImportState.Builder state, Page page, long first) {
