@@ -12,6 +12,8 @@ import io.millrace.common.file.DurableFiles;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.offline.DecidedTransactions;
+import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.Problem;
 import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionPhase;
 import io.millrace.raft.checkpoint.FileHash;
@@ -50,15 +52,60 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
     /**
      * Opens a backup, or the newest one of a place of backups.
      *
-     * @throws CommandFailure when there is none, it is corrupt, or of a newer format
+     * @throws CommandFailure when there is none, it is corrupt or of a newer format, or the names do not show which is the newest
      */
     public static Backup open(BackupPlace place) throws IOException {
         Optional<Backup> itself = read(place, "");
-        return itself.isPresent()
-                ? itself.get()
-                : newest(place)
-                        .orElseThrow(() -> CommandFailure.refused("there is no complete backup in " + place.locate("")
-                                + ": no " + BackupManifest.FILE + " was found in it or in its subfolders"));
+        if (itself.isPresent()) {
+            return itself.get();
+        }
+        Backup last = newest(place)
+                .orElseThrow(() -> CommandFailure.refused("there is no complete backup in " + place.locate("") + ": no "
+                        + BackupManifest.FILE + " was found in it or in its subfolders"));
+        checkIsNewest(last);
+        return last;
+    }
+
+    /**
+     * This does not choose the other backup, because one that was made of a lost cluster's remains may have older metadata and yet later
+     * records.
+     */
+    private static void checkIsNewest(Backup last) throws IOException {
+        Backup newest = last;
+        for (String folder : last.place.folders()) {
+            if (folder.compareTo(last.folder) < 0) {
+                Optional<Backup> other = readable(last.place, folder, warning -> {});
+                if (other.isPresent() && other.get().hasNewerMetadataThan(newest)) {
+                    newest = other.get();
+                }
+            }
+        }
+        if (!newest.folder.equals(last.folder)) {
+            throw CommandFailure.refused("it is unclear which backup is the latest: " + last.folder
+                    + " has the last name, but " + newest.folder + " has the newest metadata. Name the one to use, as in "
+                    + newest.location() + ", and check the clocks of the machines that make backups");
+        }
+    }
+
+    /** Names come from the clock of the machine that made a backup, whereas the version of the metadata needs no clock. */
+    boolean hasNewerMetadataThan(Backup other) {
+        return manifest.clusterId().equals(other.manifest.clusterId())
+                && manifest.metadataVersion() > other.manifest.metadataVersion();
+    }
+
+    /** Like {@link #read}, but passes over a manifest that is archived, corrupt or denied. Other failures of the store are thrown. */
+    static Optional<Backup> readable(BackupPlace place, String folder, Consumer<String> warnings) throws IOException {
+        try {
+            return place.isArchived(in(folder, BackupManifest.FILE)) ? Optional.empty() : read(place, folder);
+        } catch (CommandFailure e) {
+            if (e.getCause() instanceof ObjectStoreException cause
+                    && cause.problem() != Problem.ARCHIVED
+                    && cause.problem() != Problem.DENIED) {
+                throw e;
+            }
+            warnings.accept("warning: " + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /**

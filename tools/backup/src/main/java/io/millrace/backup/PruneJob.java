@@ -196,7 +196,8 @@ public final class PruneJob {
             staying.add(backup);
         }
         for (String folder : good.subList(0, good.size() - kept.size())) {
-            readable(folder).ifPresent(displaced -> staying.forEach(backup -> checkOrder(displaced, backup)));
+            Backup.readable(place, folder, progress)
+                    .ifPresent(displaced -> staying.forEach(backup -> checkOrder(displaced, backup)));
         }
         old.addAll(complete.subList(0, firstKept));
         List<String> deleted = new ArrayList<>(old);
@@ -337,23 +338,11 @@ public final class PruneJob {
         }
     }
 
-    /** Names come from the clock of the machine that made a backup, whereas the version of the metadata needs no clock. */
     private static void checkOrder(Backup displaced, Backup kept) {
-        if (displaced.manifest().clusterId().equals(kept.manifest().clusterId())
-                && displaced.manifest().metadataVersion() > kept.manifest().metadataVersion()) {
+        if (displaced.hasNewerMetadataThan(kept)) {
             throw CommandFailure.refused("nothing was deleted, because " + displaced.folder()
                     + " has newer metadata than " + kept.folder() + ", which would be kept for its later name;"
                     + " check the clocks of the machines that make backups, and delete the folder whose time is wrong");
-        }
-    }
-
-    /** A manifest that is archived or corrupt must not keep a backup from being deleted. */
-    private Optional<Backup> readable(String folder) throws IOException {
-        try {
-            return place.isArchived(folder + MANIFEST) ? Optional.empty() : Backup.read(place, folder);
-        } catch (CommandFailure e) {
-            progress.accept("warning: " + e.getMessage());
-            return Optional.empty();
         }
     }
 

@@ -17,6 +17,8 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.env.Environment;
 import io.millrace.objectstore.Content;
+import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.Problem;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.testkit.StrictStore;
 import io.millrace.testkit.StrictStore.Vendor;
@@ -396,6 +398,55 @@ class StoredBackupsTest implements Narrator {
 
         Files.writeString(directory.resolve(made.get(0)).resolve(BackupManifest.FILE), "corrupt");
         assertThat(prune(3).deleted()).containsExactly(made.get(0));
+    }
+
+    @Test
+    void aBackupDatedInTheFutureHidesNoLaterOneFromARestore() throws IOException {
+        start(Vendor.AMAZON, false, 0);
+        List<String> made = List.of(
+                "20260101T000000Z", "20990101T000000Z", "20990102T000000Z", "20260104T000000Z", "20260105T000000Z");
+        for (String folder : made) {
+            try (BackupDraft draft = place.begin(folder, KeptFiles.NONE)) {
+                TestBackups.finish(draft, List.of(), made.indexOf(folder));
+            }
+        }
+        store.archive(made.get(0));
+
+        assertThatThrownBy(() -> Backup.open(place))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContainingAll("check the clocks", made.get(2), place.locate(made.get(4)));
+        assertThat(Backup.open(open(place.locate(made.get(4)))).manifest().metadataVersion())
+                .isEqualTo(4);
+
+        place.deleteFolder(made.get(1));
+        place.deleteFolder(made.get(2));
+        place.delete(made.get(3) + "/" + BackupManifest.HASH_FILE);
+        assertThat(Backup.open(place).folder()).isEqualTo(made.get(4));
+    }
+
+    @Test
+    void aStoreThatFailsHidesNoLaterBackup() throws IOException {
+        String later = "20260101T000000Z";
+        NavigableMap<String, byte[]> objects = new TreeMap<>();
+        place = new MemoryPlace(objects, () -> {}, directory) {
+            @Override
+            public Optional<InputStream> read(String file) throws IOException {
+                if (file.startsWith(later)) {
+                    throw CommandFailure.refused("busy", new ObjectStoreException(Problem.BUSY, "busy", null));
+                }
+                return super.read(file);
+            }
+        };
+        List<String> made = List.of("20990101T000000Z", later);
+        for (String folder : made) {
+            try (BackupDraft draft = place.begin(folder, KeptFiles.NONE)) {
+                TestBackups.finish(draft, List.of(), made.indexOf(folder));
+            }
+        }
+
+        assertThatThrownBy(() -> prune(1)).hasMessage("busy");
+        assertThatThrownBy(() -> Backup.open(place)).hasMessage("busy");
+        assertThat(place.folders()).hasSize(2);
     }
 
     @Test
