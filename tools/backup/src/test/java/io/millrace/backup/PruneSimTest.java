@@ -7,6 +7,7 @@ import io.millrace.backup.place.BackupDraft;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.KeptFiles;
 import io.millrace.backup.place.MemoryPlace;
+import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.testkit.Seeds;
 import java.io.IOException;
@@ -159,6 +160,63 @@ class PruneSimTest {
             check(place, step);
             calls = Math.max(calls, call.get());
         }
+    }
+
+    /** Another backup of that name runs between any two requests of the first, which then fails or has other contents. */
+    @Test
+    void ofTwoBackupsOfTheSameSecondNeitherDamagesTheOther() throws IOException {
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        String folder = "20260101T000000Z";
+        int overtaken = 0;
+        for (boolean finishes : List.of(false, true)) {
+            for (int step = 0, calls = 1; step < calls; step++) {
+                objects.clear();
+                AtomicInteger call = new AtomicInteger();
+                int chosen = step;
+                List<String> reported = new ArrayList<>();
+                Runnable other = () -> {
+                    if (call.getAndIncrement() == chosen && attempt(place, folder, 1, true)) {
+                        reported.add(folder);
+                    }
+                };
+                boolean succeeded = attempt(new MemoryPlace(objects, other, scratch), folder, 2, finishes);
+                overtaken += reported.size();
+                if (succeeded) {
+                    reported.add(folder);
+                }
+                assertThat(TestBackups.verifyAll(place)).as("step %d", step).isEqualTo(reported);
+                calls = Math.max(calls, call.get() + 1);
+            }
+        }
+        assertThat(overtaken).isGreaterThan(2);
+    }
+
+    /** Returns whether a backup of one file has succeeded. */
+    private static boolean attempt(BackupPlace place, String folder, int content, boolean finishes) {
+        try (BackupDraft draft = place.beginInSeries(folder, KeptFiles.NONE, line -> {})) {
+            StoredFile file = TestBackups.fetch(draft, new Journal(draft, "", false), 1, content);
+            if (finishes) {
+                TestBackups.finish(draft, List.of(file));
+            }
+            return finishes;
+        } catch (CommandFailure refused) {
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A clock that was wrong can show a time again. */
+    @Test
+    void aBackupWithTheNameOfAPrunedOneLeavesItsSharedFilesAlone() throws IOException {
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        backUp(place, true, List.of(1));
+        backUp(place, true, List.of(1));
+        String pruned = prune(place, 1).deleted().get(0);
+
+        attempt(place, pruned, 2, false);
+
+        assertThat(TestBackups.verifyAll(place)).hasSize(1);
     }
 
     @Test
@@ -354,8 +412,8 @@ class PruneSimTest {
             } catch (IOException | RuntimeException e) {
                 // A pruner gives up if another one deletes a backup that it meant to keep. A backup fails only if it is
                 // deleted.
-                boolean isAbandoned =
-                        deletesUnfinished && String.valueOf(e.getMessage()).contains("cannot be finished");
+                boolean isAbandoned = deletesUnfinished
+                        && String.valueOf(e.getMessage()).matches(".*(cannot be finished|is not empty).*");
                 failure = killed || isAbandoned || (prunes && e instanceof CommandFailure) ? null : e;
             } finally {
                 ended = true;

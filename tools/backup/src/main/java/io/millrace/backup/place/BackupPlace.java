@@ -28,7 +28,7 @@ public abstract class BackupPlace implements AutoCloseable {
     /** The file with the hash of the manifest, which is written just before that. */
     public static final String MANIFEST_HASH = MANIFEST + ".sha256";
 
-    /** The first file of an unfinished backup. */
+    /** Marks a backup that has begun. */
     public static final String STARTED = "started";
 
     /** Marks an unfinished backup whose command has ended. */

@@ -29,6 +29,7 @@ import java.util.function.LongConsumer;
 final class BucketDraft implements BackupDraft {
 
     private static final String STARTED = BackupPlace.STARTED;
+    private static final String CLAIM = "claimed-by-";
 
     private final BackupPlace place;
     private final String folder;
@@ -68,7 +69,11 @@ final class BucketDraft implements BackupDraft {
             Consumer<String> warnings)
             throws IOException {
         if (!place.files(folder + "/").isEmpty()) {
-            throw CommandFailure.refused(place.locate(folder) + " is not empty; try again in a second");
+            throw nameIsTaken(place, folder);
+        }
+        // A wrong clock can repeat the name of a pruned backup, whose shared files later ones still need.
+        if (series && !place.files(BackupPlace.SHARED + folder + "/").isEmpty()) {
+            throw nameIsTaken(place, BackupPlace.SHARED + folder);
         }
         this.place = place;
         this.folder = folder;
@@ -95,11 +100,37 @@ final class BucketDraft implements BackupDraft {
         return new BucketDraft(place, folder, before, scratch, true, warnings).start();
     }
 
+    private static CommandFailure nameIsTaken(BackupPlace place, String folder) {
+        return CommandFailure.refused(place.locate(folder) + " is not empty; try again in a second");
+    }
+
+    /**
+     * Makes sure that no other backup of the same second uses the folder. Each writes a file with a random name and then lists the folder,
+     * so at most one finds itself alone. The others may delete nothing but that file.
+     */
+    private void claim() throws IOException {
+        String file = CLAIM + directory.path().getFileName();
+        try {
+            write(file, new byte[0]);
+            if (!place.files(folder + "/").equals(kept)) {
+                throw nameIsTaken(place, folder);
+            }
+        } catch (RuntimeException e) {
+            try (directory) {
+                var unused = place.deleteUnlessLocked(folder + "/" + file);
+            } catch (RuntimeException again) {
+                e.addSuppressed(again);
+            }
+            throw e;
+        }
+    }
+
     /**
      * Writes a file that stays, so that {@link #finish} notices if the folder has been deleted. A pruner that misses the folder still keeps
      * the files of every backup that exists once the folder does (ADR 0131).
      */
     private BucketDraft start() throws IOException {
+        claim();
         try {
             write(STARTED, new byte[0]);
             if (series && !before.folder().isEmpty() && !place.exists(before.folder() + "/" + BackupPlace.MANIFEST)) {
