@@ -122,6 +122,9 @@ class SurvivorIT {
 
             // Now the only metadata is from before the reshard, and each group also has an outdated replica.
             LocalCluster.deleteTree(Path.of(survivor, "metadata"));
+            LocalCluster.deleteTree(SmallCluster.files(Path.of(survivor, "raft"), "log/[^/]*00000000")
+                    .get(0));
+            LocalCluster.deleteTree(backup);
             String outdated = cluster.server(0).dataDir().toString();
             String[] fromBoth = {
                 "cluster",
