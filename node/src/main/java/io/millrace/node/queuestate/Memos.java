@@ -28,10 +28,14 @@ final class Memos {
 
     /** Leaves out a jump since the last step. Any queue can see one that went back, but only the leader one that went ahead. */
     void noteTime(long now, long jumpMillis, long jumpedToMillis) {
-        long last = counters.getLastStepMillis();
-        long jumped = last > 0 && last < jumpedToMillis ? jumpMillis : 0;
-        counters.setMemoOffsetMillis(counters.getMemoOffsetMillis() - Math.min(jumped, now - last))
+        counters.setMemoOffsetMillis(counters.getMemoOffsetMillis() - leftOut(now, jumpMillis, jumpedToMillis))
                 .setLastStepMillis(now);
+    }
+
+    /** Returns how much a step at this time would leave out. */
+    long leftOut(long now, long jumpMillis, long jumpedToMillis) {
+        long last = counters.getLastStepMillis();
+        return Math.min(last > 0 && last < jumpedToMillis ? jumpMillis : 0, now - last);
     }
 
     /** Returns the time of the memos at a time of the cluster. */

@@ -9,6 +9,7 @@ import static io.millrace.proto.storage.v1.MessageState.MESSAGE_RETRY;
 
 import com.google.protobuf.ByteString;
 import io.millrace.common.clock.ClockRule;
+import io.millrace.common.clock.JumpAhead;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.proto.storage.v1.HashSecretRow;
 import io.millrace.proto.storage.v1.MessageState;
@@ -102,8 +103,9 @@ public final class QueueView {
     }
 
     /** Returns whether the hash of a remembered deduplication ID may be keyed with the queue's secret. */
-    public boolean remembersKeyedIds(long now) {
-        return counters.getKeyedIdsUntilMillis() > memos.timeAt(now);
+    public boolean remembersKeyedIds(long now, JumpAhead jump) {
+        long leftOut = memos.leftOut(now, jump.byMillis(), jump.skippedMillis());
+        return counters.getKeyedIdsUntilMillis() > memos.timeAt(now) - leftOut;
     }
 
     /** Returns whether a group has messages, or dead letters that keep it. */

@@ -2,6 +2,7 @@ package io.millrace.node.write;
 
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.clock.JumpAhead;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -22,9 +23,13 @@ record TimeJumps(long probationMillis, long jumpMillis, long jumpedToMillis) {
         private long jumpMillis;
         private long jumpedToMillis;
 
-        TimeJumps next(long stampMillis, ClusterTime now, long nanos) {
+        /** @param seen stands in for a jump before the first entry, which the previous leader may not have told every queue */
+        TimeJumps next(long stampMillis, ClusterTime now, JumpAhead seen, long nanos) {
             long jump = stampMillis - lastMillis - TimeUnit.NANOSECONDS.toMillis(nanos - lastNanos);
-            if (started && !ClockRule.isSmall(jump)) {
+            if (!started) {
+                jumpMillis = seen.byMillis();
+                jumpedToMillis = seen.skippedMillis();
+            } else if (!ClockRule.isSmall(jump)) {
                 jumpMillis = Math.max(0, jump);
                 jumpedToMillis = jump > 0 ? stampMillis : 0;
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.clock.JumpAhead;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.Arrival;
@@ -68,10 +69,22 @@ class QueueStatesTest {
         assertThat(isDuplicate(entry, 1000)).isFalse();
     }
 
+    @Test
+    void keyedIdsAreRememberedBetweenAJumpAndTheNextStep() {
+        assertThat(isDuplicate(Append.newBuilder(), 0)).isFalse();
+        JumpAhead jump = new JumpAhead(HOUR, now + HOUR);
+
+        assertThat(queues.view(QUEUE).remembersKeyedIds(now + HOUR + 299_000, jump))
+                .isTrue();
+        assertThat(queues.view(QUEUE).remembersKeyedIds(now + HOUR + 300_000, jump))
+                .isFalse();
+    }
+
     private boolean isDuplicate(Append.Builder entry, long laterMillis) {
         now += laterMillis;
         QueueStep.Builder step = QueueStep.newBuilder().setQueueUid(QUEUE);
         step.getSendBuilder()
+                .setKeyedIds(true)
                 .setDeduplicationMillis(300_000)
                 .addMessagesBuilder()
                 .setDeduplication(ByteString.copyFromUtf8("same"));

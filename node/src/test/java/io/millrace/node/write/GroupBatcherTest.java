@@ -159,6 +159,23 @@ class GroupBatcherTest {
     }
 
     @Test
+    void aNewLeaderStatesAJumpFromBeforeItsTerm() {
+        long day = Duration.ofDays(1).toMillis();
+        ClusterClock clock = new ClusterClock(env.time());
+        time = clock;
+        level = FeatureLevels.TIME_JUMPS;
+        clock.set(ClusterTime.of(env.time().wallMillis()));
+        long now = env.time().wallMillis() + day;
+        clock.set(new ClusterTime(now, ClusterTime.Doubt.NONE, new ClusterTime.Followed(day, now + day)));
+
+        start(BatcherSettings.DEFAULTS).append(records(10, "k"));
+        Await.until("stored", () -> outcomes.containsKey("k"));
+
+        assertThat(command(0).getAppend().getJumpMillis()).isEqualTo(day);
+        assertThat(command(0).getAppend().getJumpedToMillis()).isBetween(now - 9000, now - 1000);
+    }
+
+    @Test
     void blocksOfProducersKeepTheirOrderAndAreNotMerged() {
         GroupBatcher batcher = start(new BatcherSettings(1, 64 * KIB, 32 * KIB, 256 * KIB));
         log.hold();
