@@ -3,6 +3,9 @@ package io.millrace.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.millrace.common.clock.ClockRule;
+import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.env.ClusterClock;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
@@ -182,6 +185,51 @@ class TransactionApiTest {
                         .setPosition(RequestPosition.newBuilder()
                                 .setConnectionMicros(connection)
                                 .setSequence(1))
+                        .build());
+    }
+
+    @Test
+    void aLateEndThatTheTimeHasCaughtUpWithDoesNotEndTheNextTransaction() throws IOException {
+        cluster.ready();
+        createStream();
+        TransactionalProducer producer = TransactionalProducer.newBuilder()
+                .setTransactionalId("app")
+                .setProducerId(init("app", Duration.ofHours(1)).getProducerId())
+                .build();
+        ClusterClock clock = cluster.clocks.get(0);
+        clock.set(ClusterTime.of(cluster.env.time().wallMillis()));
+        TransactionalProducer first = connect(producer);
+        add(first);
+        cluster.pass(Duration.ofMinutes(2));
+        TransactionalProducer late = connect(producer);
+
+        long back = clock.wallMillis() - 30_000;
+        clock.set(new ClusterTime(
+                back, ClusterTime.Doubt.NONE, new ClusterTime.Followed(-30_000, back + ClockRule.PROBATION.toMillis())));
+        add(first);
+        TransactionalProducer next = connect(producer);
+        assertThat(commit(next).hasError()).isFalse();
+        add(next);
+        cluster.pass(Duration.ofSeconds(30));
+
+        assertThat(commit(late).getError().getCode()).isEqualTo("STALE_CONNECTION");
+        assertThat(commit(connect(producer)).hasError()).isFalse();
+    }
+
+    private TransactionalProducer connect(TransactionalProducer producer) {
+        ClusterTime now = cluster.clocks.get(0).clusterTime();
+        return producer.toBuilder()
+                .setOrder(RequestOrder.newBuilder()
+                        .setConnectionMicros(now.millis() * 1000)
+                        .setTimeEra(now.era()))
+                .build();
+    }
+
+    private TransactionResponse commit(TransactionalProducer producer) {
+        return transactions()
+                .endTransaction(EndTransactionRequest.newBuilder()
+                        .setProducer(producer)
+                        .setCommit(true)
                         .build());
     }
 

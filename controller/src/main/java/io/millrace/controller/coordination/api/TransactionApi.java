@@ -2,6 +2,7 @@ package io.millrace.controller.coordination.api;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -18,10 +19,12 @@ import io.millrace.proto.api.v1.AbortTransactionRequest;
 import io.millrace.proto.api.v1.AddPartitionsToTransactionRequest;
 import io.millrace.proto.api.v1.CommitOffsetsInTransactionRequest;
 import io.millrace.proto.api.v1.DescribeTransactionRequest;
+import io.millrace.proto.api.v1.RequestOrder;
 import io.millrace.proto.api.v1.TransactionDescription;
 import io.millrace.proto.api.v1.TransactionError;
 import io.millrace.proto.api.v1.TransactionResponse;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
+import io.millrace.proto.api.v1.TransactionalProducer;
 import io.millrace.proto.storage.v1.TransactionAbort;
 import io.millrace.proto.storage.v1.TransactionCommand;
 import io.millrace.proto.storage.v1.TransactionState;
@@ -61,11 +64,12 @@ public final class TransactionApi implements BindableService {
                 .later(TransactionServiceGrpc.getAddPartitionsToTransactionMethod(), rejecting(this::add))
                 .later(
                         TransactionServiceGrpc.getAddOffsetsToTransactionMethod(),
-                        rejecting(request -> submit(TransactionRequests.add(request, backend.image()))))
+                        rejecting(request ->
+                                submit(request.getProducer(), TransactionRequests.add(request, backend.image()))))
                 .later(TransactionServiceGrpc.getCommitOffsetsInTransactionMethod(), rejecting(this::commitOffsets))
                 .later(
                         TransactionServiceGrpc.getEndTransactionMethod(),
-                        rejecting(request -> submit(TransactionRequests.end(request))))
+                        rejecting(request -> submit(request.getProducer(), TransactionRequests.end(request))))
                 .readLater(
                         TransactionServiceGrpc.getListTransactionsMethod(),
                         request ->
@@ -86,7 +90,7 @@ public final class TransactionApi implements BindableService {
                             .name()));
             return CompletableFuture.completedFuture(response.build());
         }
-        return submit(command)
+        return submit(request.getProducer(), command)
                 .thenApply(added -> added.toBuilder()
                         .addAllResults(Collections.nCopies(groups.size(), GroupError.NONE.name()))
                         .build());
@@ -95,6 +99,7 @@ public final class TransactionApi implements BindableService {
     /** The check and the submission are one step of the coordinator, so no later transaction can begin in between. */
     private CompletableFuture<TransactionResponse> commitOffsets(CommitOffsetsInTransactionRequest request) {
         TransactionCommand command = TransactionRequests.offsets(request, backend.image());
+        requireComparable(request.getProducer().getOrder(), command);
         return backend.askTransactions(coordinator -> backend.state()
                 .transactions()
                 .find(command.getTransactionalId())
@@ -165,6 +170,28 @@ public final class TransactionApi implements BindableService {
     /** Checks the level for calls of other services that use transactions. */
     static void requireLevel(GroupBackend backend) {
         backend.image().cluster().require(FeatureLevels.TRANSACTIONS, "Transactions");
+    }
+
+    /**
+     * A connection from before a jump back can have a later time than one from after it. It therefore cannot succeed another
+     * connection, unless that one is still ahead of the time. A producer that is alive connects again.
+     */
+    private void requireComparable(RequestOrder order, TransactionCommand command) {
+        ClusterTime now = time.clusterTime();
+        if (!command.hasPosition() || !order.hasTimeEra() || !now.isKnown() || order.getTimeEra() == now.era()) {
+            return;
+        }
+        backend.state().transactions().find(command.getTransactionalId()).ifPresent(state -> {
+            long last = (command.hasOffsets() ? state.getOffsetsPosition() : state.getPosition()).getConnectionMicros();
+            if (last > 0 && last < order.getConnectionMicros() && last / 1000 <= now.millis()) {
+                throw TransactionRejections.overtaken(state);
+            }
+        });
+    }
+
+    private CompletableFuture<TransactionResponse> submit(TransactionalProducer producer, TransactionCommand command) {
+        requireComparable(producer.getOrder(), command);
+        return submit(command);
     }
 
     private CompletableFuture<TransactionResponse> submit(TransactionCommand command) {

@@ -16,6 +16,9 @@ public interface Client {
     /** Returns when the connection was accepted, in microseconds since the epoch. It is unique on this server. */
     long acceptedMicros();
 
+    /** Returns the {@linkplain io.millrace.common.clock.ClusterTime#era era} in which the connection was accepted. */
+    long acceptedEra();
+
     /** Returns the thread of the connection, on which its handlers are called. */
     Executor executor();
 

@@ -26,6 +26,7 @@ public final class RequestOrders {
         return RequestOrder.newBuilder()
                 .setConnectionMicros(context.client().acceptedMicros())
                 .setSequence(of(context).last)
+                .setTimeEra(context.client().acceptedEra())
                 .build();
     }
 

@@ -88,6 +88,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
     private final WriteThrottle writes;
     private final long openedNanos;
     private final long acceptedMicros;
+    private final long acceptedEra;
 
     private @Nullable Exchange waiting;
     private @Nullable ScheduledFuture<?> checks;
@@ -140,6 +141,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         quota = shared.mechanisms.authenticator().connectionQuota();
         writes = new WriteThrottle(() -> shared.mechanisms.authenticator().writeUsage(caller, writerId), shared::nanos);
         openedNanos = shared.nanos();
+        // A jump between these two readings must not give a time from before it the new era.
+        acceptedEra = shared.era();
         acceptedMicros = shared.acceptedMicros();
         authenticatedNanos = openedNanos;
         readNanos = openedNanos;
@@ -565,6 +568,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
     @Override
     public long acceptedMicros() {
         return acceptedMicros;
+    }
+
+    @Override
+    public long acceptedEra() {
+        return acceptedEra;
     }
 
     @Override

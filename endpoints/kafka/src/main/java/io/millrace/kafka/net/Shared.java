@@ -72,6 +72,10 @@ final class Shared {
         return lastAcceptedMicros.updateAndGet(last -> followsBack(last - now) ? now : Math.max(last + 1, now));
     }
 
+    long era() {
+        return backend.environment().time().clusterTime().era();
+    }
+
     /** Below this level, a coordinator would reject the new connections of a producer until the time had caught up. */
     private boolean followsBack(long micros) {
         return TimeUnit.MICROSECONDS.toMillis(micros) > ClockRule.TOLERANCE.toMillis()

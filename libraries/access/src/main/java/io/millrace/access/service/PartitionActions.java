@@ -45,7 +45,7 @@ final class PartitionActions {
                     .carriesData()
                     .logs("transactional_id !adds_partitions !unanswered")
                     .logsIn("PartitionBatch", "stream_name partition !stream_uid !require_encryption")
-                    .logsIn("RequestOrder", "!connection_micros !sequence"),
+                    .logsIn("RequestOrder", "!connection_micros !sequence !time_era"),
             call(PartitionServiceGrpc.getFetchBatchesMethod(), Effect.READS)
                     .needsComputed(
                             List.of(READ),

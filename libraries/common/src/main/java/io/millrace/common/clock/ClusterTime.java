@@ -58,6 +58,11 @@ public record ClusterTime(long millis, Doubt doubt, Followed followed) {
         return millis < followed.untilMillis ? followed.byMillis : 0;
     }
 
+    /** Returns a number that differs between the times before and after a jump. */
+    public long era() {
+        return followed.untilMillis;
+    }
+
     /** The time by which things expire: 0, so that nothing does, while the time is doubted or unknown. */
     public long expiryMillis() {
         return isDoubted() ? 0 : millis - Math.max(0, probationMillis());
