@@ -50,11 +50,13 @@ import io.millrace.controller.encryption.DataKeyKeeper;
 import io.millrace.controller.encryption.EncryptingProposer;
 import io.millrace.controller.encryption.EncryptionApi;
 import io.millrace.controller.encryption.EncryptionSettings;
+import io.millrace.controller.liveness.HeardClocks;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.liveness.NodeLiveness;
 import io.millrace.controller.log.MetadataProposer;
 import io.millrace.controller.log.MetadataResult;
 import io.millrace.controller.log.MetadataStateMachine;
+import io.millrace.controller.log.StartWaits;
 import io.millrace.controller.memory.MetadataBudget;
 import io.millrace.controller.mirror.MirrorMetrics;
 import io.millrace.controller.mirror.MirrorReports;
@@ -80,6 +82,7 @@ import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CollectorRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -203,7 +206,8 @@ public final class Controller implements AutoCloseable {
                 config.members(),
                 this::nowMillis,
                 this::quotas,
-                new LoadStamps(this::image, liveness, env.time())::of);
+                new LoadStamps(this::image, liveness, env.time())::of,
+                new StartWaits(this::lagOfNodes, env.timers()));
         TimeKeeper time = new TimeKeeper(
                 env.time(),
                 liveness,
@@ -312,6 +316,10 @@ public final class Controller implements AutoCloseable {
         return env.time().clusterTime().isKnown() || !kept.isKnown()
                 ? env.time().wallMillis()
                 : kept.millis();
+    }
+
+    private Duration lagOfNodes() {
+        return HeardClocks.of(liveness.view(), env.time().monotonicNanos()).untilAllHavePassed(nowMillis());
     }
 
     private void turn(LeaderTurns turns, Leadership leadership) {

@@ -19,6 +19,12 @@ public record HeardClocks(NavigableMap<NodeId, ClockReading> readings) {
     private static final long MINUTE = 60;
     private static final long DAY = 24 * 60 * MINUTE;
 
+    /** The largest step of a gradual correction, which is a tenth of the time between two heartbeats. */
+    private static final long MAX_STEP_MILLIS = 100;
+
+    /** A node learns of a jump with its next heartbeat, so a longer wait would not help. */
+    private static final long MAX_LAG_MILLIS = 3000;
+
     /** What was heard, carried on to this moment of the monotonic clock. */
     public static HeardClocks of(Liveness heard, long nowNanos) {
         NavigableMap<NodeId, ClockReading> readings = new TreeMap<>();
@@ -42,6 +48,17 @@ public record HeardClocks(NavigableMap<NodeId, ClockReading> readings) {
                 .map(ClockReading::cluster)
                 .filter(ClusterTime::isKnown)
                 .toList();
+    }
+
+    /**
+     * Returns how long it takes until no node stamps a record with a time before this one. A node's time can be behind, and the
+     * cluster's can still step back toward the machines' clocks. Heartbeats are never early, so this errs on the long side.
+     */
+    public Duration untilAllHavePassed(long millis) {
+        long slowest = known().stream().mapToLong(ClusterTime::millis).reduce(millis, Math::min);
+        long earliest = machines().stream().reduce(millis, Math::min);
+        return Duration.ofMillis(
+                Math.min(millis - slowest, MAX_LAG_MILLIS) + Math.min(millis - earliest, MAX_STEP_MILLIS));
     }
 
     /** Nodes whose machine's clock is wrong, and how far it is ahead in milliseconds. */

@@ -29,13 +29,16 @@ public final class MetadataProposer {
     private final LongSupplier now;
     private final Supplier<Quotas> quotas;
     private final Function<MetadataEntry, Optional<Loads>> loads;
+    private final StartWaits starts;
 
     public MetadataProposer(
             CommandLog<MetadataResult> log,
             Map<NodeId, String> members,
             LongSupplier now,
             Supplier<Quotas> quotas,
-            Function<MetadataEntry, Optional<Loads>> loads) {
+            Function<MetadataEntry, Optional<Loads>> loads,
+            StartWaits starts) {
+        this.starts = starts;
         this.loads = loads;
         this.log = log;
         this.members = members;
@@ -53,7 +56,7 @@ public final class MetadataProposer {
         }
         Stamp stamp = new Stamp(now.getAsLong(), quotas.get(), loads.apply(command));
         try {
-            return log.propose(MetadataEntryCodec.encode(stamp, command))
+            return starts.after(command, log.propose(MetadataEntryCodec.encode(stamp, command)))
                     .thenApply(committed -> response(committed.result().outcome()));
         } catch (MillraceException e) {
             return CompletableFuture.failedFuture(e);
@@ -72,7 +75,7 @@ public final class MetadataProposer {
         }
         Stamp stamp = new Stamp(now.getAsLong(), quotas.get(), Optional.empty());
         try {
-            return log.propose(MetadataEntryCodec.encode(stamp, command))
+            return starts.after(command, log.propose(MetadataEntryCodec.encode(stamp, command)))
                     .thenApply(committed -> committed.result().coordination().orElseThrow());
         } catch (MillraceException e) {
             return CompletableFuture.failedFuture(e);
