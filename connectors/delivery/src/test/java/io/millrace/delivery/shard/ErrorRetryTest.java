@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -214,18 +215,35 @@ class ErrorRetryTest {
     @ParameterizedTest
     @CsvSource({"0, 1", "1, 0"})
     void overlappingAttemptsLoseNoRecord(int firstFailures, int secondFailures) {
-        for (int step = 1; step <= 6; step++) {
-            TestShard failed = withFailedRecords();
-            int[] left = {step};
-            retry(failed, firstFailures, () -> {
-                if (--left[0] == 0) {
-                    retry(failed, secondFailures, Steps.NONE);
-                }
-            });
-            assertThat(left[0]).isNotPositive();
-            retry(failed, 0, Steps.NONE);
-            assertThat(Set.copyOf(failed.store.lines("data/"))).as("step " + step).hasSize(2);
+        for (int frozen = 1; frozen <= 6; frozen++) {
+            for (int killed = frozen; killed <= 6; killed++) {
+                TestShard failed = withFailedRecords();
+                Steps other = at(frozen, () -> retry(failed, secondFailures, Steps.NONE));
+                Steps kill = at(killed, ErrorRetryTest::kill);
+                assertThatThrownBy(() -> retry(failed, firstFailures, () -> {
+                            other.step();
+                            kill.step();
+                        }))
+                        .hasMessage("killed");
+                retry(failed, 0, Steps.NONE);
+                assertThat(Set.copyOf(failed.store.lines("data/")))
+                        .as("frozen at step %d, killed at step %d", frozen, killed)
+                        .hasSize(2);
+            }
         }
+    }
+
+    private static Steps at(int step, Runnable event) {
+        AtomicInteger steps = new AtomicInteger();
+        return () -> {
+            if (steps.incrementAndGet() == step) {
+                event.run();
+            }
+        };
+    }
+
+    private static void kill() {
+        throw new StackOverflowError("killed");
     }
 
     @ParameterizedTest
@@ -233,13 +251,8 @@ class ErrorRetryTest {
     void aCrashRepeatsNoRecordIfTheFunctionThenFailsForOthers(int firstFailures, int secondFailures) {
         for (int step = 1; step <= 5; step++) {
             TestShard failed = withFailedRecords();
-            int[] left = {step};
-            assertThatThrownBy(() -> retry(failed, firstFailures, () -> {
-                        if (--left[0] == 0) {
-                            throw new StackOverflowError("killed");
-                        }
-                    }))
-                    .hasMessage("killed");
+            Steps kill = at(step, ErrorRetryTest::kill);
+            assertThatThrownBy(() -> retry(failed, firstFailures, kill)).hasMessage("killed");
             retry(failed, secondFailures, Steps.NONE);
             retry(failed, 0, Steps.NONE);
             assertThat(failed.store.lines("data/")).as("step " + step).hasSize(2).doesNotHaveDuplicates();
