@@ -205,7 +205,9 @@ class TransactionApiTest {
 
         long back = clock.wallMillis() - 30_000;
         clock.set(new ClusterTime(
-                back, ClusterTime.Doubt.NONE, new ClusterTime.Followed(-30_000, back + ClockRule.PROBATION.toMillis())));
+                back,
+                ClusterTime.Doubt.NONE,
+                new ClusterTime.Followed(-30_000, back + ClockRule.PROBATION.toMillis())));
         add(first);
         TransactionalProducer next = connect(producer);
         assertThat(commit(next).hasError()).isFalse();

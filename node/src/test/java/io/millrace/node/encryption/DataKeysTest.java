@@ -102,7 +102,9 @@ class DataKeysTest {
 
         wrapWith("mistyped");
         assertThat(keys.unavailableStreams()).containsExactly(Samples.STREAM);
-        assertThat(keys.missing().streams()).as("the node still serves the stream").isEmpty();
+        assertThat(keys.missing().streams())
+                .as("the node still serves the stream")
+                .isEmpty();
 
         passphrases = List.of("new", "old", "mistyped");
         refresh();

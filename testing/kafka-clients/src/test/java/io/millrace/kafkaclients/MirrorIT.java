@@ -751,7 +751,12 @@ class MirrorIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"cleanup.policy,delete,60", "delete.retention.ms,86400000,60", "cleanup.policy,delete,2", "cleanup.policy,delete,0"})
+    @CsvSource({
+        "cleanup.policy,delete,60",
+        "delete.retention.ms,86400000,60",
+        "cleanup.policy,delete,2",
+        "cleanup.policy,delete,0"
+    })
     void reportsATombstoneThatWasRemovedUnderTemporaryConfigs(String config, String usual, int frozenSeconds)
             throws Exception {
         String topic = "temporary-" + frozenSeconds + "-" + config;
@@ -768,7 +773,8 @@ class MirrorIT {
             assertThat(toWest("run", topic, "--once")).startsWith("0:");
             producer.send(new ProducerRecord<>(topic, "other", "first")).get();
             AtomicLong nanos = new AtomicLong();
-            // The mirror freezes after it has read the source's configs and offsets, or it all happens between two steps.
+            // The mirror freezes after it has read the source's configs and offsets, or it all happens between two
+            // steps.
             Mirror mirror = mirror(topic, nanos, request -> {
                 if ((frozenSeconds == 0 || request instanceof GetRecordsRequest)
                         && nanos.compareAndSet(0, TimeUnit.SECONDS.toNanos(frozenSeconds) + 1)) {

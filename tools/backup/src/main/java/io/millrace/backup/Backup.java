@@ -82,7 +82,8 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
         }
         if (!newest.folder.equals(last.folder)) {
             throw CommandFailure.refused("it is unclear which backup is the latest: " + last.folder
-                    + " has the last name, but " + newest.folder + " has the newest metadata. Name the one to use, as in "
+                    + " has the last name, but " + newest.folder
+                    + " has the newest metadata. Name the one to use, as in "
                     + newest.location() + ", and check the clocks of the machines that make backups");
         }
     }

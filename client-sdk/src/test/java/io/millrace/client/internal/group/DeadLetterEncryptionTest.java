@@ -35,7 +35,8 @@ class DeadLetterEncryptionTest {
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
 
-        new DeadLetterEncryption((EncryptionClient) cluster, (AdminClient) cluster, new SimulatedEnvironment(1).time(), () -> {})
+        new DeadLetterEncryption(
+                        (EncryptionClient) cluster, (AdminClient) cluster, new SimulatedEnvironment(1).time(), () -> {})
                 .protect("orders", "letters");
 
         assertThat(awaited).isEqualTo(status == StreamStatus.UPDATING ? List.of("letters") : List.of());

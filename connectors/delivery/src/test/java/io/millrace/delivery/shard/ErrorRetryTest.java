@@ -255,7 +255,10 @@ class ErrorRetryTest {
             assertThatThrownBy(() -> retry(failed, firstFailures, kill)).hasMessage("killed");
             retry(failed, secondFailures, Steps.NONE);
             retry(failed, 0, Steps.NONE);
-            assertThat(failed.store.lines("data/")).as("step " + step).hasSize(2).doesNotHaveDuplicates();
+            assertThat(failed.store.lines("data/"))
+                    .as("step " + step)
+                    .hasSize(2)
+                    .doesNotHaveDuplicates();
             assertThat(failed.store.objects.keySet()).allMatch(key -> key.startsWith("data/"));
         }
     }

@@ -187,8 +187,8 @@ class RestoredDeliveryTest {
         assertThat(shard.store.lines("data/")).containsExactly("{\"n\":1,\"seen\":true}");
 
         restore();
-        shard.prepared = new Prepared(
-                Mark.of(both.get(1)), target.plan(both.get(0)).withRecords(both.size()));
+        shard.prepared =
+                new Prepared(Mark.of(both.get(1)), target.plan(both.get(0)).withRecords(both.size()));
         shard.functions = (endpoint, request) -> {
             shard.function.failures = shard.function.asked.size() == 3 ? 1 : 0;
             return shard.function.call(endpoint, request);

@@ -42,8 +42,7 @@ class EncryptedCopiesTest {
                     .build(),
             () -> image,
             new EndpointKeys(
-                    () -> SealingKeys.of(List.of("a key of this test")),
-                    new SimulatedEnvironment(1).random("secrets")),
+                    () -> SealingKeys.of(List.of("a key of this test")), new SimulatedEnvironment(1).random("secrets")),
             (destination, keyId) -> requestedKeys.add(keyId),
             stream -> Optional.of("current key of " + stream));
 

@@ -178,7 +178,8 @@ class ShardRunnerTest implements ShardProcessor.Checkpointer {
                         false),
                 client,
                 () -> MetadataImage.EMPTY,
-                new EncryptedCopies(function, () -> MetadataImage.EMPTY, secrets, (to, key) -> {}, stream -> Optional.empty()),
+                new EncryptedCopies(
+                        function, () -> MetadataImage.EMPTY, secrets, (to, key) -> {}, stream -> Optional.empty()),
                 bucket -> {
                     bucketUses++;
                     throw new NoClassDefFoundError("a class of the store");

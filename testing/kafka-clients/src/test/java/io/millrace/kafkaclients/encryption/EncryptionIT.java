@@ -273,8 +273,9 @@ class EncryptionIT {
 
     /** Makes one attempt, whereas a client would retry until its timeout. */
     private static String startEncryption(TestCluster cluster, String stream) {
-        ManagedChannel channel =
-                ManagedChannelBuilder.forTarget(cluster.endpoint()).usePlaintext().build();
+        ManagedChannel channel = ManagedChannelBuilder.forTarget(cluster.endpoint())
+                .usePlaintext()
+                .build();
         try {
             var unused = AdminServiceGrpc.newBlockingStub(channel)
                     .updateStreamSettings(UpdateStreamSettingsRequest.newBuilder()
