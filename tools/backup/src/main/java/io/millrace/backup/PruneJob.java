@@ -56,7 +56,10 @@ public final class PruneJob {
     /** Makes an unfinished backup fail. */
     private static final String ABANDONED = "/abandoned";
 
-    /** A backup that has passed its check gets until a backup that began this much later is complete. */
+    /** Followed by the name of the newest complete backup at a time when a pruner found the hash without the manifest. */
+    private static final String NOTICED = "/noticed-after-";
+
+    /** A backup that has passed its check gets until a backup is complete that began this much later than a {@link #NOTICED} one. */
     private static final Duration MANIFEST_DELAY = Duration.ofDays(1);
 
     private final BackupPlace place;
@@ -303,9 +306,21 @@ public final class PruneJob {
         if (!dryRun && !place.exists(folder + HASH)) {
             place.mark(folder + ABANDONED, "");
         }
-        boolean mayFinish = place.exists(folder + HASH)
-                && Duration.between(began(folder), began(newest)).compareTo(MANIFEST_DELAY) < 0;
-        return !mayFinish && !place.exists(folder + MANIFEST);
+        if (place.exists(folder + HASH) && !isOverdue(folder, newest)) {
+            if (!dryRun && !place.exists(folder + MANIFEST)) {
+                place.mark(folder + NOTICED + newest, "");
+            }
+            return false;
+        }
+        return !place.exists(folder + MANIFEST);
+    }
+
+    /** The folder's own name does not tell how long it has had its hash, because a backup may take days, and a clock may be wrong. */
+    private boolean isOverdue(String folder, String newest) {
+        return place.files(folder + NOTICED).keySet().stream()
+                .map(mark -> mark.substring((folder + NOTICED).length()))
+                .filter(FOLDER.asMatchPredicate())
+                .anyMatch(then -> Duration.between(began(then), began(newest)).compareTo(MANIFEST_DELAY) >= 0);
     }
 
     /** Some stores keep listing a folder whose objects are deleted. */

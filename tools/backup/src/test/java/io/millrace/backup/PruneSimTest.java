@@ -191,6 +191,55 @@ class PruneSimTest {
         assertThat(overtaken).isGreaterThan(2);
     }
 
+    /** The pruner runs between any two requests of the backup, whose name is much older than the last one. */
+    @Test
+    void aBackupThatMayStillFinishGetsItsDayWhateverTheNamesSay() throws IOException {
+        deletesUnfinished = true;
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        String folder = "20260101T000000Z";
+        int spared = 0;
+        for (int step = 0, calls = 1; step < calls; step++) {
+            objects.clear();
+            TestBackups.backUp(place, "20990101T000000Z", true, List.of(1));
+            AtomicInteger call = new AtomicInteger();
+            int chosen = step;
+            List<String> unfinished = new ArrayList<>();
+            Runnable pruner = () -> {
+                try {
+                    if (call.getAndIncrement() == chosen) {
+                        prune(place, 2);
+                        unfinished.addAll(prune(place, 2).unfinished());
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            };
+            boolean succeeded = attempt(new MemoryPlace(objects, pruner, scratch), folder, 2, true);
+            assertThat(TestBackups.verifyAll(place).contains(folder))
+                    .as("step %d", step)
+                    .isEqualTo(succeeded);
+            spared += succeeded ? unfinished.size() : 0;
+            calls = Math.max(calls, call.get());
+        }
+        assertThat(spared).isPositive();
+    }
+
+    @Test
+    void aBackupThatWasKilledBeforeItsManifestIsDeletedOnceTheWrongNameIsGone() throws IOException {
+        deletesUnfinished = true;
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        place.mark("20200101T000000Z/" + BackupManifest.HASH_FILE, "");
+        TestBackups.backUp(place, "20990101T000000Z", true, List.of(1));
+        assertThat(prune(place, 1).deletedUnfinished()).isZero();
+        place.deleteFolder("20990101T000000Z");
+
+        backUp(place, true, List.of(1));
+        assertThat(prune(place, 1).deletedUnfinished()).isZero();
+        backups += SECONDS_PER_DAY;
+        backUp(place, true, List.of(1));
+        assertThat(prune(place, 1).deletedUnfinished()).isEqualTo(1);
+    }
+
     /** Returns whether a backup of one file has succeeded. */
     private static boolean attempt(BackupPlace place, String folder, int content, boolean finishes) {
         try (BackupDraft draft = place.beginInSeries(folder, KeptFiles.NONE, line -> {})) {
@@ -320,6 +369,8 @@ class PruneSimTest {
             }
         }
         if (deletesUnfinished) {
+            backUp(place, true, List.of(1));
+            prune(place, 1);
             backups += SECONDS_PER_DAY;
             backUp(place, true, List.of(1));
             assertThat(prune(place, 1).unfinished()).isEmpty();
