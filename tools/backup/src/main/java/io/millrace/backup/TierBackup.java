@@ -173,7 +173,7 @@ public final class TierBackup {
         draft.checkRoom(row.getBytes());
         MessageDigest digest = MessageDigests.sha256();
         DurableFiles.write(file, out -> store.readTo(ObjectNames.key(source), new DigestOutputStream(out, digest)));
-        if (TierComparison.mustExist(row)) {
+        if (TierComparison.mustBeIntact(row)) {
             ObjectReader.verify(new DirectoryObjectStore(directory, "", () -> 0, problem -> ""), row);
         }
         for (Path at = parent; at != null && at.startsWith(directory); at = at.getParent()) {
@@ -320,11 +320,16 @@ public final class TierBackup {
     }
 
     /** An object that has a substitute is not put back, because it has keys that were erased. */
-    private static void fill(
+    static void fill(
             Backup backup, BackupManifest.Tier tier, TierComparison found, ObjectStore store, Path scratch)
             throws IOException {
         Path file = Files.createDirectories(scratch).resolve(SCRATCH_FILE);
         boolean empty = !store.exists(tier.marker());
+        // The row and the copy may each name a revision, and not always the same one.
+        Set<String> missing = found.missing().stream()
+                .flatMap(key -> ObjectNames.parse(new ObjectStore.Entry(key, 0)).stream())
+                .map(ObjectNames::baseKey)
+                .collect(Collectors.toSet());
 
         for (StoredFile copy : tier.copies()) {
             String key = copy.name().substring(COPIES.length() + 1);
@@ -332,7 +337,7 @@ public final class TierBackup {
                     .orElseThrow(() -> CommandFailure.refused(
                             "the backup is corrupt: '" + copy.name() + "' is not the name of an object"));
 
-            if ((empty || found.missing().contains(ObjectNames.baseKey(object))) && !store.exists(key)) {
+            if ((empty || missing.contains(ObjectNames.baseKey(object))) && !store.exists(key)) {
                 try {
                     DurableFiles.write(file, out -> backup.copy(copy, out));
                     store.write(

@@ -6,6 +6,7 @@ import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tier.ObjectReader;
 import io.millrace.node.tier.Substitutes;
 import io.millrace.node.tier.TierOwners;
+import io.millrace.node.tier.TieredBlocks;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.ObjectState;
@@ -38,11 +39,12 @@ import org.jspecify.annotations.Nullable;
  * <em>substitute</em> (see {@link Substitutes}). The comparison follows these rules:
  *
  * <ul>
- *   <li>An object must exist if its row is in the state STORED, and no operator has skipped any of its records.
+ *   <li>An object must exist if its row is in the state STORED, unless an operator has skipped all of its records.
  *   <li>It is a <em>fault</em> if such an object is missing or has the wrong size. If the objects are downloaded, a
- *       wrong hash is a fault too.
+ *       wrong hash is a fault too, unless some of its records are skipped.
  *   <li>A missing object is no fault if the caller accepts a substitute for it, and the tier has one that is intact and
- *       lacks only erased records. For a backup, the substitute must also be readable with the backup's data keys.
+ *       lacks only erased records, or replaces a partly skipped object. For a backup, the substitute must also be
+ *       readable with the backup's data keys.
  *   <li>An object below the cluster's own ID is <em>unused</em> if no row references it or another revision of it. That
  *       is no fault. The objects that describe the tier, such as its marker and its catalog, never count as unused.
  * </ul>
@@ -109,7 +111,7 @@ public record TierComparison(
             if (!listed.containsKey(key) && acceptsSubstitute.test(row)) {
                 substitutes
                         .of(row)
-                        .filter(other -> isComplete(substitutes, other))
+                        .filter(other -> !mustBeIntact(row) || isComplete(substitutes, other))
                         .ifPresent(other -> substituted.put(key, other));
             }
             ObjectRow actual = substituted.getOrDefault(key, row);
@@ -144,10 +146,15 @@ public record TierComparison(
 
     /**
      * Returns whether the absence of an object is a fault. It is not if the object is only planned or already retired,
-     * or if an operator has accepted its loss by skipping its records.
+     * or if an operator has accepted its loss by skipping all its records.
      */
     static boolean mustExist(ObjectRow row) {
-        return row.getState() == ObjectState.OBJECT_STATE_STORED && row.getSkippedCount() == 0;
+        return row.getState() == ObjectState.OBJECT_STATE_STORED && !TieredBlocks.isWhollySkipped(row);
+    }
+
+    /** Returns false also for an object of which an operator has skipped only the corrupt chunks. */
+    static boolean mustBeIntact(ObjectRow row) {
+        return mustExist(row) && row.getSkippedCount() == 0;
     }
 
     private static Map<String, ObjectRow> stored(List<ObjectRow> rows) {
@@ -177,7 +184,7 @@ public record TierComparison(
                             : " has " + listed.size() + " bytes instead of " + row.getBytes() + "."));
         }
         try {
-            if (read) {
+            if (read && row.getSkippedCount() == 0) {
                 ObjectReader.verify(store, row);
             }
             return Optional.empty();
