@@ -320,8 +320,7 @@ public final class TierBackup {
     }
 
     /** An object that has a substitute is not put back, because it has keys that were erased. */
-    static void fill(
-            Backup backup, BackupManifest.Tier tier, TierComparison found, ObjectStore store, Path scratch)
+    static void fill(Backup backup, BackupManifest.Tier tier, TierComparison found, ObjectStore store, Path scratch)
             throws IOException {
         Path file = Files.createDirectories(scratch).resolve(SCRATCH_FILE);
         boolean empty = !store.exists(tier.marker());

@@ -107,7 +107,8 @@ class TierBackupTest {
 
     private TierComparison compare(ObjectRow row) {
         TierOwners owners = new TierOwners(MARKER, List.of(), List.of(), List.of());
-        return TierComparison.of(store, owners, CLUSTER, () -> List.of(row), any -> true, uid -> Optional.empty(), true);
+        return TierComparison.of(
+                store, owners, CLUSTER, () -> List.of(row), any -> true, uid -> Optional.empty(), true);
     }
 
     /** Fills the tier from a backup that has a copy of the object. */
