@@ -25,6 +25,7 @@ import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.millrace.proto.api.v1.ClusterStatusRequest;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
+import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.api.v1.OperationsServiceGrpc.OperationsServiceBlockingStub;
 import io.millrace.proto.internal.v1.CheckpointServiceGrpc;
@@ -194,6 +195,14 @@ final class ControllerCluster implements AutoCloseable {
         env.runFor(Duration.ofSeconds(1));
         heartbeats();
         return this;
+    }
+
+    /** Asks the first controller for a stream, and lets no time pass. */
+    void createStream(String name, int shards) {
+        var unused = admin(1).createStream(CreateStreamRequest.newBuilder()
+                .setStreamName(name)
+                .setShardCount(shards)
+                .build());
     }
 
     void register(String node, String zone, long incarnation) {

@@ -12,7 +12,6 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
 import io.millrace.proto.api.v1.CoordinatorMessage;
 import io.millrace.proto.api.v1.CreateFunctionRequest;
-import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.FunctionCounts;
 import io.millrace.proto.api.v1.FunctionInfo;
@@ -175,11 +174,7 @@ class FunctionApiTest {
 
     private void ready() {
         cluster.ready();
-        var unused = cluster.admin(1)
-                .createStream(CreateStreamRequest.newBuilder()
-                        .setStreamName("s")
-                        .setShardCount(1)
-                        .build());
+        cluster.createStream("s", 1);
         cluster.env.runFor(Duration.ofSeconds(1));
     }
 

@@ -8,7 +8,6 @@ import io.millrace.common.limits.Limits;
 import io.millrace.proto.api.v1.CoordinatorMessage;
 import io.millrace.proto.api.v1.CreateFunctionRequest;
 import io.millrace.proto.api.v1.CreateQueueRequest;
-import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.FunctionServiceGrpc;
 import io.millrace.proto.api.v1.FunctionSpec;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
@@ -52,11 +51,7 @@ class LatestStartTest {
             String reader, long timeBehind, long machineBehind, long expectedWait, @TempDir Path directory)
             throws IOException {
         try (ControllerCluster cluster = new ControllerCluster(directory, Limits.UNLIMITED).ready()) {
-            var unused = cluster.admin(1)
-                    .createStream(CreateStreamRequest.newBuilder()
-                            .setStreamName("s")
-                            .setShardCount(1)
-                            .build());
+            cluster.createStream("s", 1);
             cluster.env.runFor(Duration.ofSeconds(1));
             Channel channel = cluster.channel(cluster.endpoint("c1"));
             if (reader.equals("reset")) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.clock.ClockReading;
 import io.millrace.common.clock.ClusterTime;
-import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.ClusterClock;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
@@ -18,7 +17,6 @@ import io.millrace.controller.coordination.command.Groups;
 import io.millrace.controller.liveness.NodeLiveness;
 import io.millrace.controller.liveness.NodeReport;
 import io.millrace.controller.placement.PlacementSettings;
-import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
 import java.util.List;
@@ -106,28 +104,19 @@ class TimeKeeperTest {
     @ValueSource(booleans = {true, false})
     void aRestartWithCorrectedClocksResumesNoEarlierThanAStart(boolean ofGroup) {
         world.wait(Duration.ofDays(400));
-        deliver("left-by-a-jump");
+        world.deliver("left-by-a-jump");
         world.wait(Duration.ofDays(-400)).accept(MetadataCommands.keepTime(ClusterTime.of(world.nowMillis())));
         world.wait(Duration.ofMinutes(4));
         if (ofGroup) {
             groups.reading(Commands.latest("s"));
         } else {
-            deliver("recent");
+            world.deliver("recent");
         }
 
         long behind = world.nowMillis() - DAY - env.time().wallMillis();
         List.of("n1", "n2", "n3").forEach(node -> report(node, behind));
 
         assertThat(keeper.look().millis()).isEqualTo(world.nowMillis());
-    }
-
-    private void deliver(String name) {
-        world.accept(MetadataCommands.putDefinition(PutDefinitionCommand.newBuilder()
-                .setKind(Deliveries.KIND)
-                .setName(name)
-                .setId(name)
-                .setStreamName("s")
-                .build()));
     }
 
     private TimeKeeper keeper(int level) {

@@ -14,7 +14,6 @@ import io.millrace.proto.api.v1.AbortTransactionRequest;
 import io.millrace.proto.api.v1.AddPartitionsToTransactionRequest;
 import io.millrace.proto.api.v1.CommitOffsetsInTransactionRequest;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
-import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.DeleteStreamRequest;
 import io.millrace.proto.api.v1.EndTransactionRequest;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
@@ -95,7 +94,7 @@ class TransactionApiTest {
     @Test
     void lateWritesAreRecognizedBeforeTheUpgradeIsFinalizedAndNothingNewIsStored() throws IOException {
         cluster.madeAtLevel(FeatureLevels.TRANSACTION_SCOPES - 1).ready();
-        createStream();
+        cluster.createStream("s", 1);
         TransactionalProducer producer = TransactionalProducer.newBuilder()
                 .setTransactionalId("app")
                 .setProducerId(init("app", Duration.ofHours(1)).getProducerId())
@@ -131,7 +130,7 @@ class TransactionApiTest {
     @Test
     void aUidKeepsAnOffsetAndADeletionFromAnotherStreamOfTheName() throws IOException {
         cluster.madeAtLevel(FeatureLevels.FENCED_DELETIONS - 1).ready();
-        createStream();
+        cluster.createStream("s", 1);
         long former =
                 cluster.controllers.get(0).image().stream("s").orElseThrow().uid() - 1;
 
@@ -156,12 +155,11 @@ class TransactionApiTest {
                 .hasMessageContaining("not found");
     }
 
-    private void createStream() {
-        var unused = cluster.admin(1)
-                .createStream(CreateStreamRequest.newBuilder()
-                        .setStreamName("s")
-                        .setShardCount(1)
-                        .build());
+    private TransactionalProducer newProducer() {
+        return TransactionalProducer.newBuilder()
+                .setTransactionalId("app")
+                .setProducerId(init("app", Duration.ofHours(1)).getProducerId())
+                .build();
     }
 
     private void add(TransactionalProducer producer) {
@@ -191,11 +189,8 @@ class TransactionApiTest {
     @Test
     void aLateEndThatTheTimeHasCaughtUpWithDoesNotEndTheNextTransaction() throws IOException {
         cluster.ready();
-        createStream();
-        TransactionalProducer producer = TransactionalProducer.newBuilder()
-                .setTransactionalId("app")
-                .setProducerId(init("app", Duration.ofHours(1)).getProducerId())
-                .build();
+        cluster.createStream("s", 1);
+        TransactionalProducer producer = newProducer();
         ClusterClock clock = cluster.clocks.get(0);
         clock.set(ClusterTime.of(cluster.env.time().wallMillis()));
         TransactionalProducer first = connect(producer);
@@ -247,11 +242,8 @@ class TransactionApiTest {
     @Test
     void anOpenTransactionIsListedAndMeasuredUntilAnOperatorAbortsIt() throws IOException {
         cluster.ready();
-        createStream();
-        TransactionalProducer producer = TransactionalProducer.newBuilder()
-                .setTransactionalId("app")
-                .setProducerId(init("app", Duration.ofHours(1)).getProducerId())
-                .build();
+        cluster.createStream("s", 1);
+        TransactionalProducer producer = newProducer();
         assertThat(transactions()
                         .commitOffsetsInTransaction(CommitOffsetsInTransactionRequest.newBuilder()
                                 .setProducer(producer)

@@ -2,6 +2,7 @@ package io.millrace.controller.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKey;
@@ -22,6 +23,7 @@ import io.millrace.common.metadata.StreamStatus;
 import io.millrace.controller.log.command.CommandHandlers;
 import io.millrace.controller.placement.Loads;
 import io.millrace.proto.storage.v1.MetadataEntry;
+import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +100,16 @@ public final class World {
         Outcome outcome = apply(command);
         assertThat(outcome).as("%s", command).isInstanceOf(Outcome.Accepted.class);
         return ((Outcome.Accepted) outcome).response();
+    }
+
+    /** Defines a delivery of the stream "s". */
+    public void deliver(String name) {
+        accept(MetadataCommands.putDefinition(PutDefinitionCommand.newBuilder()
+                .setKind(Deliveries.KIND)
+                .setName(name)
+                .setId(name)
+                .setStreamName("s")
+                .build()));
     }
 
     /** Applies a command that must change nothing. */

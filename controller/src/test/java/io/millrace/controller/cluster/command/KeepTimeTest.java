@@ -10,7 +10,6 @@ import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.proto.api.v1.Delivery;
-import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -73,12 +72,12 @@ class KeepTimeTest {
         world.accept(MetadataCommands.raiseLevel(FeatureLevels.CORRECTED_STARTS));
         world.stream("s", 1);
         long right = world.nowMillis();
-        deliver("older");
+        world.deliver("older");
         world.wait(Duration.ofHours(1));
         long step = world.nowMillis();
         world.wait(AHEAD);
         keep(cancelsAStep ? followed(AHEAD, world.nowMillis()) : ClusterTime.of(world.nowMillis()));
-        deliver("ahead");
+        world.deliver("ahead");
         world.wait(AHEAD.negated()).wait(Duration.ofHours(1));
 
         keep(cancelsAStep ? ClusterTime.of(world.nowMillis()) : followed(AHEAD.negated(), step));
@@ -93,15 +92,6 @@ class KeepTimeTest {
                 world.nowMillis(),
                 ClusterTime.Doubt.NONE,
                 new ClusterTime.Followed(by.toMillis(), atMillis + ClockRule.PROBATION.toMillis()));
-    }
-
-    private void deliver(String name) {
-        world.accept(MetadataCommands.putDefinition(PutDefinitionCommand.newBuilder()
-                .setKind(Deliveries.KIND)
-                .setName(name)
-                .setId(name)
-                .setStreamName("s")
-                .build()));
     }
 
     private void keep(ClusterTime time) {
