@@ -26,6 +26,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Delivers again what stands among the errors of a delivery, one object at a time, as the delivery is defined now. What still cannot be
@@ -128,7 +129,7 @@ public final class ErrorRetry {
         }
     }
 
-    private record Contents(List<FailedRecord> records, Compression compression) {}
+    private record Contents(List<FailedRecord> records, Compression compression, String version) {}
 
     private static final class UnreadableException extends RuntimeException {
 
@@ -155,7 +156,21 @@ public final class ErrorRetry {
         } catch (IOException | IllegalArgumentException e) {
             throw new UnreadableException(records.size() + 1, e);
         }
-        return new Contents(records, compression);
+        return new Contents(records, compression, version(object, stored));
+    }
+
+    private static String version(String object, ObjectBytes stored) {
+        byte[] hash = MessageDigests.sha256().digest((object + stored.hash()).getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(hash, 0, ID_BYTES);
+    }
+
+    private static boolean hasVersion(ObjectStore sink, String object, String version) {
+        if (!sink.exists(object)) {
+            return false;
+        }
+        ObjectBytes stored = new ObjectBytes();
+        sink.readTo(object, stored);
+        return version(object, stored).equals(version);
     }
 
     /** The table replaces the object as a part of its commit. */
@@ -188,24 +203,20 @@ public final class ErrorRetry {
         if (refusal.isPresent()) {
             return new Outcome(object, 0, records.size(), refusal.get());
         }
-        ObjectBytes left = new ObjectBytes();
-        List<RetriedFiles> staged = new ArrayList<>();
-        for (boolean finished : new boolean[] {false, true}) {
-            List<FailedRecord> some = records.stream()
-                    .filter(record -> (record.stage() == Stage.FINISHED) == finished)
-                    .toList();
-            if (!some.isEmpty()) {
-                String origin = identity(object, some);
-                Optional<RetriedFiles> files = RetriedFiles.of(parts, stream, origin);
-                files.ifPresent(staged::add);
-                try {
-                    left.take(files.flatMap(RetriedFiles::resume)
-                            .orElseGet(() -> deliver(stream, object, some, origin, files)));
-                } catch (EndpointException notLoaded) {
-                    return new Outcome(object, 0, records.size(), String.valueOf(notLoaded.getMessage()));
-                }
-            }
+        Optional<RetriedFiles> files = RetriedFiles.of(parts, stream, contents.version());
+        Supplier<ObjectBytes> process = () -> deliver(stream, object, records, files);
+        Optional<ObjectBytes> remaining;
+        try {
+            remaining = files.isPresent()
+                    ? files.get().write(process, () -> hasVersion(sink, object, contents.version()))
+                    : Optional.of(process.get());
+        } catch (EndpointException notLoaded) {
+            return new Outcome(object, 0, records.size(), String.valueOf(notLoaded.getMessage()));
         }
+        if (remaining.isEmpty()) {
+            return new Outcome(object, 0, records.size(), "another run of retry-errors has taken it over");
+        }
+        ObjectBytes left = remaining.get();
         long leftCount = left.lines();
         String reason = leftCount == 0 ? "" : reason(left);
         if (leftCount == 0) {
@@ -219,7 +230,7 @@ public final class ErrorRetry {
                             .traits()
                             .withEncoding(contents.compression().contentEncoding()));
         }
-        staged.forEach(RetriedFiles::finish);
+        files.ifPresent(RetriedFiles::finish);
         return new Outcome(object, records.size() - Math.min(leftCount, records.size()), leftCount, reason);
     }
 
@@ -231,9 +242,24 @@ public final class ErrorRetry {
         }
     }
 
-    /** Writes what can be delivered, and gives back the lines of the rest. */
+    /** Writes or proposes what can be delivered, and gives back the lines of the rest. */
     private ObjectBytes deliver(
-            String stream, String object, List<FailedRecord> records, String origin, Optional<RetriedFiles> files) {
+            String stream, String object, List<FailedRecord> records, Optional<RetriedFiles> files) {
+        ObjectBytes left = new ObjectBytes();
+        for (boolean finished : new boolean[] {false, true}) {
+            List<FailedRecord> some = records.stream()
+                    .filter(record -> (record.stage() == Stage.FINISHED) == finished)
+                    .toList();
+            if (!some.isEmpty()) {
+                left.take(deliverStage(stream, object, some, files));
+            }
+        }
+        return left;
+    }
+
+    private ObjectBytes deliverStage(
+            String stream, String object, List<FailedRecord> records, Optional<RetriedFiles> files) {
+        String origin = identity(object, records);
         Optional<RetriedLoad> load = RetriedLoad.of(parts, origin);
         Optional<ObjectBytes> resumed = load.flatMap(RetriedLoad::resume);
         if (resumed.isPresent()) {
@@ -268,7 +294,7 @@ public final class ErrorRetry {
             Optional<RangeLoader> loader = RangeLoader.of(parts);
             loader.ifPresent(it -> it.identify(range, origin));
             range.compress();
-            files.ifPresentOrElse(it -> it.begin(range, left), () -> writer.store(range, false));
+            files.ifPresentOrElse(it -> it.propose(range), () -> writer.store(range, false));
             loader.ifPresent(it -> it.stage(range));
             load.ifPresent(it -> it.begin(range, left));
             return left;

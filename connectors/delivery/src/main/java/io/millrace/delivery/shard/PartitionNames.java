@@ -22,9 +22,8 @@ final class PartitionNames {
     /** As many as Amazon Data Firehose has open; each is an object of its own. */
     static final int MAX_OBJECTS = 500;
 
-    /** The last group of the UUID that ends the name, before its extension. */
-    private static final Pattern UUID_END =
-            Pattern.compile("(?s).*-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-([0-9a-f]{12})[^/]*");
+    /** The last group of the UUID, or of the similar ID, that each name has. */
+    private static final Pattern UUID_END = Pattern.compile("(?s).*[0-9a-f]{4}-?([0-9a-f]{12}).*");
 
     private static final int UUID_END_BYTES = 6;
     private static final int DISK_BLOCK = 4096;
@@ -131,12 +130,16 @@ final class PartitionNames {
         if (identities.add(sink.identity(key))) {
             return key;
         }
-        byte[] hash = MessageDigests.sha256().digest(key.getBytes(StandardCharsets.UTF_8));
-        String digits = HexFormat.of().formatHex(hash, 0, UUID_END_BYTES);
-        Matcher uuid = UUID_END.matcher(key);
-        String other =
-                uuid.matches() ? key.substring(0, uuid.start(1)) + digits + key.substring(uuid.end(1)) : key + digits;
+        String other = varied(key, key);
         identities.add(sink.identity(other));
         return other;
+    }
+
+    /** Returns a name of the same form and length, whose unique part depends on a text. */
+    static String varied(String key, String text) {
+        byte[] hash = MessageDigests.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
+        String digits = HexFormat.of().formatHex(hash, 0, UUID_END_BYTES);
+        Matcher uuid = UUID_END.matcher(key);
+        return uuid.matches() ? key.substring(0, uuid.start(1)) + digits + key.substring(uuid.end(1)) : key + digits;
     }
 }

@@ -2,6 +2,8 @@ package io.millrace.delivery.shard;
 
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.objectstore.Content;
+import io.millrace.objectstore.ObjectStore;
+import io.millrace.objectstore.ObjectStoreException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What has become of the records of a range: its finished objects, except the backup, and its counts. As one object, it is a version,
@@ -58,7 +61,20 @@ record RangeOutcome(
         return new Joined(parts);
     }
 
-    /** Reads what {@link #toContent} has returned. */
+    /** Reads an object with what {@link #toContent} has returned, or returns empty if it is missing. */
+    static Optional<RangeOutcome> read(ObjectStore store, String key) {
+        // Without the permission to list, S3 denies reading a missing object.
+        Optional<InputStream> copy = store.exists(key) ? store.read(key) : Optional.empty();
+        if (copy.isEmpty()) {
+            return Optional.empty();
+        }
+        try (InputStream in = copy.get()) {
+            return Optional.of(read(in));
+        } catch (IOException e) {
+            throw new ObjectStoreException("The object " + key + " cannot be read: " + e, e);
+        }
+    }
+
     static RangeOutcome read(InputStream content) throws IOException {
         DataInputStream in = new DataInputStream(content);
         int version = in.readInt();

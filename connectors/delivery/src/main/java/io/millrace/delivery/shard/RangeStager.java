@@ -5,8 +5,6 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.objectstore.Problem;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -62,23 +60,19 @@ final class RangeStager {
             read(range, staging.key(range.plan(), copy))
                     .ifPresentOrElse(range::adoptSorted, () -> range.renewRequest(random.nextLong()));
         } else if (range.plan().records() > 0
-                && parts.overlap().sentSince(range).isPresent()) {
-            range.renewRequest(random.nextLong()); // The lost cluster may have staged it after the backup.
+                && (staging == null || parts.overlap().sentSince(range).isPresent())) {
+            // Version 0.1.0 may have sent a part of the records, or the lost cluster may have staged them after the
+            // backup.
+            range.renewRequest(random.nextLong());
         }
     }
 
     private Optional<RangeOutcome> read(Range range, String key) {
-        // Without the permission to list, S3 denies reading a missing object.
-        Optional<InputStream> copy = store(range).exists(key) ? store(range).read(key) : Optional.empty();
+        Optional<RangeOutcome> copy = RangeOutcome.read(store(range), key);
         if (copy.isEmpty()) {
             LOG.warn("The staged copy {} is missing or may not be read, so its contents are made again.", key);
-            return Optional.empty();
         }
-        try (InputStream in = copy.get()) {
-            return Optional.of(RangeOutcome.read(in));
-        } catch (IOException e) {
-            throw new ObjectStoreException("The object " + key + " cannot be read: " + e, e);
-        }
+        return copy;
     }
 
     /**

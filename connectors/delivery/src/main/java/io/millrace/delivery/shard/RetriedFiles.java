@@ -1,98 +1,88 @@
 package io.millrace.delivery.shard;
 
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.hash.MessageDigests;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.objectstore.ObjectStore;
-import io.millrace.objectstore.ObjectStoreException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
- * The files that are made of records from the error output.
+ * The files that are made of one object of the error output.
  *
- * <p>Two attempts can make different files of the same records, for example if a function fails in only one of them. No lease orders the
- * attempts, and one may remove the records from the error output just before the other writes. A file's name therefore depends on its
- * contents, so that no attempt replaces the file of another. To repeat no record after a crash, the files and the remaining error lines are
- * first staged as one object, which the next attempt completes. Only attempts that overlap can repeat a record. Calls block.
+ * <p>Two attempts can make different files of the same records, for example if a function fails in only one of them. Nothing is therefore
+ * written until the attempts have {@linkplain RetryBallot agreed} on the files and the remaining error lines. A frozen server can still
+ * put the error object back after the agreement has been deleted. A file's name depends on its contents, so that even then no attempt
+ * replaces the file of another. One thread; calls block.
  */
 final class RetriedFiles {
-    /** The last digits of the hash or the UUID that each name has. */
-    private static final Pattern UNIQUE_END = Pattern.compile("(?s).*([0-9a-f]{12})");
-
-    private static final int UNIQUE_END_BYTES = 6;
+    /** A folder of their own keeps the listings of the claims short in a directory. */
+    private static final String FOLDER = Staging.NAME + "retries/";
 
     private final ShardDelivery.Parts parts;
     private final ObjectStore store;
-    private final String key;
+    private final RetryBallot ballot;
+    private final Map<String, ObjectBytes> proposed = new LinkedHashMap<>();
 
-    private RetriedFiles(ShardDelivery.Parts parts, String stream, String origin) {
+    private RetriedFiles(ShardDelivery.Parts parts, String stream, String version) {
         this.parts = parts;
         store = parts.sinks().apply(parts.target().route().bucket());
         // The copy does not say how its files are compressed, but they are stored with that encoding.
-        key = parts.target().errorFolder(stream) + Staging.NAME + origin + "-"
-                + parts.target().route().compression().name().toLowerCase(Locale.ROOT);
+        String compression = parts.target().route().compression().name().toLowerCase(Locale.ROOT);
+        ballot = new RetryBallot(
+                store,
+                new ObjectStore.Traits(parts.target().route().traits().bucketOwner(), ""),
+                parts.target().errorFolder(stream) + FOLDER + version + "-" + compression + "-",
+                parts.environment().random("delivery-retries"));
     }
 
     /**
      * Returns empty if the files are not the delivery's destination, or cannot be staged yet.
      *
-     * @param origin identifies the records
+     * @param version identifies the error object and its contents
      */
-    static Optional<RetriedFiles> of(ShardDelivery.Parts parts, String stream, String origin) {
+    static Optional<RetriedFiles> of(ShardDelivery.Parts parts, String stream, String version) {
         Output output = parts.target().output();
         return output.recipient().isEmpty()
                         && !(output instanceof Output.Staged)
                         && parts.allows().test(FeatureLevels.STAGED_RANGES)
-                ? Optional.of(new RetriedFiles(parts, stream, origin))
+                ? Optional.of(new RetriedFiles(parts, stream, version))
                 : Optional.empty();
     }
 
-    /** Stages and writes the files of a compressed range. */
-    void begin(Range range, ObjectBytes left) {
-        Map<String, ObjectBytes> files = new LinkedHashMap<>();
+    /** Adds the files of a compressed range to those that this attempt proposes. */
+    void propose(Range range) {
         if (range.records().length() > 0) {
-            files.put(nameOf(range.key(), range.records()), range.records());
+            propose(range.key(), range.records());
         }
-        range.partitions().forEach((planned, contents) -> files.put(nameOf(planned, contents), contents));
-        if (!files.isEmpty()) {
-            store.write(
-                    key,
-                    new RangeOutcome(new ObjectBytes(), left, files, 0, 0).toContent(),
-                    new ObjectStore.Traits(range.plan().bucketOwner(), ""));
-            write(files);
-        }
+        range.partitions().forEach(this::propose);
     }
 
-    /** Completes an earlier attempt if there is one, and returns the error lines of the records that it left out. */
-    Optional<ObjectBytes> resume() {
-        Optional<InputStream> copy = store.exists(key) ? store.read(key) : Optional.empty();
-        if (copy.isEmpty()) {
-            return Optional.empty();
-        }
-        RangeOutcome outcome;
-        try (InputStream in = copy.get()) {
-            outcome = RangeOutcome.read(in);
-        } catch (IOException e) {
-            throw new ObjectStoreException("The object " + key + " cannot be read: " + e, e);
-        }
-        outcome.partitions().keySet().forEach(store::discardInterrupted);
-        write(outcome.partitions());
-        return Optional.of(outcome.deadLetters());
+    private void propose(String planned, ObjectBytes contents) {
+        proposed.put(PartitionNames.varied(planned, planned + contents.hash()), contents);
     }
 
-    /** Deletes the staged copy, once the error output no longer has the records of its files. */
+    /**
+     * Writes the agreed files, and returns the error lines of the other records, or empty if another attempt has taken over.
+     *
+     * @param process calls {@link #propose} for the records that can be delivered, and returns the error lines of the rest
+     * @param isCurrent whether the error object still has this version; an attempt that has replaced it deletes the agreement
+     */
+    Optional<ObjectBytes> write(Supplier<ObjectBytes> process, BooleanSupplier isCurrent) {
+        Optional<RangeOutcome> agreed = ballot.agree(
+                        () -> new RangeOutcome(new ObjectBytes(), process.get(), proposed, 0, 0))
+                .filter(outcome -> isCurrent.getAsBoolean());
+        agreed.ifPresentOrElse(outcome -> write(outcome.partitions()), ballot::withdraw);
+        return agreed.map(RangeOutcome::deadLetters);
+    }
+
+    /** Deletes the agreement, once the error output no longer has the records of its files. */
     void finish() {
-        var unused = store.deleteUnlessLocked(key);
+        ballot.finish();
     }
 
     private void write(Map<String, ObjectBytes> files) {
@@ -100,21 +90,19 @@ final class RetriedFiles {
                 .route()
                 .traits()
                 .withEncoding(parts.target().route().compression().contentEncoding());
-        files.forEach((name, contents) -> {
-            store.write(name, contents, traits);
-            parts.series().object(contents.length());
-        });
-    }
-
-    /** Keeps the form and the length of the planned name. */
-    private static String nameOf(String planned, ObjectBytes contents) {
-        Matcher end = UNIQUE_END.matcher(planned);
-        if (!end.lookingAt()) {
-            throw new IllegalStateException("The name " + planned + " has no unique part.");
+        long allocated =
+                files.values().stream().mapToLong(ObjectBytes::allocated).sum();
+        parts.memory().resize(0, allocated);
+        try {
+            if (ballot.followsAnother()) {
+                files.keySet().forEach(store::discardInterrupted);
+            }
+            files.forEach((name, contents) -> {
+                store.write(name, contents, traits);
+                parts.series().object(contents.length());
+            });
+        } finally {
+            parts.memory().resize(allocated, 0);
         }
-        byte[] hash = MessageDigests.sha256().digest((planned + contents.hash()).getBytes(StandardCharsets.UTF_8));
-        return planned.substring(0, end.start(1))
-                + HexFormat.of().formatHex(hash, 0, UNIQUE_END_BYTES)
-                + planned.substring(end.end(1));
     }
 }

@@ -231,6 +231,24 @@ class EndpointDeliveryTest {
         assertThat(shard.endpoint.payloads()).contains("{\"n\":0,\"seen\":true}");
     }
 
+    /** That version sent the planned ID even if the function had failed for some records. */
+    @Test
+    void aTransformedRequestOfTheFirstVersionGetsANewId() {
+        TestShard shard = new TestShard(2);
+        shard.featureLevel = 9;
+        transformAndSend(shard, () -> {
+            if (shard.endpoint.tries > 0) {
+                throw new IllegalStateException("the server has crashed");
+            }
+        });
+        assertThat(shard.endpoint.requests).hasSize(1);
+        shard.endpoint.requests.replaceAll((id, records) -> records.subList(1, 2));
+
+        transformAndSend(shard, Steps.NONE);
+
+        assertThat(shard.endpoint.payloads()).contains("{\"n\":0,\"seen\":true}");
+    }
+
     @Test
     void aRequestHasAtMostTenThousandRecords() {
         TestShard shard = new TestShard(0);

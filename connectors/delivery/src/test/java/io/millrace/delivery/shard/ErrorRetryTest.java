@@ -2,6 +2,7 @@ package io.millrace.delivery.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.delivery.FirehosePrefix;
@@ -27,7 +28,6 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -42,6 +42,9 @@ class ErrorRetryTest {
 
     private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
     private final TestShard shard = new TestShard(6);
+
+    /** Attempts on different servers draw different random numbers. */
+    private int lastSeed = 1;
 
     private void deliver(Target target) {
         ShardDelivery delivery = shard.hold(environment, target, Steps.NONE, 64 << 20);
@@ -172,7 +175,7 @@ class ErrorRetryTest {
     /** Killed before and after each call; the next try gives the records the same names. */
     @Test
     void eachRecordIsDeliveredOnceWhereverATryEnds() {
-        for (int step = 1; step <= 6; step++) {
+        for (int step = 1; step <= 8; step++) {
             int last = step;
             shard.checkpoint = null;
             shard.store.objects.clear();
@@ -187,7 +190,7 @@ class ErrorRetryTest {
                         })
                         .next("s", "");
             } catch (StackOverflowError killed) {
-                assertThat(shard.store.lines("dead/")).hasSize(step == 6 ? 0 : 1);
+                assertThat(shard.store.lines("dead/")).hasSize(step == 8 ? 0 : 1);
             }
             Optional<Outcome> unused =
                     shard.retry(environment, as(RecordFormat.TEXT), Steps.NONE).next("s", "");
@@ -209,28 +212,62 @@ class ErrorRetryTest {
 
     private void retry(TestShard failed, int failures, Steps steps) {
         failed.function.failures = failures;
-        var unused = failed.retry(environment, TRANSFORMED, steps).next("s", "");
+        var unused = failed.retry(new SimulatedEnvironment(++lastSeed), TRANSFORMED, steps)
+                .next("s", "");
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1", "1, 0"})
-    void overlappingAttemptsLoseNoRecord(int firstFailures, int secondFailures) {
-        for (int frozen = 1; frozen <= 6; frozen++) {
-            for (int killed = frozen; killed <= 6; killed++) {
+    @CsvSource({"0, 1", "1, 0", "2, 0", "0, 2"})
+    void overlappingAttemptsDeliverEachRecordOnce(int firstFailures, int secondFailures) {
+        int steps = countSteps(firstFailures);
+        for (int frozen = 1; frozen <= steps; frozen++) {
+            for (int killed = frozen; killed <= steps + 1; killed++) {
                 TestShard failed = withFailedRecords();
-                Steps other = at(frozen, () -> retry(failed, secondFailures, Steps.NONE));
+                Steps other = at(frozen, () -> {
+                    int failures = failed.function.failures;
+                    retry(failed, secondFailures, Steps.NONE);
+                    failed.function.failures = failures;
+                });
                 Steps kill = at(killed, ErrorRetryTest::kill);
-                assertThatThrownBy(() -> retry(failed, firstFailures, () -> {
-                            other.step();
-                            kill.step();
-                        }))
-                        .hasMessage("killed");
-                retry(failed, 0, Steps.NONE);
-                assertThat(Set.copyOf(failed.store.lines("data/")))
-                        .as("frozen at step %d, killed at step %d", frozen, killed)
-                        .hasSize(2);
+                Throwable end = catchThrowable(() -> retry(failed, firstFailures, () -> {
+                    other.step();
+                    kill.step();
+                }));
+                assertThat(end == null || end instanceof StackOverflowError)
+                        .as("%s", end)
+                        .isTrue();
+                assertRetriesDeliverEachRecordOnce(failed, "frozen at step " + frozen + ", killed at step " + killed);
             }
         }
+    }
+
+    /** The late attempt has read the error object before the other one replaced it. */
+    @Test
+    void anAttemptThatFindsItsObjectReplacedWritesNothingAndSaysSo() {
+        TestShard failed = withFailedRecords();
+        Steps other = at(1, () -> retry(failed, 1, Steps.NONE));
+
+        Outcome late =
+                failed.retry(environment, TRANSFORMED, other).next("s", "").orElseThrow();
+
+        assertThat(late.delivered()).isZero();
+        assertThat(late.reason()).contains("another run");
+        assertThat(failed.store.lines("data/")).hasSize(1);
+        assertThat(failed.store.objects.keySet()).noneMatch(key -> key.contains(Staging.NAME));
+    }
+
+    private int countSteps(int failures) {
+        AtomicInteger steps = new AtomicInteger();
+        retry(withFailedRecords(), failures, steps::incrementAndGet);
+        return steps.get();
+    }
+
+    /** The first run may only complete an earlier one. */
+    private void assertRetriesDeliverEachRecordOnce(TestShard failed, String schedule) {
+        retry(failed, 0, Steps.NONE);
+        retry(failed, 0, Steps.NONE);
+        assertThat(failed.store.lines("data/")).as(schedule).hasSize(2).doesNotHaveDuplicates();
+        assertThat(failed.store.lines("bad/")).as(schedule).isEmpty();
     }
 
     private static Steps at(int step, Runnable event) {
@@ -249,17 +286,12 @@ class ErrorRetryTest {
     @ParameterizedTest
     @CsvSource({"0, 1", "1, 0"})
     void aCrashRepeatsNoRecordIfTheFunctionThenFailsForOthers(int firstFailures, int secondFailures) {
-        for (int step = 1; step <= 5; step++) {
+        for (int step = countSteps(firstFailures); step > 0; step--) {
             TestShard failed = withFailedRecords();
             Steps kill = at(step, ErrorRetryTest::kill);
             assertThatThrownBy(() -> retry(failed, firstFailures, kill)).hasMessage("killed");
             retry(failed, secondFailures, Steps.NONE);
-            retry(failed, 0, Steps.NONE);
-            assertThat(failed.store.lines("data/"))
-                    .as("step " + step)
-                    .hasSize(2)
-                    .doesNotHaveDuplicates();
-            assertThat(failed.store.objects.keySet()).allMatch(key -> key.startsWith("data/"));
+            assertRetriesDeliverEachRecordOnce(failed, "step " + step);
         }
     }
 
