@@ -100,6 +100,22 @@ class TimeKeeperTest {
                 .isEmpty();
     }
 
+    @Test
+    void aJumpOutlivesARestartOnceTheUpgradeIsFinalized() {
+        long now = env.time().wallMillis();
+        clock.set(new ClusterTime(now, ClusterTime.Doubt.NONE, new ClusterTime.Followed(DAY, now + DAY, DAY)));
+        TimeKeeper upgrading = keeper(FeatureLevels.TIME_JUMPS - 1);
+        world.accept(MetadataCommands.keepTime(upgrading.due().orElseThrow()));
+        assertThat(world.image().cluster().time().lastJump().byMillis()).isZero();
+        assertThat(upgrading.due()).isEmpty();
+        world.accept(MetadataCommands.keepTime(keeper.due().orElseThrow()));
+
+        clock.set(ClusterTime.UNKNOWN);
+        List.of("n1", "n2", "n3").forEach(node -> report(node, 0));
+
+        assertThat(keeper.look().lastJump().byMillis()).isEqualTo(DAY);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRestartWithCorrectedClocksResumesNoEarlierThanAStart(boolean ofGroup) {

@@ -4,6 +4,7 @@ import io.millrace.common.clock.ClockReading;
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.clock.ClusterTime.Doubt;
+import io.millrace.common.clock.ClusterTime.Followed;
 import io.millrace.common.env.ClusterClock;
 import io.millrace.common.error.SafeText;
 import io.millrace.common.feature.FeatureLevels;
@@ -91,11 +92,14 @@ public final class TimeKeeper {
     public Optional<ClusterTime> due() {
         ClusterTime now = clock.clusterTime();
         ClusterTime kept = image.get().cluster().time();
+        Followed followed = image.get().cluster().allows(FeatureLevels.TIME_JUMPS)
+                ? now.followed()
+                : new Followed(now.followed().byMillis(), now.followed().untilMillis());
         boolean due = now.millis() - kept.millis() >= ClockRule.KEPT_EVERY.toMillis()
                 || now.millis() < kept.millis()
-                || !now.followed().equals(kept.followed());
+                || !followed.equals(kept.followed());
         return now.isKnown() && due && image.get().cluster().allows(FeatureLevels.CLUSTER_TIME)
-                ? Optional.of(new ClusterTime(now.millis(), Doubt.NONE, now.followed()))
+                ? Optional.of(new ClusterTime(now.millis(), Doubt.NONE, followed))
                 : Optional.empty();
     }
 

@@ -142,7 +142,7 @@ final class GroupBatcher implements AutoCloseable {
     private CompletableFuture<Committed<GroupResult>> propose(EntryDraft entry, ClusterInfo known) {
         long stamp = stamps.begin(this::now);
         try {
-            TimeJumps jumps = watch.next(stamp, time.clusterTime(), time.lastJump(), time.monotonicNanos());
+            TimeJumps jumps = watch.next(stamp, time.clusterTime(), time.monotonicNanos());
             CompletableFuture<Committed<GroupResult>> applied = log.propose(AppendCommandWriter.write(
                     entry.blocks(), entry.steps(), stamp, known.featureLevel(), known.nextUid(), jumps));
             var unused = applied.whenComplete((committed, failure) -> stamps.end(stamp));

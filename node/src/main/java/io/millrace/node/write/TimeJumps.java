@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * What a log entry says about jumps of the cluster's time, as the fields of millrace.storage.v1.Append with these names.
  *
- * <p>The probation also covers the time for which a cluster was down, whereas {@code jumpMillis} is only what the leader has seen
- * itself. A queue must not mistake a downtime for a jump, because it would drop a new message that reuses an old ID.
+ * <p>The probation also covers the time for which a cluster was down, whereas {@code jumpMillis} is only what a running
+ * server has seen. A queue must not mistake a downtime for a jump, because it would drop a new message that reuses an old ID.
  */
 record TimeJumps(long probationMillis, long jumpMillis, long jumpedToMillis) {
 
@@ -23,12 +23,13 @@ record TimeJumps(long probationMillis, long jumpMillis, long jumpedToMillis) {
         private long jumpMillis;
         private long jumpedToMillis;
 
-        /** @param seen stands in for a jump before the first entry, which the previous leader may not have told every queue */
-        TimeJumps next(long stampMillis, ClusterTime now, JumpAhead seen, long nanos) {
+        TimeJumps next(long stampMillis, ClusterTime now, long nanos) {
             long jump = stampMillis - lastMillis - TimeUnit.NANOSECONDS.toMillis(nanos - lastNanos);
             if (!started) {
-                jumpMillis = seen.byMillis();
-                jumpedToMillis = seen.skippedMillis();
+                // The previous leader may not have told every queue.
+                JumpAhead earlier = now.lastJump();
+                jumpMillis = earlier.byMillis();
+                jumpedToMillis = earlier.skippedMillis();
             } else if (!ClockRule.isSmall(jump)) {
                 jumpMillis = Math.max(0, jump);
                 jumpedToMillis = jump > 0 ? stampMillis : 0;

@@ -159,14 +159,13 @@ class GroupBatcherTest {
     }
 
     @Test
-    void aNewLeaderStatesAJumpFromBeforeItsTerm() {
+    void aNewLeaderStatesAJumpFromBeforeItsServerStarted() {
         long day = Duration.ofDays(1).toMillis();
         ClusterClock clock = new ClusterClock(env.time());
         time = clock;
         level = FeatureLevels.TIME_JUMPS;
-        clock.set(ClusterTime.of(env.time().wallMillis()));
         long now = env.time().wallMillis() + day;
-        clock.set(new ClusterTime(now, ClusterTime.Doubt.NONE, new ClusterTime.Followed(day, now + day)));
+        clock.told(new ClusterTime(now, ClusterTime.Doubt.NONE, new ClusterTime.Followed(day, now + day, day)), 0);
 
         start(BatcherSettings.DEFAULTS).append(records(10, "k"));
         Await.until("stored", () -> outcomes.containsKey("k"));

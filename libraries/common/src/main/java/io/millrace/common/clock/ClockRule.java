@@ -58,7 +58,7 @@ public final class ClockRule {
         }
         Doubt doubt = goesOn(now.doubt(), ahead) ? now.doubt() : new Doubt(now.millis(), ahead);
         ClusterTime doubted = new ClusterTime(now.millis(), doubt, now.followed());
-        return shown.isPresent() && !doubted.isDoubted() ? follow(doubted, ahead) : doubted;
+        return shown.isPresent() && !doubted.isDoubted() ? follow(doubted, ahead, Math.max(0, ahead)) : doubted;
     }
 
     /**
@@ -123,15 +123,15 @@ public final class ClockRule {
         }
         return kept.equals(ClusterTime.UNKNOWN) || away <= AWAY.toMillis()
                 ? new ClusterTime(shown, Doubt.NONE, kept.followed())
-                : follow(kept, away);
+                : follow(kept, away, 0);
     }
 
-    private static ClusterTime follow(ClusterTime now, long ahead) {
+    private static ClusterTime follow(ClusterTime now, long ahead, long jumpMillis) {
         long then = now.millis() + ahead;
         // A backward step cancels a forward step. A forward step cancels nothing, because records stamped by the slow
         // clock are recent.
         long by = (ahead > 0 ? Math.max(0, now.probationMillis()) : now.probationMillis()) + ahead;
-        Followed followed = isSmall(by) ? Followed.NONE : new Followed(by, then + PROBATION.toMillis());
+        Followed followed = isSmall(by) ? Followed.NONE : new Followed(by, then + PROBATION.toMillis(), jumpMillis);
         return new ClusterTime(then, Doubt.NONE, followed);
     }
 

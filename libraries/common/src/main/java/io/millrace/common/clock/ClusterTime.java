@@ -29,9 +29,15 @@ public record ClusterTime(long millis, Doubt doubt, Followed followed) {
      *
      * @param byMillis how far it went ahead, all in all; negative: back
      * @param untilMillis end of the probation
+     * @param jumpMillis how far its last step went ahead, or 0 if that step went back or may have been a downtime
      */
-    public record Followed(long byMillis, long untilMillis) {
+    public record Followed(long byMillis, long untilMillis, long jumpMillis) {
         public static final Followed NONE = new Followed(0, 0);
+
+        /** Describes a step that is not known to be a jump ahead. */
+        public Followed(long byMillis, long untilMillis) {
+            this(byMillis, untilMillis, 0);
+        }
     }
 
     /** A time that nobody doubts. */
@@ -56,6 +62,14 @@ public record ClusterTime(long millis, Doubt doubt, Followed followed) {
     /** How far the time went with the clocks in what is still on probation; negative: back. */
     public long probationMillis() {
         return millis < followed.untilMillis ? followed.byMillis : 0;
+    }
+
+    /** Returns the last step of the time, if that was a jump ahead. */
+    public JumpAhead lastJump() {
+        long jumpedTo = followed.untilMillis - ClockRule.PROBATION.toMillis();
+        return followed.jumpMillis > 0
+                ? new JumpAhead(followed.jumpMillis, jumpedTo - ClockRule.TOLERANCE.toMillis() / 2)
+                : JumpAhead.NONE;
     }
 
     /** Returns a number that differs between the times before and after a jump. */

@@ -3,7 +3,6 @@ package io.millrace.common.env;
 import io.millrace.common.clock.ClockReading;
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.clock.ClusterTime;
-import io.millrace.common.clock.JumpAhead;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
@@ -22,7 +21,6 @@ public final class ClusterClock implements TimeSource {
 
     private final TimeSource machine;
     private volatile Known known;
-    private volatile JumpAhead lastJump = JumpAhead.NONE;
 
     /** This field and the next are guarded by this. */
     private long correctedNanos;
@@ -72,11 +70,6 @@ public final class ClusterClock implements TimeSource {
         return known.at(monotonicNanos()).time;
     }
 
-    @Override
-    public JumpAhead lastJump() {
-        return lastJump;
-    }
-
     /** Returns the reading of the machine's own wall clock. */
     public long machineMillis() {
         return machine.wallMillis();
@@ -89,7 +82,6 @@ public final class ClusterClock implements TimeSource {
 
     /** Continues from the given time. */
     public synchronized void set(ClusterTime now) {
-        lastJump = lastJump.after(clusterTime(), now);
         known = new Known(now, monotonicNanos());
     }
 
@@ -102,7 +94,6 @@ public final class ClusterClock implements TimeSource {
     public synchronized ClusterTime look(Collection<Long> clocks, int needed) {
         Known now = known.at(monotonicNanos());
         ClusterTime next = ClockRule.next(now.time, clocks, needed, most());
-        lastJump = lastJump.after(now.time, next);
         known = now.with(next);
         lookedNanos = monotonicNanos();
         return next;

@@ -1,7 +1,6 @@
 package io.millrace.common.env;
 
 import io.millrace.common.clock.ClusterTime;
-import io.millrace.common.clock.JumpAhead;
 
 /** Provides a wall clock and a monotonic clock. Their values must not be mixed. */
 public interface TimeSource {
@@ -24,10 +23,5 @@ public interface TimeSource {
      */
     default ClusterTime clusterTime() {
         return ClusterTime.of(wallMillis());
-    }
-
-    /** {@return the last jump of the cluster time that this server has seen, if it went ahead} */
-    default JumpAhead lastJump() {
-        return JumpAhead.NONE;
     }
 }

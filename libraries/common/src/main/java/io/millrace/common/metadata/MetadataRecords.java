@@ -377,6 +377,7 @@ public final class MetadataRecords {
                 .setMillis(time.millis())
                 .setFollowedByMillis(time.followed().byMillis())
                 .setFollowedUntilMillis(time.followed().untilMillis())
+                .setJumpMillis(time.followed().jumpMillis())
                 .build();
     }
 
@@ -385,6 +386,7 @@ public final class MetadataRecords {
         return new ClusterTime(
                 kept.getMillis(),
                 ClusterTime.Doubt.NONE,
-                new ClusterTime.Followed(kept.getFollowedByMillis(), kept.getFollowedUntilMillis()));
+                new ClusterTime.Followed(
+                        kept.getFollowedByMillis(), kept.getFollowedUntilMillis(), kept.getJumpMillis()));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.clock.ClusterTime.Doubt;
 import io.millrace.common.clock.ClusterTime.Followed;
+import io.millrace.common.clock.codec.ClockMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -61,6 +62,8 @@ class ClockRuleTest {
         assertThat(time.isCertain())
                 .as("what lies ahead of a time that went back may be right")
                 .isEqualTo(jump > 0);
+        assertThat(ClockMessages.read(ClockMessages.write(time)).lastJump().byMillis())
+                .isEqualTo(Math.max(0, jump));
         ClusterTime later = time.plus(DAY);
         assertThat(later.expiryMillis()).isEqualTo(later.millis());
         assertThat(later.isCertain()).isTrue();
@@ -113,6 +116,7 @@ class ClockRuleTest {
                 .orElseThrow();
         assertThat(first.millis()).isEqualTo(NOW + 30 * DAY + 2000);
         assertThat(first.expiryMillis()).isEqualTo(NOW);
+        assertThat(first.lastJump()).isEqualTo(JumpAhead.NONE);
         assertThat(first.plus(DAY).expiryMillis()).isEqualTo(first.millis() + DAY);
     }
 

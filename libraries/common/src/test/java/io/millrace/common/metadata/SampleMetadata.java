@@ -85,7 +85,7 @@ public final class SampleMetadata {
                         "00ff",
                         20,
                         1,
-                        new ClusterTime(5, ClusterTime.Doubt.NONE, new ClusterTime.Followed(-3, 8)),
+                        new ClusterTime(5, ClusterTime.Doubt.NONE, new ClusterTime.Followed(-3, 8, 2)),
                         0)),
                 MetadataRecords.node(new NodeInfo(NODE, "a", "h:1", "h:2", -7, "0.1.0")),
                 MetadataRecords.node(new NodeInfo(OTHER, "b", "h:3", "h:4", 7, "0.1.0", NodeDuty.DRAINING)),

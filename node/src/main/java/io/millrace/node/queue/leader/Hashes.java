@@ -73,7 +73,9 @@ final class Hashes {
 
     /** A queue that is no longer encrypted needs its secret only while it has groups or deduplication IDs from that time. */
     private CompletableFuture<Boolean> needsSecret(boolean keyed) {
-        return keyed || host.ask(view -> view.remembersKeyedIds(time.wallMillis(), time.lastJump()))
+        return keyed
+                        || host.ask(view -> view.remembersKeyedIds(
+                                time.wallMillis(), time.clusterTime().lastJump()))
                 ? CompletableFuture.completedFuture(true)
                 : hasKeyedGroup();
     }

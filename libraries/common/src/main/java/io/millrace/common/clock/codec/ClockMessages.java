@@ -17,6 +17,7 @@ public final class ClockMessages {
                 .setDoubtedByMillis(time.doubt().byMillis())
                 .setFollowedByMillis(time.followed().byMillis())
                 .setFollowedUntilMillis(time.followed().untilMillis())
+                .setJumpMillis(time.followed().jumpMillis())
                 .build();
     }
 
@@ -31,7 +32,7 @@ public final class ClockMessages {
         return new ClusterTime(
                 time.getMillis(),
                 new Doubt(time.getDoubtedSinceMillis(), time.getDoubtedByMillis()),
-                new Followed(time.getFollowedByMillis(), time.getFollowedUntilMillis()));
+                new Followed(time.getFollowedByMillis(), time.getFollowedUntilMillis(), time.getJumpMillis()));
     }
 
     public static ClockReading read(io.millrace.proto.internal.v1.ClockReading reading) {
