@@ -181,6 +181,7 @@ public interface ConsumerGroup extends AutoCloseable {
          *
          * @param callback the callback
          * @return this builder
+         * @hidden It is not a part of the SDK's API, and can change in any version.
          */
         public Builder onEncryptedRecords(Runnable callback) {
             draft.onEncrypted = callback;
