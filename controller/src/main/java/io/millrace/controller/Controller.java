@@ -53,6 +53,7 @@ import io.millrace.controller.encryption.EncryptionSettings;
 import io.millrace.controller.liveness.HeardClocks;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.liveness.NodeLiveness;
+import io.millrace.controller.log.LatestOffsets;
 import io.millrace.controller.log.MetadataProposer;
 import io.millrace.controller.log.MetadataResult;
 import io.millrace.controller.log.MetadataStateMachine;
@@ -82,7 +83,6 @@ import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CollectorRegistry;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -184,7 +184,7 @@ public final class Controller implements AutoCloseable {
         start(
                 log,
                 new GrpcGroupCommander(channels, this::image, this::groupLeader),
-                new GrpcShardEnds(channels, new GroupEndpoints(this::image, this::groupLeader)));
+                GrpcShardEnds.ofSealed(channels, new GroupEndpoints(this::image, this::groupLeader)));
     }
 
     /** Sets who may get the schemas of a subject by their IDs. Until then, no user may. Thread-safe. */
@@ -207,7 +207,11 @@ public final class Controller implements AutoCloseable {
                 this::nowMillis,
                 this::quotas,
                 new LoadStamps(this::image, liveness, env.time())::of,
-                new StartWaits(this::lagOfNodes, env.timers()));
+                new StartWaits(() -> heardClocks().untilAllHavePassed(nowMillis()), env.timers()),
+                new LatestOffsets(
+                        this::image,
+                        () -> heardClocks().areClose(image().nodes().keySet(), nowMillis()),
+                        GrpcShardEnds.ofOpen(channels, new GroupEndpoints(this::image, this::groupLeader))));
         TimeKeeper time = new TimeKeeper(
                 env.time(),
                 liveness,
@@ -318,8 +322,8 @@ public final class Controller implements AutoCloseable {
                 : kept.millis();
     }
 
-    private Duration lagOfNodes() {
-        return HeardClocks.of(liveness.view(), env.time().monotonicNanos()).untilAllHavePassed(nowMillis());
+    private HeardClocks heardClocks() {
+        return HeardClocks.of(liveness.view(), env.time().monotonicNanos());
     }
 
     private void turn(LeaderTurns turns, Leadership leadership) {

@@ -25,6 +25,9 @@ final class FakeNodes extends NodeServiceGrpc.NodeServiceImplBase {
     /** Arrival of the oldest record after any position; 0 = nothing is unread. */
     long unreadSinceMillis;
 
+    /** The end of every shard while nothing is unread. */
+    long nextOffset;
+
     long measuredShards;
 
     /** Requests to measure shards are counted, but never answered. */
@@ -48,6 +51,10 @@ final class FakeNodes extends NodeServiceGrpc.NodeServiceImplBase {
     @Override
     public void measureShards(MeasureShardsRequest request, StreamObserver<MeasureShardsResponse> caller) {
         measuredShards += request.getPositionsCount();
+        if (request.getLeaderOnly() && request.getEndsOnly() && failure.isPresent()) {
+            caller.onError(GrpcErrors.toStatus(failure.get()));
+            return;
+        }
         if (withholdsMeasures) {
             return;
         }
@@ -55,7 +62,7 @@ final class FakeNodes extends NodeServiceGrpc.NodeServiceImplBase {
         request.getPositionsList()
                 .forEach(position -> response.addShards(ShardMeasure.newBuilder()
                         .setShardUid(position.getShardUid())
-                        .setNextOffset(unreadSinceMillis == 0 ? 0 : 1)
+                        .setNextOffset(unreadSinceMillis == 0 ? nextOffset : 1)
                         .setSealed(commands.stream()
                                 .anyMatch(command -> command.getReshard()
                                         .getSealShardUidsList()

@@ -1,10 +1,19 @@
 package io.millrace.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.limits.Limits;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.ShardInfo;
+import io.millrace.controller.coordination.ConsumerGroup;
+import io.millrace.controller.coordination.Lease;
+import io.millrace.controller.coordination.LeasePosition;
+import io.millrace.controller.coordination.LeasePosition.Processed;
 import io.millrace.proto.api.v1.CoordinatorMessage;
 import io.millrace.proto.api.v1.CreateFunctionRequest;
 import io.millrace.proto.api.v1.CreateQueueRequest;
@@ -23,18 +32,23 @@ import io.millrace.proto.internal.v1.HeartbeatRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A start at LATEST is confirmed only when no node can stamp a record with an earlier time. */
+/** A start at LATEST is confirmed only when no node can stamp a record with an earlier time, or else is stored as offsets. */
 class LatestStartTest {
 
     private static final GroupStream LATEST = GroupStream.newBuilder()
             .setStreamName("s")
             .setStart(StartingPosition.newBuilder().setType(StartType.LATEST))
+            .build();
+    private static final GroupStream OLDEST = LATEST.toBuilder()
+            .setStart(StartingPosition.newBuilder().setType(StartType.TRIM_HORIZON))
             .build();
 
     @ParameterizedTest
@@ -44,70 +58,146 @@ class LatestStartTest {
         "join, 400, 0, 400",
         "reset, 400, 0, 400",
         "function, 0, 0, 0",
-        "function, 0, 86400000, 100",
-        "function, 86400000, 0, 3000"
+        "function, 0, 86400000, 100"
     })
     void theResponseWaitsForANodeThatIsBehind(
             String reader, long timeBehind, long machineBehind, long expectedWait, @TempDir Path directory)
             throws IOException {
         try (ControllerCluster cluster = new ControllerCluster(directory, Limits.UNLIMITED).ready()) {
-            cluster.createStream("s", 1);
-            cluster.env.runFor(Duration.ofSeconds(1));
-            Channel channel = cluster.channel(cluster.endpoint("c1"));
-            if (reader.equals("reset")) {
-                StreamObserver<WorkerMessage> worker = join(channel, first(cluster, new CompletableFuture<>()));
-                cluster.env.runFor(Duration.ofMillis(100));
-                worker.onCompleted();
-                IntStream.range(0, 5).forEach(i -> cluster.pass(Duration.ZERO));
-            }
+            prepare(cluster, reader);
             long start = cluster.env.time().wallMillis();
             report(cluster, 1, start, start);
             report(cluster, 2, start, start);
             report(cluster, 3, start - timeBehind, start - machineBehind);
 
-            CompletableFuture<Long> answered = new CompletableFuture<>();
-            switch (reader) {
-                case "queue" ->
-                    QueueAdminServiceGrpc.newStub(channel)
-                            .createQueue(
-                                    CreateQueueRequest.newBuilder()
-                                            .setName("q")
-                                            .setSpec(QueueSpec.newBuilder().setStreamName("s"))
-                                            .build(),
-                                    first(cluster, answered));
-                case "function" ->
-                    FunctionServiceGrpc.newStub(channel)
-                            .createFunction(
-                                    CreateFunctionRequest.newBuilder()
-                                            .setName("f")
-                                            .setSpec(FunctionSpec.newBuilder()
-                                                    .setStreamName("s")
-                                                    .setUrl("https://hooks.example/f"))
-                                            .build(),
-                                    first(cluster, answered));
-                case "reset" ->
-                    GroupServiceGrpc.newStub(channel)
-                            .resetGroup(
-                                    ResetGroupRequest.newBuilder()
-                                            .setGroupName("g")
-                                            .addStreams(LATEST)
-                                            .build(),
-                                    first(cluster, answered));
-                default -> join(channel, first(cluster, answered));
-            }
+            CompletableFuture<Long> answered = start(cluster, reader);
             cluster.env.runFor(Duration.ofSeconds(4));
 
             assertThat(answered).isCompletedWithValue(start + expectedWait);
+            assertThat(cluster.nodes.measuredShards).isZero();
         }
     }
 
-    private static StreamObserver<WorkerMessage> join(Channel channel, StreamObserver<CoordinatorMessage> answers) {
+    @ParameterizedTest
+    @CsvSource({"queue, true", "function, true", "join, true", "reset, true", "function, false", "join, false"})
+    void offsetsAreStoredIfANodeIsCutOffOrFarBehind(String reader, boolean isCutOff, @TempDir Path directory)
+            throws IOException {
+        try (ControllerCluster cluster = new ControllerCluster(directory, Limits.UNLIMITED).ready()) {
+            prepare(cluster, reader);
+            cluster.nodes.nextOffset = 7;
+            loseTrackOfANode(cluster, isCutOff);
+
+            CompletableFuture<Long> answered = start(cluster, reader);
+            cluster.env.runFor(Duration.ofSeconds(4));
+
+            assertThat(answered).isCompleted();
+            MetadataImage image = cluster.controllers.get(0).image();
+            ShardInfo shard =
+                    image.stream("s").orElseThrow().allShards().iterator().next();
+            if (reader.equals("join") || reader.equals("reset")) {
+                ConsumerGroup group = cluster.controllers
+                        .get(0)
+                        .stateMachine()
+                        .coordination()
+                        .group("g")
+                        .orElseThrow();
+                assertThat(group.streams()).containsEntry("s", LeasePosition.TRIM_HORIZON);
+                assertThat(group.leases().values())
+                        .extracting(Lease::position)
+                        .containsExactly(new Processed(shard.sequenceNumber(6), Processed.WHOLE));
+            } else {
+                assertThat(image.definitions().byKey().values())
+                        .map(it -> it.getStartOffsets().getOpenShardsMap())
+                        .containsExactly(Map.of(shard.uid(), 7L));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"queue", "function", "join", "reset"})
+    void aStartThatNeedsOffsetsFailsWithoutThem(String reader, @TempDir Path directory) throws IOException {
+        try (ControllerCluster cluster = new ControllerCluster(directory, Limits.UNLIMITED).ready()) {
+            prepare(cluster, reader);
+            cluster.nodes.fail(new MillraceException(ErrorCode.NO_LEADER, "an election is running"));
+            loseTrackOfANode(cluster, true);
+
+            CompletableFuture<Long> answered = start(cluster, reader);
+            cluster.env.runFor(Duration.ofSeconds(1));
+
+            assertThat(answered).isCompletedExceptionally();
+            assertThatThrownBy(answered::join)
+                    .hasMessageContaining("UNAVAILABLE")
+                    .hasMessageContaining("instead of LATEST");
+            assertThat(cluster.controllers.get(0).image().definitions().byKey()).isEmpty();
+        }
+    }
+
+    private static void loseTrackOfANode(ControllerCluster cluster, boolean isCutOff) {
+        cluster.env.runFor(Duration.ofSeconds(6));
+        long now = cluster.env.time().wallMillis();
+        report(cluster, 1, now, now);
+        report(cluster, 2, now, now);
+        if (!isCutOff) {
+            report(cluster, 3, now - 3001, now);
+        }
+    }
+
+    private static void prepare(ControllerCluster cluster, String reader) {
+        cluster.createStream("s", 1);
+        cluster.env.runFor(Duration.ofSeconds(1));
+        Channel channel = cluster.channel(cluster.endpoint("c1"));
+        if (reader.equals("reset")) {
+            StreamObserver<WorkerMessage> worker = join(channel, OLDEST, first(cluster, new CompletableFuture<>()));
+            cluster.env.runFor(Duration.ofMillis(100));
+            worker.onCompleted();
+            IntStream.range(0, 5).forEach(i -> cluster.pass(Duration.ZERO));
+        }
+    }
+
+    /** Returns the time of the response. */
+    private static CompletableFuture<Long> start(ControllerCluster cluster, String reader) {
+        Channel channel = cluster.channel(cluster.endpoint("c1"));
+        CompletableFuture<Long> answered = new CompletableFuture<>();
+        switch (reader) {
+            case "queue" ->
+                QueueAdminServiceGrpc.newStub(channel)
+                        .createQueue(
+                                CreateQueueRequest.newBuilder()
+                                        .setName("q")
+                                        .setSpec(QueueSpec.newBuilder().setStreamName("s"))
+                                        .build(),
+                                first(cluster, answered));
+            case "function" ->
+                FunctionServiceGrpc.newStub(channel)
+                        .createFunction(
+                                CreateFunctionRequest.newBuilder()
+                                        .setName("f")
+                                        .setSpec(FunctionSpec.newBuilder()
+                                                .setStreamName("s")
+                                                .setUrl("https://hooks.example/f"))
+                                        .build(),
+                                first(cluster, answered));
+            case "reset" ->
+                GroupServiceGrpc.newStub(channel)
+                        .resetGroup(
+                                ResetGroupRequest.newBuilder()
+                                        .setGroupName("g")
+                                        .addStreams(LATEST)
+                                        .build(),
+                                first(cluster, answered));
+            default -> join(channel, LATEST, first(cluster, answered));
+        }
+        return answered;
+    }
+
+    private static StreamObserver<WorkerMessage> join(
+            Channel channel, GroupStream stream, StreamObserver<CoordinatorMessage> answers) {
         StreamObserver<WorkerMessage> call = GroupServiceGrpc.newStub(channel).work(answers);
         call.onNext(WorkerMessage.newBuilder()
                 .setJoin(JoinGroup.newBuilder()
                         .setGroupName("g")
                         .setWorkerId("w")
-                        .addStreams(LATEST))
+                        .addStreams(stream))
                 .build());
         return call;
     }

@@ -7,6 +7,7 @@ import io.millrace.common.id.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -22,7 +23,7 @@ public record HeardClocks(NavigableMap<NodeId, ClockReading> readings) {
     /** The largest step of a gradual correction, which is a tenth of the time between two heartbeats. */
     private static final long MAX_STEP_MILLIS = 100;
 
-    /** A node learns of a jump with its next heartbeat, so a longer wait would not help. */
+    /** The longest wait for a node that is behind. */
     private static final long MAX_LAG_MILLIS = 3000;
 
     /** What was heard, carried on to this moment of the monotonic clock. */
@@ -59,6 +60,12 @@ public record HeardClocks(NavigableMap<NodeId, ClockReading> readings) {
         long earliest = machines().stream().reduce(millis, Math::min);
         return Duration.ofMillis(
                 Math.min(millis - slowest, MAX_LAG_MILLIS) + Math.min(millis - earliest, MAX_STEP_MILLIS));
+    }
+
+    /** Returns whether all these nodes are heard, and {@link #untilAllHavePassed} covers how far they are behind a time. */
+    public boolean areClose(Set<NodeId> nodes, long millis) {
+        return readings.keySet().containsAll(nodes)
+                && known().stream().allMatch(time -> millis - time.millis() <= MAX_LAG_MILLIS);
     }
 
     /** Nodes whose machine's clock is wrong, and how far it is ahead in milliseconds. */

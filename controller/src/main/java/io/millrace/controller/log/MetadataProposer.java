@@ -30,6 +30,7 @@ public final class MetadataProposer {
     private final Supplier<Quotas> quotas;
     private final Function<MetadataEntry, Optional<Loads>> loads;
     private final StartWaits starts;
+    private final LatestOffsets latest;
 
     public MetadataProposer(
             CommandLog<MetadataResult> log,
@@ -37,8 +38,10 @@ public final class MetadataProposer {
             LongSupplier now,
             Supplier<Quotas> quotas,
             Function<MetadataEntry, Optional<Loads>> loads,
-            StartWaits starts) {
+            StartWaits starts,
+            LatestOffsets latest) {
         this.starts = starts;
+        this.latest = latest;
         this.loads = loads;
         this.log = log;
         this.members = members;
@@ -54,6 +57,10 @@ public final class MetadataProposer {
         if (!leads()) {
             return CompletableFuture.failedFuture(notLeader());
         }
+        return latest.addTo(command).thenCompose(this::append);
+    }
+
+    private CompletableFuture<Response> append(MetadataEntry command) {
         Stamp stamp = new Stamp(now.getAsLong(), quotas.get(), loads.apply(command));
         try {
             return starts.after(command, log.propose(MetadataEntryCodec.encode(stamp, command)))
@@ -93,6 +100,11 @@ public final class MetadataProposer {
     /** Is like {@link #upToDate}, but asks nobody while this controller has the leader lease. */
     public CompletableFuture<Void> leaseBarrier() {
         return leads() ? log.leaseBarrier() : CompletableFuture.failedFuture(notLeader());
+    }
+
+    /** Returns what completes the starts of consumer groups, which must happen before the coordinator orders its commands. */
+    public LatestOffsets latest() {
+        return latest;
     }
 
     /** The log's present term. */

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 
 /**
  * {@link ShardEnds} over NodeService. A sealed shard never changes, so any replica that has applied the seal knows its
- * end. The members of a group are asked in turn, beginning with its leader. Thread-safe.
+ * end, whereas only the leader knows that of an open shard. The members of a group are asked in turn, beginning with its leader. Thread-safe.
  */
 public final class GrpcShardEnds implements ShardEnds {
     private static final long TIMEOUT_SECONDS = 3;
@@ -32,10 +32,20 @@ public final class GrpcShardEnds implements ShardEnds {
 
     private final Channels channels;
     private final GroupEndpoints members;
+    private final boolean open;
 
-    public GrpcShardEnds(Channels channels, GroupEndpoints members) {
+    private GrpcShardEnds(Channels channels, GroupEndpoints members, boolean open) {
         this.channels = channels;
         this.members = members;
+        this.open = open;
+    }
+
+    public static ShardEnds ofSealed(Channels channels, GroupEndpoints members) {
+        return new GrpcShardEnds(channels, members, false);
+    }
+
+    public static ShardEnds ofOpen(Channels channels, GroupEndpoints members) {
+        return new GrpcShardEnds(channels, members, true);
     }
 
     @Override
@@ -56,25 +66,31 @@ public final class GrpcShardEnds implements ShardEnds {
         String endpoint = endpoints.poll();
         if (endpoint == null) {
             return CompletableFuture.failedFuture(new MillraceException(
-                    ErrorCode.UNAVAILABLE, "no replica of " + group + " reports where its sealed shards end"));
+                    ErrorCode.UNAVAILABLE,
+                    open
+                            ? "No leader of " + group
+                                    + " reports where its shards end. Try again, or start at a time instead of LATEST."
+                            : "no replica of " + group + " reports where its sealed shards end"));
         }
-        MeasureShardsRequest.Builder request =
-                MeasureShardsRequest.newBuilder().setGroup(group.value()).setEndsOnly(true);
+        MeasureShardsRequest.Builder request = MeasureShardsRequest.newBuilder()
+                .setGroup(group.value())
+                .setEndsOnly(true)
+                .setLeaderOnly(open);
         shards.forEach(shard -> request.addPositions(ShardPosition.newBuilder().setShardUid(shard.uid())));
         return Reply.<MeasureShardsResponse>to(reply -> NodeServiceGrpc.newStub(channels.to(endpoint))
                         .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .measureShards(request.build(), reply))
-                .handle((response, failure) -> failure == null ? sealedEnds(shards, response) : Map.<Integer, Long>of())
+                .handle((response, failure) -> failure == null ? ends(shards, response) : Map.<Integer, Long>of())
                 .thenCompose(ends -> ends.size() == shards.size()
                         ? CompletableFuture.completedFuture(ends)
                         : ask(group, shards, endpoints));
     }
 
-    private static Map<Integer, Long> sealedEnds(List<ShardInfo> shards, MeasureShardsResponse response) {
+    private Map<Integer, Long> ends(List<ShardInfo> shards, MeasureShardsResponse response) {
         Map<Long, Integer> numbers = shards.stream()
                 .collect(Collectors.toMap(ShardInfo::uid, shard -> shard.id().number()));
         return response.getShardsList().stream()
-                .filter(ShardMeasure::getSealed)
+                .filter(measure -> open || measure.getSealed())
                 .collect(Collectors.toMap(measure -> numbers.get(measure.getShardUid()), ShardMeasure::getNextOffset));
     }
 }

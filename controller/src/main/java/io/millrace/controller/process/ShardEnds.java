@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks the data groups where sealed shards end. Thread-safe; does not block. */
+/** Asks the data groups where shards end. Thread-safe; does not block. */
 @FunctionalInterface
 public interface ShardEnds {
     /**
      * Returns the offset after the last record of each shard, by the shard's number. The future fails if a group cannot
-     * be reached or a shard is not sealed.
+     * be reached, or if the shards must be sealed and one is not.
      *
      * @param shards shards of one stream
      */

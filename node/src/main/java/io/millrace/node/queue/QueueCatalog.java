@@ -73,14 +73,7 @@ final class QueueCatalog {
         }
         Parsed known = parsed.get(definition.getName());
         if (known == null || known.source() != definition || known.queue().stream() != stream) {
-            known = new Parsed(
-                    definition,
-                    new QueueDefinition(
-                            definition.getName(),
-                            QueueDefinition.uidOf(definition.getId()),
-                            Queues.spec(definition),
-                            definition.getOwnsStream(),
-                            stream));
+            known = new Parsed(definition, QueueDefinition.of(definition, stream));
             parsed.put(definition.getName(), known);
         }
         return Optional.of(known.queue());

@@ -307,12 +307,7 @@ public final class RestoreJob {
         Queues.all(image.definitions())
                 .forEach(definition -> image.stream(definition.getStreamName())
                         .filter(stream -> !stream.shards().isEmpty())
-                        .map(stream -> new QueueDefinition(
-                                definition.getName(),
-                                QueueDefinition.uidOf(definition.getId()),
-                                Queues.spec(definition),
-                                definition.getOwnsStream(),
-                                stream))
+                        .map(stream -> QueueDefinition.of(definition, stream))
                         .filter(queue -> queue.group().equals(group))
                         .ifPresent(queue -> queues.add(queue.uid())));
         return new PendingGaps(

@@ -175,13 +175,19 @@ public final class GroupApi implements BindableService {
     private CompletableFuture<ResetGroupResponse> resetGroup(ResetGroupRequest request) {
         return kafkaGroup(request.getGroupName())
                 .map(group -> reset(group, request))
-                .orElseGet(() -> stopped(
+                .orElseGet(() -> reset(GroupRequests.groupName(request.getGroupName()), request));
+    }
+
+    private CompletableFuture<ResetGroupResponse> reset(String group, ResetGroupRequest request) {
+        return backend.latest()
+                .addTo(GroupRequests.starts(request.getStreamsList()))
+                .thenCompose(starts -> stopped(
                         CoordinationEntry.newBuilder()
                                 .setResetGroup(ResetGroupCommand.newBuilder()
-                                        .setGroup(GroupRequests.groupName(request.getGroupName()))
-                                        .addAllStreams(GroupRequests.starts(request.getStreamsList())))
+                                        .setGroup(group)
+                                        .addAllStreams(starts))
                                 .build(),
-                        request.getGroupName(),
+                        group,
                         answer -> ResetGroupResponse.newBuilder()
                                 .setForgottenLeaseCount(((Answer.Forgotten) answer).count())
                                 .build()));
@@ -248,8 +254,9 @@ public final class GroupApi implements BindableService {
                     if (!workers.isEmpty()) {
                         throw GroupRefusals.hasWorkers(group, workers).exception();
                     }
-                    return new ShardGroupResets(backend, group, targets, nowMillis).plan();
+                    return backend.latest().addTo(targets.starts().values());
                 })
+                .thenCompose(starts -> new ShardGroupResets(backend, group, targets, nowMillis).plan(starts))
                 .thenCompose(plan -> targets.dryRun()
                         ? CompletableFuture.completedFuture(plan.report())
                         : stopped(

@@ -14,6 +14,7 @@ import io.millrace.controller.coordination.session.GroupCoordinator;
 import io.millrace.controller.coordination.session.GroupReports;
 import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.controller.coordination.transaction.TransactionCoordinator;
+import io.millrace.controller.log.LatestOffsets;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.WrittenItem;
 import java.util.List;
@@ -74,6 +75,9 @@ public interface GroupBackend {
 
     /** Returns what asks nodes about their shards. Thread-safe. */
     ShardMeter meter();
+
+    /** Returns what completes starts at LATEST. Thread-safe. */
+    LatestOffsets latest();
 
     /** Checkpoints on their way. On the coordinator's thread. */
     WriteQueue<CheckpointWrites.Write, Optional<Refused>> checkpoints();

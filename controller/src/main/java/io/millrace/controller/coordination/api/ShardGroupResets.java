@@ -18,6 +18,7 @@ import io.millrace.controller.coordination.command.ResetGroupHandler;
 import io.millrace.controller.coordination.lag.ShardMeter;
 import io.millrace.proto.api.v1.OffsetChange;
 import io.millrace.proto.api.v1.ResetGroupOffsetsResponse;
+import io.millrace.proto.storage.v1.GroupStreamStart;
 import io.millrace.proto.storage.v1.ResetGroupCommand;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,10 +50,9 @@ final class ShardGroupResets {
         this.nowMillis = nowMillis;
     }
 
-    CompletableFuture<Plan> plan() {
-        ResetGroupCommand.Builder command = ResetGroupCommand.newBuilder()
-                .setGroup(name)
-                .addAllStreams(targets.starts().values());
+    CompletableFuture<Plan> plan(List<GroupStreamStart> starts) {
+        ResetGroupCommand.Builder command =
+                ResetGroupCommand.newBuilder().setGroup(name).addAllStreams(starts);
         targets.offsets()
                 .keySet()
                 .forEach(stream -> command.addStreamsBuilder().setStream(stream).setTrimHorizon(true));

@@ -6,12 +6,18 @@ import io.millrace.common.auth.Callers;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.controller.command.Creators;
 import io.millrace.controller.coordination.session.GroupCoordinator;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.CoordinatorMessage;
+import io.millrace.proto.api.v1.JoinGroup;
 import io.millrace.proto.api.v1.WorkerMessage;
+import io.millrace.proto.storage.v1.GroupStreamStart;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,17 +51,51 @@ public final class WorkCall implements StreamObserver<WorkerMessage> {
 
     @Override
     public void onNext(WorkerMessage message) {
+        if (!message.hasJoin()) {
+            confirm(message, Map.of());
+            return;
+        }
+        var unused = CompletableFuture.completedFuture(message.getJoin())
+                .thenCompose(this::newStarts)
+                .whenComplete((starts, failure) -> {
+                    if (failure == null) {
+                        confirm(message, starts);
+                    } else {
+                        serve(() -> {
+                            throw GrpcErrors.fromStatus(failure);
+                        });
+                    }
+                });
+    }
+
+    /** Returns the starts in the streams that the group does not read yet, by the name of the stream. */
+    private CompletableFuture<Map<String, GroupStreamStart>> newStarts(JoinGroup join) {
+        if (!backend.leads()) {
+            throw backend.notLeader();
+        }
+        Set<String> known = backend.state()
+                .group(join.getGroupName())
+                .<Set<String>>map(group -> group.streams().keySet())
+                .orElse(Set.of());
+        return backend.latest()
+                .addTo(GroupRequests.starts(join.getStreamsList()).stream()
+                        .filter(start -> !known.contains(start.getStream()))
+                        .toList())
+                .thenApply(starts -> starts.stream().collect(Collectors.toMap(GroupStreamStart::getStream, it -> it)));
+    }
+
+    private void confirm(WorkerMessage message, Map<String, GroupStreamStart> starts) {
         // The response to these messages renews the worker's leases, whose time a new leader may already be counting.
         CompletableFuture<Void> led = message.hasJoin() || message.hasHeartbeat()
                 ? backend.leaseBarrier()
                 : CompletableFuture.completedFuture(null);
-        var unused = led.whenComplete((confirmed, failure) -> serve(message, failure == null));
+        var unused = led.whenComplete((confirmed, failure) -> serve(() -> handle(message, starts, failure == null)));
     }
 
-    private void serve(WorkerMessage message, boolean led) {
+    private void serve(Runnable task) {
         backend.execute(() -> {
             try {
-                handle(message, led);
+                task.run();
             } catch (RuntimeException e) {
                 if (!(e instanceof MillraceException)) {
                     LOG.error("A message from a worker could not be processed", e);
@@ -67,7 +107,7 @@ public final class WorkCall implements StreamObserver<WorkerMessage> {
         });
     }
 
-    private void handle(WorkerMessage message, boolean led) {
+    private void handle(WorkerMessage message, Map<String, GroupStreamStart> starts, boolean led) {
         if (!session.isOpen()) {
             return;
         }
@@ -84,7 +124,9 @@ public final class WorkCall implements StreamObserver<WorkerMessage> {
                 joined = true;
                 coordinator.join(
                         session,
-                        GroupRequests.join(message.getJoin()).createdBy(Creators.ofGroups(caller, backend.image())));
+                        GroupRequests.join(message.getJoin())
+                                .startingAt(starts)
+                                .createdBy(Creators.ofGroups(caller, backend.image())));
             }
             case HEARTBEAT ->
                 coordinator.heartbeat(

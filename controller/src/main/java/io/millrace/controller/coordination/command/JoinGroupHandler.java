@@ -10,8 +10,11 @@ import io.millrace.controller.coordination.CoordinationLimits;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.GroupQuotas;
 import io.millrace.controller.coordination.GroupSettings;
+import io.millrace.controller.coordination.Lease;
 import io.millrace.controller.coordination.LeasePosition;
 import io.millrace.proto.storage.v1.CoordinationRecord;
+import io.millrace.proto.storage.v1.DefinitionState;
+import io.millrace.proto.storage.v1.GroupStreamStart;
 import io.millrace.proto.storage.v1.JoinGroupCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +29,8 @@ final class JoinGroupHandler {
     static CoordinationOutcome decide(
             CoordinationState state, MetadataImage image, Stamp stamp, JoinGroupCommand command) {
         String name = command.getGroup();
-        Map<String, LeasePosition> added = GroupStarts.positions(command.getStreamsList(), stamp.nowMillis());
+        List<GroupStreamStart> starts = starts(command, image);
+        Map<String, LeasePosition> added = GroupStarts.positions(starts, stamp.nowMillis());
         Optional<ConsumerGroup> known = state.group(name);
         // A Kafka group that is older than a delivery of the same name must not keep the servers from running it.
         if (known.isEmpty()
@@ -66,6 +70,22 @@ final class JoinGroupHandler {
         records.add(
                 CoordinationCodec.encode(group.with(settings, group.streams().plusAll(added))));
         added.forEach((stream, start) -> records.addAll(GroupStarts.finished(name, stream, start, image)));
+        List<Lease> leases = GroupStarts.leases(
+                added.keySet(), GroupStarts.checkpoints(starts, image), state, image, stamp.nowMillis());
+        records.addAll(GroupStarts.records(name, leases, state));
         return CoordinationOutcome.done(records);
+    }
+
+    /** The workers of a delivery or function know only the time of its start. */
+    private static List<GroupStreamStart> starts(JoinGroupCommand command, MetadataImage image) {
+        Optional<DefinitionState> owner =
+                KafkaGroupHandler.ownerOf(command.getGroup(), image).filter(DefinitionState::hasStartOffsets);
+        return command.getStreamsList().stream()
+                .map(start -> owner.filter(it -> it.getStreamName().equals(start.getStream()))
+                        .map(it -> start.toBuilder()
+                                .setOffsets(it.getStartOffsets())
+                                .build())
+                        .orElse(start))
+                .toList();
     }
 }

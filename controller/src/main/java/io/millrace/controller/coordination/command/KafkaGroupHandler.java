@@ -19,6 +19,7 @@ import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.proto.storage.v1.CoordinationRecord;
+import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.KafkaConfigChange;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaGroupCommands;
@@ -143,11 +144,13 @@ public final class KafkaGroupHandler {
 
     /** Returns whether the servers use a group of this name, for example for a delivery. */
     public static boolean belongsToServers(String name, MetadataImage image) {
+        return ownerOf(name, image).isPresent();
+    }
+
+    /** Returns the delivery or function whose group has this name. */
+    static Optional<DefinitionState> ownerOf(String name, MetadataImage image) {
         int dot = name.indexOf('.');
-        return dot > 0
-                && image.definitions()
-                        .find(name.substring(0, dot), name.substring(dot + 1))
-                        .isPresent();
+        return dot > 0 ? image.definitions().find(name.substring(0, dot), name.substring(dot + 1)) : Optional.empty();
     }
 
     private KafkaGroup existingOrNew(String name, boolean share) {

@@ -1,7 +1,6 @@
 package io.millrace.controller.coordination.command;
 
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.coordination.ConsumerGroup;
 import io.millrace.controller.coordination.CoordinationCodec;
@@ -10,7 +9,6 @@ import io.millrace.controller.coordination.Lease;
 import io.millrace.controller.coordination.LeasePosition;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Refused;
 import io.millrace.proto.storage.v1.CoordinationRecord;
-import io.millrace.proto.storage.v1.LeasePositionState;
 import io.millrace.proto.storage.v1.ResetGroupCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,30 +40,16 @@ public final class ResetGroupHandler {
                 return GroupRefusals.streamNotRead(group.name(), stream);
             }
         }
-        List<CoordinationRecord> restored = new ArrayList<>();
-        long epoch = state.nextEpoch();
-        for (StreamInfo stream : starts.keySet().stream()
-                .flatMap(name -> image.stream(name).stream())
-                .toList()) {
-            for (ShardInfo shard : stream.allShards()) {
-                LeasePositionState stored = command.getCheckpointsMap().get(shard.uid());
-                if (stored == null) {
-                    continue;
-                }
-                LeasePosition position = CoordinationCodec.decode(stored);
-                Lease lease =
-                        new Lease(shard.uid(), stream.uid(), shard.id(), Lease.NOBODY, epoch++, position, nowMillis);
-                Optional<Refused> refusal = CheckpointHandler.misplaced(image, lease, position);
-                if (refusal.isPresent()) {
-                    return refusal.get();
-                }
-                restored.add(CoordinationCodec.encode(group.name(), lease));
+        Map<Long, LeasePosition> checkpoints = GroupStarts.checkpoints(command.getStreamsList(), image);
+        command.getCheckpointsMap().forEach((uid, stored) -> checkpoints.put(uid, CoordinationCodec.decode(stored)));
+        List<Lease> restored = GroupStarts.leases(starts.keySet(), checkpoints, state, image, nowMillis);
+        for (Lease lease : restored) {
+            Optional<Refused> refusal = CheckpointHandler.misplaced(image, lease, lease.position());
+            if (refusal.isPresent()) {
+                return refusal.get();
             }
         }
-        if (!restored.isEmpty()) {
-            restored.add(CoordinationRecord.newBuilder().setNextEpoch(epoch).build());
-        }
-        return reset(group, image, starts, restored);
+        return reset(group, image, starts, GroupStarts.records(group.name(), restored, state));
     }
 
     private static CoordinationOutcome reset(

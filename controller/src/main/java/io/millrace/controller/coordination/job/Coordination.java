@@ -30,6 +30,7 @@ import io.millrace.controller.coordination.session.ItemWrites;
 import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.controller.coordination.table.ItemExpiry;
 import io.millrace.controller.coordination.transaction.TransactionCoordinator;
+import io.millrace.controller.log.LatestOffsets;
 import io.millrace.controller.log.LeadingTerm;
 import io.millrace.controller.log.MetadataProposer;
 import io.millrace.controller.log.MetadataStateMachine;
@@ -337,6 +338,11 @@ public final class Coordination implements GroupBackend, CoordinationLog {
     @Override
     public CoordinationState state() {
         return machine.coordination();
+    }
+
+    @Override
+    public LatestOffsets latest() {
+        return proposer.latest();
     }
 
     @Override

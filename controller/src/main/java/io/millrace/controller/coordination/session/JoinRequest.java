@@ -7,6 +7,7 @@ import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.GroupStreamStart;
 import io.millrace.proto.storage.v1.JoinGroupCommand;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -41,6 +42,13 @@ public record JoinRequest(
     public JoinRequest createdBy(String creator) {
         return new JoinRequest(
                 command.toBuilder().setCreator(creator).build(), worker, host, maxLeases, held, definitionId);
+    }
+
+    /** Returns the request with other starts for some of its streams. */
+    public JoinRequest startingAt(Map<String, GroupStreamStart> starts) {
+        JoinGroupCommand.Builder changed = command.toBuilder().clearStreams();
+        command.getStreamsList().forEach(start -> changed.addStreams(starts.getOrDefault(start.getStream(), start)));
+        return new JoinRequest(changed.build(), worker, host, maxLeases, held, definitionId);
     }
 
     /** Returns whether the worker runs a delivery or function that was deleted. Another one may have its name by now. */

@@ -91,7 +91,11 @@ public final class QueueHandlers {
             spec.setStartMillis(stamp.nowMillis());
         }
         spec.setReplicaGroup(standalone ? 0 : replicaGroup(image, stamp, given.getStreamName(), command.getId()));
-        DefinitionState queue = DefinitionState.newBuilder()
+        DefinitionState.Builder definition = DefinitionState.newBuilder();
+        if (command.hasStartOffsets()) {
+            definition.setStartOffsets(command.getStartOffsets());
+        }
+        DefinitionState queue = definition
                 .setKind(Queues.KIND)
                 .setName(name)
                 .setId(command.getId())

@@ -108,7 +108,11 @@ public final class DefinitionHandlers {
     }
 
     private static Outcome.Accepted create(Stamp stamp, PutDefinitionCommand command) {
-        return defined(DefinitionState.newBuilder()
+        DefinitionState.Builder definition = DefinitionState.newBuilder();
+        if (command.hasStartOffsets()) {
+            definition.setStartOffsets(command.getStartOffsets());
+        }
+        return defined(definition
                 .setKind(command.getKind())
                 .setName(command.getName())
                 .setId(command.getId())

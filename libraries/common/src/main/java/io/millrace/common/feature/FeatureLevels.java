@@ -332,6 +332,9 @@ public final class FeatureLevels {
     /** Producers, deduplication IDs and the order of transaction requests allow for jumps of the cluster's time. */
     public static final int TIME_JUMPS = 10;
 
+    /** A start at LATEST is stored as offsets if a node's time may be behind. */
+    public static final int START_OFFSETS = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 10;
 

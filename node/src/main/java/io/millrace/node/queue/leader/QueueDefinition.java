@@ -6,21 +6,43 @@ import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.queue.Queues;
 import io.millrace.proto.api.v1.QueueSpec;
+import io.millrace.proto.storage.v1.DefinitionState;
+import io.millrace.proto.storage.v1.StartOffsets;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A queue as the metadata defines it.
  *
  * @param uid identifies its state; see {@link #uidOf}
  * @param stream holds its records; a standalone queue's stream has one shard
+ * @param startOffsets if present, the queue starts there and not at the time in its settings
  */
-public record QueueDefinition(String name, long uid, QueueSpec spec, boolean standalone, StreamInfo stream) {
+public record QueueDefinition(
+        String name,
+        long uid,
+        QueueSpec spec,
+        boolean standalone,
+        StreamInfo stream,
+        Optional<StartOffsets> startOffsets) {
 
     private static final int HASH_BYTES = 16;
+
+    /** Describes a stored queue. */
+    public static QueueDefinition of(DefinitionState definition, StreamInfo stream) {
+        return new QueueDefinition(
+                definition.getName(),
+                uidOf(definition.getId()),
+                Queues.spec(definition),
+                definition.getOwnsStream(),
+                stream,
+                Optional.of(definition).filter(DefinitionState::hasStartOffsets).map(DefinitionState::getStartOffsets));
+    }
 
     /** Derives a queue's number from the ID of its definition. */
     public static long uidOf(String id) {

@@ -15,6 +15,7 @@ import io.millrace.proto.storage.v1.AdmitStep;
 import io.millrace.proto.storage.v1.AdmittedRun;
 import io.millrace.proto.storage.v1.Arrival;
 import io.millrace.proto.storage.v1.QueueStep;
+import io.millrace.proto.storage.v1.StartOffsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -124,16 +125,19 @@ final class StreamFeed {
         QueueDefinition queue = host.definition();
         Map<ShardInfo, ShardPosition> positions = new LinkedHashMap<>();
         finishAncestors(queue.stream(), cursors);
+        StartOffsets offsets = queue.startOffsets().orElse(StartOffsets.getDefaultInstance());
+        finished.addAll(offsets.getClosedShardsList());
+        long start = queue.startOffsets().isPresent() ? 0 : queue.spec().getStartMillis();
         // The records after an admitted one are after the start, even if the cluster's time has gone back since.
         Set<ShardId> started = new HashSet<>();
         for (ShardInfo shard : queue.stream().allShards()) {
-            long cursor = cursors.getOrDefault(shard.uid(), 0L);
+            long cursor =
+                    Math.max(cursors.getOrDefault(shard.uid(), 0L), offsets.getOpenShardsOrDefault(shard.uid(), 0));
             if (cursor > 0 || shard.parents().stream().anyMatch(started::contains)) {
                 started.add(shard.id());
             }
             if (!finished.contains(shard.uid())) {
                 ShardPosition.Builder position = ShardPosition.newBuilder().setShardUid(shard.uid());
-                long start = queue.spec().getStartMillis();
                 positions.put(
                         shard,
                         (started.contains(shard.id()) || start == 0

@@ -54,6 +54,25 @@ class OrderedBacklogTest {
     }
 
     @Test
+    void aStartAtOffsetsIgnoresTheTimesOfTheRecords() {
+        long ahead = calls.env.time().wallMillis() + Duration.ofHours(1).toMillis();
+        SimulatedQueue late = calls.create(
+                "late", standard().setOrdered(true).setStreamName("late").setStartMillis(ahead));
+        late.put("a", "in a closed shard", ahead);
+        late.reshard();
+        late.put("a", "before the start");
+        late.startAtOffsets();
+        late.failOver();
+        late.put("a", "a1");
+        late.reshard();
+        late.put("a", "a2");
+
+        assertThat(calls.peek(late)).startsWith("a1");
+        calls.env.runFor(Duration.ofSeconds(1));
+        assertThat(calls.peek(late)).containsExactly("a1", "a2");
+    }
+
+    @Test
     void aStartThatMovesBackAddsNoOlderRecordBehindANewerOne() {
         long now = calls.env.time().wallMillis();
         SimulatedQueue late = calls.create(

@@ -35,6 +35,7 @@ import io.millrace.proto.internal.v1.TransferMessagesResponse;
 import io.millrace.proto.storage.v1.DataKeyState;
 import io.millrace.proto.storage.v1.QueueStep;
 import io.millrace.proto.storage.v1.Settlement;
+import io.millrace.proto.storage.v1.StartOffsets;
 import io.millrace.proto.storage.v1.SweepStep;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.nio.ByteBuffer;
@@ -69,6 +70,7 @@ final class SimulatedQueue {
     private final PlantedBug bug;
     private final String name;
     private QueueSpec spec;
+    private Optional<StartOffsets> startOffsets = Optional.empty();
     private final Map<String, SimulatedQueue> cluster;
     private final List<SimulatedShard> shards = new ArrayList<>();
     private final Deque<Pending> pending = new ArrayDeque<>();
@@ -374,7 +376,21 @@ final class SimulatedQueue {
                 StreamCapacity.in(StreamMode.PROVISIONED),
                 options);
         return new QueueDefinition(
-                name, QueueDefinition.uidOf(name), spec, spec.getStreamName().isEmpty(), stream);
+                name, QueueDefinition.uidOf(name), spec, spec.getStreamName().isEmpty(), stream, startOffsets);
+    }
+
+    /** Makes the queue start at the present ends of its shards. */
+    void startAtOffsets() {
+        StartOffsets.Builder offsets = StartOffsets.newBuilder();
+        for (int i = 0; i < shards.size(); i++) {
+            if (shards.get(i).sealed) {
+                offsets.addClosedShards(uid(i));
+            } else {
+                offsets.putOpenShards(uid(i), shards.get(i).end());
+            }
+        }
+        startOffsets = Optional.of(offsets.build());
+        definition = define();
     }
 
     private long uid(int shard) {
