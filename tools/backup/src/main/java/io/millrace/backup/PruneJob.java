@@ -59,7 +59,7 @@ public final class PruneJob {
     /** Followed by the name of the newest complete backup at a time when a pruner found the hash without the manifest. */
     private static final String NOTICED = "/noticed-after-";
 
-    /** A backup that has passed its check gets until a backup is complete that began this much later than a {@link #NOTICED} one. */
+    /** A backup that has passed its check gets until the names of the complete backups have twice advanced by this much. */
     private static final Duration MANIFEST_DELAY = Duration.ofDays(1);
 
     private final BackupPlace place;
@@ -315,12 +315,22 @@ public final class PruneJob {
         return !place.exists(folder + MANIFEST);
     }
 
-    /** The folder's own name does not tell how long it has had its hash, because a backup may take days, and a clock may be wrong. */
+    /**
+     * The folder's own name does not tell how long it has had its hash, because a backup may take days, and a clock may be wrong. Nor does
+     * one step between {@link #NOTICED} names, which may be the jump of a clock. Of two steps, one jump explains only one.
+     */
     private boolean isOverdue(String folder, String newest) {
-        return place.files(folder + NOTICED).keySet().stream()
+        List<String> noticed = place.files(folder + NOTICED).keySet().stream()
                 .map(mark -> mark.substring((folder + NOTICED).length()))
                 .filter(FOLDER.asMatchPredicate())
-                .anyMatch(then -> Duration.between(began(then), began(newest)).compareTo(MANIFEST_DELAY) >= 0);
+                .toList();
+        return noticed.stream()
+                .filter(second -> isDelayApart(second, newest))
+                .anyMatch(second -> noticed.stream().anyMatch(first -> isDelayApart(first, second)));
+    }
+
+    private static boolean isDelayApart(String earlier, String later) {
+        return Duration.between(began(earlier), began(later)).compareTo(MANIFEST_DELAY) >= 0;
     }
 
     /** Some stores keep listing a folder whose objects are deleted. */

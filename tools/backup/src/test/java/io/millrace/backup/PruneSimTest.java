@@ -224,6 +224,41 @@ class PruneSimTest {
         assertThat(spared).isPositive();
     }
 
+    /** The backup stalls before any one of its requests. A clock jumps ahead between two prunings, and stays wrong. */
+    @Test
+    void aJumpOfAClockDoesNotEndTheWaitForAManifest() throws IOException {
+        deletesUnfinished = true;
+        BackupPlace place = new MemoryPlace(objects, () -> {}, scratch);
+        String folder = "20260101T000000Z";
+        int spared = 0;
+        for (int step = 0, calls = 1; step < calls; step++) {
+            objects.clear();
+            AtomicInteger call = new AtomicInteger();
+            int chosen = step;
+            List<String> unfinished = new ArrayList<>();
+            Runnable others = () -> {
+                try {
+                    if (call.getAndIncrement() == chosen) {
+                        for (String later : List.of("20260101T000100Z", "20990101T000000Z", "20990101T000100Z")) {
+                            TestBackups.backUp(place, later, true, List.of(1));
+                            prune(place, 4);
+                        }
+                        unfinished.addAll(prune(place, 4).unfinished());
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            };
+            boolean succeeded = attempt(new MemoryPlace(objects, others, scratch), folder, 2, true);
+            assertThat(TestBackups.verifyAll(place).contains(folder))
+                    .as("step %d", step)
+                    .isEqualTo(succeeded);
+            spared += succeeded ? unfinished.size() : 0;
+            calls = Math.max(calls, call.get());
+        }
+        assertThat(spared).isPositive();
+    }
+
     @Test
     void aBackupThatWasKilledBeforeItsManifestIsDeletedOnceTheWrongNameIsGone() throws IOException {
         deletesUnfinished = true;
@@ -233,9 +268,11 @@ class PruneSimTest {
         assertThat(prune(place, 1).deletedUnfinished()).isZero();
         place.deleteFolder("20990101T000000Z");
 
-        backUp(place, true, List.of(1));
-        assertThat(prune(place, 1).deletedUnfinished()).isZero();
-        backups += SECONDS_PER_DAY;
+        for (int day = 0; day < 2; day++) {
+            backUp(place, true, List.of(1));
+            assertThat(prune(place, 1).deletedUnfinished()).isZero();
+            backups += SECONDS_PER_DAY;
+        }
         backUp(place, true, List.of(1));
         assertThat(prune(place, 1).deletedUnfinished()).isEqualTo(1);
     }
@@ -369,9 +406,11 @@ class PruneSimTest {
             }
         }
         if (deletesUnfinished) {
-            backUp(place, true, List.of(1));
-            prune(place, 1);
-            backups += SECONDS_PER_DAY;
+            for (int day = 0; day < 2; day++) {
+                backUp(place, true, List.of(1));
+                prune(place, 1);
+                backups += SECONDS_PER_DAY;
+            }
             backUp(place, true, List.of(1));
             assertThat(prune(place, 1).unfinished()).isEmpty();
         }
