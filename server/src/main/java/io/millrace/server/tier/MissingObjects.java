@@ -4,6 +4,7 @@ import io.millrace.common.file.DurableFiles;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.tier.ObjectNames;
+import io.millrace.node.tier.TieredBlocks;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.storage.v1.ObjectRow;
 import java.io.ByteArrayInputStream;
@@ -19,7 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The objects that a restore did not find. The regular check may take days to reach them, so the restore leaves their rows in the data
- * directory, and the node reports them until they are back, skipped or expired. Thread-safe, but checks run one at a time.
+ * directory, and the node reports them until they are back, wholly skipped or expired. Thread-safe, but checks run one at a time.
  */
 public final class MissingObjects {
     private static final String FILE = "tier-missing";
@@ -80,7 +81,7 @@ public final class MissingObjects {
                 .anyMatch(group -> view.replica(group.id())
                         .map(replica -> replica.tier()
                                 .current(row)
-                                .filter(now -> now.getSkippedCount() == 0)
+                                .filter(now -> !TieredBlocks.isWhollySkipped(now))
                                 .isPresent())
                         .orElse(true));
     }

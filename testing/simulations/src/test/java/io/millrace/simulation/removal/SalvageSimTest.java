@@ -3,22 +3,29 @@ package io.millrace.simulation.removal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.backup.Backup;
 import io.millrace.backup.salvage.Salvage;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.controller.topic.command.TopicCommands;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.rig.StorageEvent;
 import io.millrace.node.tier.Catalog;
+import io.millrace.node.tier.ObjectNames;
 import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.CatalogObject;
+import io.millrace.proto.storage.v1.GroupCommand;
+import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.TopicCommand;
 import io.millrace.raft.checkpoint.CheckpointCopy;
 import io.millrace.server.data.DataDirectory;
+import io.millrace.server.tier.MissingObjects;
 import io.millrace.testkit.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -136,6 +143,89 @@ class SalvageSimTest {
                     restored -> assertThat(restored.read(partition.topic(), 0)).containsOnlyKeys(0L, 1L));
 
             assertThat(world.backups.results).anyMatch(line -> line.contains("is compacted, but has records"));
+        }
+    }
+
+    /** Only the base knows of the object, because its entry in the catalog is lost too. */
+    @Test
+    void aMissingObjectIsALossUntilAllItsRecordsAreSkipped() throws IOException {
+        try (RemovalWorld world = new RemovalWorld(1, RemovalRules.STANDARD, directory.resolve("world"))) {
+            ObjectRow object = evictTwoRecords(world);
+            skip(world, object, 1);
+            Backup partly = world.backups.take(false).backup();
+            world.cluster.env.runFor(Duration.ofSeconds(1));
+            skip(world, object, 2);
+            Backup wholly = world.backups.take(false).backup();
+            world.cluster.bucket.delete(ObjectNames.key(object));
+            FileTree.delete(world.cluster.tier.resolve("first/catalog/objects"));
+            String loss = ObjectNames.key(object) + ", which is missing";
+
+            recoverFromTier(world, wholly);
+            assertThat(world.backups.results).noneMatch(line -> line.contains(loss));
+            recoverFromTier(world, partly);
+            assertThat(world.backups.results).anyMatch(line -> line.contains(loss));
+        }
+    }
+
+    @Test
+    void aServerReportsAnObjectThatARestoreMissedUntilAllItsRecordsAreSkipped() throws IOException {
+        try (RemovalWorld world = new RemovalWorld(1, RemovalRules.STANDARD, directory.resolve("world"))) {
+            ObjectRow object = evictTwoRecords(world);
+            world.cluster.bucket.delete(ObjectNames.key(object));
+            MissingObjects.write(directory, List.of(object));
+            MissingObjects missing = new MissingObjects(directory);
+            SimulatedServer server = world.cluster.server(SimulatedCluster.NODES.get(0));
+
+            skip(world, object, 1);
+            missing.check(server, world.cluster.bucket);
+            assertThat(missing.problem(server.image())).isPresent();
+
+            skip(world, object, 2);
+            missing.check(server, world.cluster.bucket);
+            assertThat(missing.problem(server.image())).isEmpty();
+        }
+    }
+
+    private static ObjectRow evictTwoRecords(RemovalWorld world) {
+        world.backups.meanwhile = () -> {};
+        Ledger.Partition partition = world.ledger.partitions.get(0);
+        world.ledger.write(partition, false, "first", "second");
+        world.cluster.env.runUntil(
+                "the records are evicted",
+                () -> world.ledger.view(partition).offsets().local() == 2);
+        ShardInfo shard = world.ledger.shard(partition);
+        return world.cluster
+                .group(shard.group())
+                .replica()
+                .tier()
+                .objectAt(shard.uid(), 0)
+                .orElseThrow();
+    }
+
+    private static void skip(RemovalWorld world, ObjectRow object, long toOffset) {
+        GroupCommand.Builder command = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.TIERS);
+        command.getTierBuilder()
+                .setNowMillis(world.cluster.now())
+                .getSkipBuilder()
+                .setShardUid(object.getShardUid())
+                .setToOffset(object.getToOffset())
+                .setId(object.getId())
+                .addRangesBuilder()
+                .setToOffset(toOffset);
+        world.cluster
+                .group(world.ledger.shard(world.ledger.partitions.get(0)).group())
+                .commit(command.build());
+    }
+
+    private static void recoverFromTier(RemovalWorld world, Backup base) throws IOException {
+        try (Salvage salvage = world.backups.salvage()) {
+            var unused = salvage.run(
+                    new Salvage.Remains(
+                            List.of(),
+                            Optional.of(base),
+                            Optional.of(Place.parse(world.cluster.tier.toString())),
+                            Optional.of("first")),
+                    true);
         }
     }
 

@@ -99,10 +99,14 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
         return new Taken(backup, cut);
     }
 
+    Salvage salvage() throws IOException {
+        return new Salvage(config(cluster.tier), directory.resolve("salvaged"), this);
+    }
+
     /** Makes a backup from remains, restores it beside the cluster, and has it checked. */
     void recover(Salvage.Remains remains, boolean acceptsLoss, Consumer<SimulatedCluster> check) throws IOException {
         Path place = directory.resolve("salvaged");
-        try (Salvage salvage = new Salvage(config(cluster.tier), place, this)) {
+        try (Salvage salvage = salvage()) {
             Backup backup = new BackupJob(
                             "test",
                             salvage.run(remains, acceptsLoss),

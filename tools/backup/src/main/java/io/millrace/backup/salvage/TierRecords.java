@@ -11,6 +11,7 @@ import io.millrace.node.tier.ObjectNames;
 import io.millrace.node.tier.ObjectReader;
 import io.millrace.node.tier.Substitutes;
 import io.millrace.node.tier.TierOwners;
+import io.millrace.node.tier.TieredBlocks;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.proto.storage.v1.CatalogObject;
 import io.millrace.proto.storage.v1.CatalogShard;
@@ -156,7 +157,7 @@ final class TierRecords {
         for (CatalogObject object : chain) {
             ObjectRow row = object.getRow();
             boolean hole = row.getFromOffset() > at;
-            boolean missing = row.getSkippedCount() == 0 && !readable.test(row);
+            boolean missing = !TieredBlocks.isWhollySkipped(row) && !readable.test(row);
             if ((hole || missing)
                     && at >= offsets.local()
                     && chain.get(chain.size() - 1).getRow().getToOffset() <= offsets.end()) {
