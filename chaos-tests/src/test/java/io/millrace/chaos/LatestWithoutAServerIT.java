@@ -64,11 +64,17 @@ class LatestWithoutAServerIT {
 
             var unused = client.functions().resume("function");
             try (ConsumerGroup group = join(client)) {
-                Await.until("all have the last record", () -> {
-                    client.queues().receive("queue", ReceiveOptions.upTo(10)).forEach(it -> ofQueue.add(it.text()));
-                    return Stream.of(ofGroup, ofFunction, ofQueue, lines(cluster.delivered()))
-                            .allMatch(records -> records.contains("second"));
-                });
+                Await.until(
+                        "all have the last record",
+                        () -> {
+                            client.queues()
+                                    .receive("queue", ReceiveOptions.upTo(10))
+                                    .forEach(it -> ofQueue.add(it.text()));
+                            return Stream.of(ofGroup, ofFunction, ofQueue, lines(cluster.delivered()))
+                                    .allMatch(records -> records.contains("second"));
+                        },
+                        () -> List.of(ofGroup, ofFunction, ofQueue, lines(cluster.delivered()))
+                                .toString());
                 assertThat(group.problems()).isEmpty();
             }
             assertThat(List.of(ofGroup, ofFunction, ofQueue, lines(cluster.delivered())))
@@ -121,7 +127,8 @@ class LatestWithoutAServerIT {
     private static List<String> lines(Path folder) {
         List<String> lines = new ArrayList<>();
         try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(it -> it.toString().endsWith(".txt")).toList()) {
+            for (Path file : files.filter(it -> it.getFileName().toString().startsWith("files-"))
+                    .toList()) {
                 lines.addAll(Files.readAllLines(file));
             }
         } catch (IOException | UncheckedIOException filesComeAndGo) {
