@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 /** Attempts run one at a time, and a seed decides which one makes the next call to the store or is killed. */
 class RetryBallotTest {
 
-    private static final int ATTEMPTS = 4;
+    private static final int ATTEMPTS = 5;
+
+    /** The attempts before this one deliver nothing, so the error object stays the same, and a new round follows their agreement. */
+    private static final int FIRST_WITH_FILES = 2;
 
     @Test
     void allAttemptsActOnTheSameOutcome() {
@@ -31,9 +34,34 @@ class RetryBallotTest {
             race.run();
             shared += race.actedOn.size() > 1 ? 1 : 0;
             race.attempt(ATTEMPTS, Steps.NONE);
+            race.attempt(ATTEMPTS + 1, Steps.NONE);
             assertThat(new HashSet<>(race.actedOn)).as("seed %d", seed).hasSize(1);
         }
         assertThat(shared).as("races in which several attempts have acted").isPositive();
+    }
+
+    @Test
+    void aClaimThatALaterAttemptHasDeletedIsVoid() {
+        MemorySink store = new MemorySink();
+
+        Optional<RangeOutcome> agreed = ballot(store, 1).agree(() -> {
+            RetryBallot later = ballot(store, 2);
+            assertThat(later.agree(() -> outcome(2))).isPresent();
+            later.finish();
+            return outcome(1);
+        });
+
+        assertThat(agreed).isEmpty();
+    }
+
+    private static RetryBallot ballot(ObjectStore store, long id) {
+        return new RetryBallot(
+                store, ObjectStore.Traits.NONE, Staging.NAME + "object/", new SimulatedEnvironment(id).random("claim"));
+    }
+
+    /** The number of dead letters tells whose outcome it is. */
+    private static RangeOutcome outcome(long id) {
+        return new RangeOutcome(new ObjectBytes(), new ObjectBytes(), Map.of(), id, 0);
     }
 
     private static final class Race {
@@ -58,7 +86,7 @@ class RetryBallotTest {
             }
             while (!running.isEmpty()) {
                 Semaphore next = running.get(random.nextInt(running.size()));
-                for (int steps = 1 + random.nextInt(8); steps > 0 && running.contains(next); steps--) {
+                for (int steps = 1 + random.nextInt(14); steps > 0 && running.contains(next); steps--) {
                     if (random.nextInt(40) == 0) {
                         killed.add(next);
                     }
@@ -94,22 +122,18 @@ class RetryBallotTest {
         }
 
         void attempt(long id, Steps steps) {
-            RetryBallot ballot = new RetryBallot(
-                    steps.around(store),
-                    ObjectStore.Traits.NONE,
-                    Staging.NAME + "object/",
-                    new SimulatedEnvironment(id).random("claim"));
-            // The number of dead letters tells whose outcome it is.
-            Optional<RangeOutcome> agreed =
-                    ballot.agree(() -> new RangeOutcome(new ObjectBytes(), new ObjectBytes(), Map.of(), id, 0));
+            RetryBallot ballot = ballot(steps.around(store), id);
+            Optional<RangeOutcome> agreed = ballot.agree(() -> outcome(id));
             steps.step();
             if (agreed.isEmpty() || isReplaced) {
                 ballot.withdraw();
                 return;
             }
-            actedOn.add(agreed.get().deadLetterCount());
-            steps.step();
-            isReplaced = true;
+            if (agreed.get().deadLetterCount() >= FIRST_WITH_FILES) {
+                actedOn.add(agreed.get().deadLetterCount());
+                steps.step();
+                isReplaced = true;
+            }
             ballot.finish();
         }
     }
