@@ -7,6 +7,7 @@ import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
@@ -125,9 +126,11 @@ class LatestStartTest {
             cluster.env.runFor(Duration.ofSeconds(1));
 
             assertThat(answered).isCompletedExceptionally();
+            // Clients repeat a change only if its code says that nothing was stored.
             assertThatThrownBy(answered::join)
-                    .hasMessageContaining("UNAVAILABLE")
-                    .hasMessageContaining("instead of LATEST");
+                    .hasMessageContaining("instead of LATEST")
+                    .extracting(failure -> GrpcErrors.fromStatus(failure).code())
+                    .isEqualTo(ErrorCode.NO_LEADER);
             assertThat(cluster.controllers.get(0).image().definitions().byKey()).isEmpty();
         }
     }

@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 /**
  * Adds the ends of a stream's shards to a start at {@code LATEST}, if a time cannot express it. A time is enough while every node is
  * heard and about to reach it ({@link StartWaits}). A node that is cut off, however, may have missed a correction of the cluster's
- * time, and would stamp new records with times before the start. The futures fail with {@code UNAVAILABLE} if a shard that must be
- * measured has no leader that responds. Thread-safe.
+ * time, and would stamp new records with times before the start. The futures fail with {@code NO_LEADER}, which clients retry, if a shard
+ * that must be measured has no leader that responds. Thread-safe.
  *
  * @param clocksAreClose whether a time is enough
  * @param ends measures open shards

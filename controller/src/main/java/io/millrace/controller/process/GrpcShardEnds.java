@@ -66,7 +66,7 @@ public final class GrpcShardEnds implements ShardEnds {
         String endpoint = endpoints.poll();
         if (endpoint == null) {
             return CompletableFuture.failedFuture(new MillraceException(
-                    ErrorCode.UNAVAILABLE,
+                    open ? ErrorCode.NO_LEADER : ErrorCode.UNAVAILABLE,
                     open
                             ? "No leader of " + group
                                     + " reports where its shards end. Try again, or start at a time instead of LATEST."
