@@ -19,6 +19,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -129,7 +130,11 @@ public final class ErrorRetry {
         }
     }
 
-    private record Contents(List<FailedRecord> records, Compression compression, String version) {}
+    private record Contents(List<FailedRecord> records, Compression compression, String version, String linesHash) {
+        boolean hasLines(ObjectBytes lines) {
+            return lines.hash().equals(linesHash);
+        }
+    }
 
     private static final class UnreadableException extends RuntimeException {
 
@@ -148,15 +153,17 @@ public final class ErrorRetry {
         sink.readTo(object, stored);
         Compression compression = Compression.of(stored, parts.target().errorCompression());
         List<FailedRecord> records = new ArrayList<>();
-        try (BufferedReader in =
-                new BufferedReader(new InputStreamReader(compression.plain(stored.open()), StandardCharsets.UTF_8))) {
+        MessageDigest lines = MessageDigests.sha256();
+        try (BufferedReader in = new BufferedReader(new InputStreamReader(
+                new DigestInputStream(compression.plain(stored.open()), lines), StandardCharsets.UTF_8))) {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 records.add(FailedRecord.parse(line, new ErrorSource(stream, createdMillis), records.size() + 1));
             }
         } catch (IOException | IllegalArgumentException e) {
             throw new UnreadableException(records.size() + 1, e);
         }
-        return new Contents(records, compression, version(object, stored));
+        return new Contents(
+                records, compression, version(object, stored), HexFormat.of().formatHex(lines.digest()));
     }
 
     private static String version(String object, ObjectBytes stored) {
@@ -208,7 +215,7 @@ public final class ErrorRetry {
         Optional<ObjectBytes> remaining;
         try {
             remaining = files.isPresent()
-                    ? files.get().write(process, () -> hasVersion(sink, object, contents.version()))
+                    ? files.get().write(process, () -> hasVersion(sink, object, contents.version()), contents::hasLines)
                     : Optional.of(process.get());
         } catch (EndpointException notLoaded) {
             return new Outcome(object, 0, records.size(), String.valueOf(notLoaded.getMessage()));
@@ -221,7 +228,7 @@ public final class ErrorRetry {
         String reason = leftCount == 0 ? "" : reason(left);
         if (leftCount == 0) {
             sink.delete(object);
-        } else {
+        } else if (!contents.hasLines(left)) {
             sink.write(
                     object,
                     contents.compression().compress(left, object),

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -71,10 +72,13 @@ final class RetriedFiles {
      *
      * @param process calls {@link #propose} for the records that can be delivered, and returns the error lines of the rest
      * @param isCurrent whether the error object still has this version; an attempt that has replaced it deletes the agreement
+     * @param isUnchanged whether error lines are those that the error object has
      */
-    Optional<ObjectBytes> write(Supplier<ObjectBytes> process, BooleanSupplier isCurrent) {
+    Optional<ObjectBytes> write(
+            Supplier<ObjectBytes> process, BooleanSupplier isCurrent, Predicate<ObjectBytes> isUnchanged) {
         Optional<RangeOutcome> agreed = ballot.agree(
-                        () -> new RangeOutcome(new ObjectBytes(), process.get(), proposed, 0, 0))
+                        () -> new RangeOutcome(new ObjectBytes(), process.get(), proposed, 0, 0),
+                        outcome -> outcome.partitions().isEmpty() && isUnchanged.test(outcome.deadLetters()))
                 .filter(outcome -> isCurrent.getAsBoolean());
         agreed.ifPresentOrElse(outcome -> write(outcome.partitions()), ballot::withdraw);
         return agreed.map(RangeOutcome::deadLetters);

@@ -6,6 +6,7 @@ import io.millrace.objectstore.ObjectStore;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -50,8 +51,9 @@ final class RetryBallot {
      * Returns the outcome that binds all attempts, or empty if another attempt has taken over.
      *
      * @param proposal is called only if no attempt has staged an outcome
+     * @param changesNothing such a proposal is returned without binding anyone, because a locked copy of it would prevent all progress
      */
-    Optional<RangeOutcome> agree(Supplier<RangeOutcome> proposal) {
+    Optional<RangeOutcome> agree(Supplier<RangeOutcome> proposal, Predicate<RangeOutcome> changesNothing) {
         store.write(claim, new ObjectBytes(), traits);
         if (!isLast()) {
             return Optional.empty();
@@ -60,6 +62,9 @@ final class RetryBallot {
                 listed.stream().filter(name -> name.endsWith(COPY)).max(String::compareTo);
         Optional<RangeOutcome> outcome =
                 earlier.isPresent() ? RangeOutcome.read(store, earlier.get()) : Optional.of(proposal.get());
+        if (earlier.isEmpty() && outcome.filter(changesNothing).isPresent()) {
+            return outcome;
+        }
         outcome.ifPresent(it -> store.write(claim + COPY, it.toContent(), traits));
         return outcome.filter(it -> isLast());
     }
@@ -82,7 +87,9 @@ final class RetryBallot {
 
     /** Deletes what the attempts have staged, once the error object shows the agreed outcome. The last claim must go last. */
     void finish() {
-        listed.stream().filter(name -> !name.startsWith(claim)).forEach(this::delete);
+        if (listed.contains(claim + COPY)) {
+            listed.stream().filter(name -> !name.startsWith(claim)).forEach(this::delete);
+        }
         withdraw();
     }
 

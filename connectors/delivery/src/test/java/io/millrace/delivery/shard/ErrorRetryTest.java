@@ -256,6 +256,17 @@ class ErrorRetryTest {
         assertThat(failed.store.objects.keySet()).noneMatch(key -> key.contains(Staging.NAME));
     }
 
+    /** The lock of the error object has ended, but whatever a run stages is too new to be deleted. */
+    @Test
+    void anAttemptThatChangesNothingDoesNotBindTheNextInALockedBucket() {
+        TestShard failed = withFailedRecords();
+        failed.store.locks = key -> key.contains(Staging.NAME);
+        retry(failed, 2, Steps.NONE);
+        assertThat(failed.store.lines("bad/")).hasSize(2);
+
+        assertRetriesDeliverEachRecordOnce(failed, "the function works again");
+    }
+
     private int countSteps(int failures) {
         AtomicInteger steps = new AtomicInteger();
         retry(withFailedRecords(), failures, steps::incrementAndGet);

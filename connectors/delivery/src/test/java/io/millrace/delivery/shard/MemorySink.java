@@ -32,6 +32,9 @@ final class MemorySink implements ObjectStore {
     /** Names that the delivery's role may not write. */
     Predicate<String> denies = key -> false;
 
+    /** Names that a retention policy keeps from being deleted. */
+    Predicate<String> locks = key -> false;
+
     /** Whether reading a missing object is denied, as in S3 without the permission to list. */
     boolean deniesMissing;
 
@@ -103,6 +106,9 @@ final class MemorySink implements ObjectStore {
 
     @Override
     public void delete(String key) {
+        if (locks.test(key) && exists(key)) {
+            throw new ObjectStoreException(Problem.LOCKED, "the object is locked", null);
+        }
         objects.remove(key);
         files.remove(key);
     }

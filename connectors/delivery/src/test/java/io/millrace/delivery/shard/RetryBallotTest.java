@@ -23,7 +23,7 @@ class RetryBallotTest {
 
     private static final int ATTEMPTS = 5;
 
-    /** The attempts before this one deliver nothing, so the error object stays the same, and a new round follows their agreement. */
+    /** The attempts before this one deliver nothing, so the error object stays the same, and a new round follows. The first stages nothing. */
     private static final int FIRST_WITH_FILES = 2;
 
     @Test
@@ -44,12 +44,16 @@ class RetryBallotTest {
     void aClaimThatALaterAttemptHasDeletedIsVoid() {
         MemorySink store = new MemorySink();
 
-        Optional<RangeOutcome> agreed = ballot(store, 1).agree(() -> {
-            RetryBallot later = ballot(store, 2);
-            assertThat(later.agree(() -> outcome(2))).isPresent();
-            later.finish();
-            return outcome(1);
-        });
+        Optional<RangeOutcome> agreed = ballot(store, 1)
+                .agree(
+                        () -> {
+                            RetryBallot later = ballot(store, 2);
+                            assertThat(later.agree(() -> outcome(2), it -> false))
+                                    .isPresent();
+                            later.finish();
+                            return outcome(1);
+                        },
+                        it -> false);
 
         assertThat(agreed).isEmpty();
     }
@@ -123,7 +127,7 @@ class RetryBallotTest {
 
         void attempt(long id, Steps steps) {
             RetryBallot ballot = ballot(steps.around(store), id);
-            Optional<RangeOutcome> agreed = ballot.agree(() -> outcome(id));
+            Optional<RangeOutcome> agreed = ballot.agree(() -> outcome(id), it -> id == 0);
             steps.step();
             if (agreed.isEmpty() || isReplaced) {
                 ballot.withdraw();
