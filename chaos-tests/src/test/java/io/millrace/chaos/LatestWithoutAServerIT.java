@@ -79,6 +79,7 @@ class LatestWithoutAServerIT {
             }
             assertThat(List.of(ofGroup, ofFunction, ofQueue, lines(cluster.delivered())))
                     .allSatisfy(records -> assertThat(records).containsOnly("first", "second"));
+            assertThat(client.groups().explainGroup("group").get(0).state()).isEqualTo("BEFORE_START");
             assertThat(client.groups().listGroups())
                     .hasSize(3)
                     .map(group -> client.groups().describeGroup(group.name()).streams())

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** What it means that a group starts somewhere in a stream. */
 final class GroupStarts {
@@ -47,7 +48,6 @@ final class GroupStarts {
     static Map<Long, LeasePosition> checkpoints(List<GroupStreamStart> starts, MetadataImage image) {
         Map<Long, LeasePosition> checkpoints = new HashMap<>();
         for (GroupStreamStart start : starts) {
-            start.getOffsets().getClosedShardsList().forEach(uid -> checkpoints.put(uid, LeasePosition.SHARD_END));
             image.stream(start.getStream()).stream()
                     .flatMap(stream -> stream.allShards().stream())
                     .forEach(shard -> {
@@ -99,13 +99,14 @@ final class GroupStarts {
      * when the clock of a new leader says an earlier time.
      */
     static List<CoordinationRecord> finished(
-            String group, String streamName, LeasePosition start, MetadataImage image) {
-        if (!(start instanceof LeasePosition.AtTimestamp at)) {
-            return List.of();
-        }
-        return image.stream(streamName).stream()
+            String group, GroupStreamStart start, long nowMillis, MetadataImage image) {
+        Set<Long> closed = Set.copyOf(start.getOffsets().getClosedShardsList());
+        Predicate<ShardInfo> isBefore = position(start, nowMillis) instanceof LeasePosition.AtTimestamp at
+                ? shard -> !shard.isOpen() && shard.closedMillis() < at.millis()
+                : shard -> closed.contains(shard.uid());
+        return image.stream(start.getStream()).stream()
                 .flatMap(stream -> stream.allShards().stream()
-                        .filter(shard -> !shard.isOpen() && shard.closedMillis() < at.millis())
+                        .filter(isBefore)
                         .map(shard -> new Lease(
                                 shard.uid(), stream.uid(), shard.id(), Lease.NOBODY, 0, LeasePosition.SHARD_END, 0)))
                 .map(lease -> CoordinationCodec.encode(group, lease))

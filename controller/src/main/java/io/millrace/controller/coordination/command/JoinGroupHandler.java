@@ -69,7 +69,9 @@ final class JoinGroupHandler {
         List<CoordinationRecord> records = new ArrayList<>();
         records.add(
                 CoordinationCodec.encode(group.with(settings, group.streams().plusAll(added))));
-        added.forEach((stream, start) -> records.addAll(GroupStarts.finished(name, stream, start, image)));
+        starts.stream()
+                .filter(start -> added.containsKey(start.getStream()))
+                .forEach(start -> records.addAll(GroupStarts.finished(name, start, stamp.nowMillis(), image)));
         List<Lease> leases = GroupStarts.leases(
                 added.keySet(), GroupStarts.checkpoints(starts, image), state, image, stamp.nowMillis());
         records.addAll(GroupStarts.records(name, leases, state));

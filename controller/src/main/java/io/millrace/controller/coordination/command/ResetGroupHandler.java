@@ -49,14 +49,18 @@ public final class ResetGroupHandler {
                 return refusal.get();
             }
         }
-        return reset(group, image, starts, GroupStarts.records(group.name(), restored, state));
+        List<CoordinationRecord> leases = new ArrayList<>();
+        command.getStreamsList()
+                .forEach(start -> leases.addAll(GroupStarts.finished(group.name(), start, nowMillis, image)));
+        leases.addAll(GroupStarts.records(group.name(), restored, state));
+        return reset(group, image, starts, leases);
     }
 
     private static CoordinationOutcome reset(
             ConsumerGroup group,
             MetadataImage image,
             Map<String, LeasePosition> starts,
-            List<CoordinationRecord> restored) {
+            List<CoordinationRecord> leases) {
         List<CoordinationRecord> records = new ArrayList<>();
         Set<Long> uids = starts.keySet().stream()
                 .flatMap(name -> image.stream(name).stream())
@@ -69,8 +73,7 @@ public final class ResetGroupHandler {
                 forgotten += lease.wasRead() ? 1 : 0;
             }
         }
-        starts.forEach((stream, start) -> records.addAll(GroupStarts.finished(group.name(), stream, start, image)));
-        records.addAll(restored);
+        records.addAll(leases);
         records.add(CoordinationCodec.encode(
                 group.with(group.settings(), group.streams().plusAll(starts))));
         return new CoordinationOutcome.Accepted(records, new CoordinationOutcome.Answer.Forgotten(forgotten));
