@@ -211,7 +211,7 @@ public final class Controller implements AutoCloseable {
                 new LatestOffsets(
                         this::image,
                         () -> heardClocks().areClose(image().nodes().keySet(), nowMillis()),
-                        GrpcShardEnds.ofOpen(channels, new GroupEndpoints(this::image, this::groupLeader))));
+                        GrpcShardEnds.ofOpen(channels, new GroupEndpoints(this::image, this::groupLeader))::of));
         TimeKeeper time = new TimeKeeper(
                 env.time(),
                 liveness,

@@ -7,7 +7,6 @@ import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.queue.Queues;
-import io.millrace.controller.process.ShardEnds;
 import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.api.v1.QueueStart;
 import io.millrace.proto.api.v1.StartType;
@@ -18,6 +17,7 @@ import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import io.millrace.proto.storage.v1.StartOffsets;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -31,9 +31,12 @@ import java.util.function.Supplier;
  * that must be measured has no leader that responds. Thread-safe.
  *
  * @param clocksAreClose whether a time is enough
- * @param ends measures open shards
+ * @param ends returns the next offsets of open shards, by the number of the shard
  */
-public record LatestOffsets(Supplier<MetadataImage> image, BooleanSupplier clocksAreClose, ShardEnds ends) {
+public record LatestOffsets(
+        Supplier<MetadataImage> image,
+        BooleanSupplier clocksAreClose,
+        Function<List<ShardInfo>, CompletableFuture<Map<Integer, Long>>> ends) {
 
     /** Returns the starts of a consumer group, with offsets where they are needed. */
     public CompletableFuture<List<GroupStreamStart>> addTo(Collection<GroupStreamStart> starts) {
@@ -100,7 +103,7 @@ public record LatestOffsets(Supplier<MetadataImage> image, BooleanSupplier clock
         List<ShardInfo> shards = now.stream(stream).stream()
                 .flatMap(it -> it.allShards().stream())
                 .toList();
-        return ends.of(shards.stream().filter(ShardInfo::isOpen).toList()).thenApply(measured -> {
+        return ends.apply(shards.stream().filter(ShardInfo::isOpen).toList()).thenApply(measured -> {
             StartOffsets.Builder offsets = StartOffsets.newBuilder();
             for (ShardInfo shard : shards) {
                 if (shard.isOpen()) {
