@@ -56,7 +56,8 @@ enum LastingFault {
     NEW_ADDRESS_AND_KILL {
         @Override
         void inflict(LastingRun run, ProcessServer victim) {
-            LastingRun.withholding(run.cluster().vanish(victim), () -> {
+            LastingRun.withholding(run.cluster().links((from, to) -> to.equals(victim)), () -> {
+                run.cluster().vanish(victim);
                 run.cluster().revive(victim);
                 victim.awaitReady();
                 run.without(run.otherLeader(victim));

@@ -196,10 +196,10 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
     }
 
     /**
-     * Kills a server without a sign to the others, and gives its name a new address, as when the machine of a pod is lost. Returns the
-     * links to the old address, which never responds again.
+     * Kills a server without a sign to the others, and gives its name a new address, as when the machine of a pod is lost. The old
+     * address never responds again.
      */
-    List<LinkProxy> vanish(ProcessServer server) {
+    void vanish(ProcessServer server) {
         List<LinkProxy> old = links((from, to) -> to.equals(server));
         old.forEach(LinkProxy::cut);
         links((from, to) -> from.equals(server)).forEach(LinkProxy::forget);
@@ -211,7 +211,6 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
             openLinks(other);
             other.writeHosts();
         }
-        return old;
     }
 
     List<ProcessServer> others(ProcessServer server) {
