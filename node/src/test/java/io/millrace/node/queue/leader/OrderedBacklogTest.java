@@ -73,6 +73,18 @@ class OrderedBacklogTest {
     }
 
     @Test
+    void aShardThatWasEmptyAtAStartAtOffsetsIsReadWhole() {
+        long ahead = calls.env.time().wallMillis() + Duration.ofHours(1).toMillis();
+        SimulatedQueue late = calls.create(
+                "late", standard().setOrdered(true).setStreamName("late").setStartMillis(ahead));
+        late.startAtOffsets();
+        late.failOver();
+        late.put("a", "a1");
+
+        assertThat(calls.peek(late)).containsExactly("a1");
+    }
+
+    @Test
     void aStartThatMovesBackAddsNoOlderRecordBehindANewerOne() {
         long now = calls.env.time().wallMillis();
         SimulatedQueue late = calls.create(
