@@ -37,11 +37,15 @@ class OrderedBacklogTest {
                         List.of(first('a', 20), first('b', 20), first('c', 15), first('d', 10), first('e', 10))));
     }
 
+    private SimulatedQueue startingAt(long millis) {
+        return calls.create(
+                "late", standard().setOrdered(true).setStreamName("late").setStartMillis(millis));
+    }
+
     @Test
     void aGroupContinuesInLaterShardsAlthoughTheTimeHasGoneBackBeforeTheStart() {
         long ahead = calls.env.time().wallMillis() + Duration.ofHours(1).toMillis();
-        SimulatedQueue late = calls.create(
-                "late", standard().setOrdered(true).setStreamName("late").setStartMillis(ahead));
+        SimulatedQueue late = startingAt(ahead);
         late.put("a", "before the start", ahead - 1);
         late.put("a", "a1", ahead);
         late.reshard();
@@ -56,8 +60,7 @@ class OrderedBacklogTest {
     @Test
     void aStartAtOffsetsIgnoresTheTimesOfTheRecords() {
         long ahead = calls.env.time().wallMillis() + Duration.ofHours(1).toMillis();
-        SimulatedQueue late = calls.create(
-                "late", standard().setOrdered(true).setStreamName("late").setStartMillis(ahead));
+        SimulatedQueue late = startingAt(ahead);
         late.put("a", "in a closed shard", ahead);
         late.reshard();
         late.put("a", "before the start");
@@ -75,8 +78,7 @@ class OrderedBacklogTest {
     @Test
     void aShardThatWasEmptyAtAStartAtOffsetsIsReadWhole() {
         long ahead = calls.env.time().wallMillis() + Duration.ofHours(1).toMillis();
-        SimulatedQueue late = calls.create(
-                "late", standard().setOrdered(true).setStreamName("late").setStartMillis(ahead));
+        SimulatedQueue late = startingAt(ahead);
         late.startAtOffsets();
         late.failOver();
         late.put("a", "a1");
@@ -87,8 +89,7 @@ class OrderedBacklogTest {
     @Test
     void aStartThatMovesBackAddsNoOlderRecordBehindANewerOne() {
         long now = calls.env.time().wallMillis();
-        SimulatedQueue late = calls.create(
-                "late", standard().setOrdered(true).setStreamName("late").setStartMillis(now));
+        SimulatedQueue late = startingAt(now);
         late.put("a", "before the start", now - 1);
         late.reshard();
         late.reshard();
