@@ -59,7 +59,8 @@ class LatestStartTest {
         "join, 400, 0, 400",
         "reset, 400, 0, 400",
         "function, 0, 0, 0",
-        "function, 0, 86400000, 100"
+        "function, 0, 86400000, 100",
+        "function, 3000, 0, 3000"
     })
     void theResponseWaitsForANodeThatIsBehind(
             String reader, long timeBehind, long machineBehind, long expectedWait, @TempDir Path directory)

@@ -233,9 +233,10 @@ class ErrorRetryTest {
                     other.step();
                     kill.step();
                 }));
-                assertThat(end == null || end instanceof StackOverflowError)
-                        .as("%s", end)
-                        .isTrue();
+                // An attempt that was overtaken can end before a later step.
+                if (killed == frozen || end != null) {
+                    assertThat(end).hasMessage("killed");
+                }
                 assertRetriesDeliverEachRecordOnce(failed, "frozen at step " + frozen + ", killed at step " + killed);
             }
         }
@@ -301,8 +302,13 @@ class ErrorRetryTest {
             TestShard failed = withFailedRecords();
             Steps kill = at(step, ErrorRetryTest::kill);
             assertThatThrownBy(() -> retry(failed, firstFailures, kill)).hasMessage("killed");
+            // After the error object has been replaced, no later run knows the names of what was staged.
+            boolean isResumed = failed.store.lines("bad/").size() == 2;
             retry(failed, secondFailures, Steps.NONE);
             assertRetriesDeliverEachRecordOnce(failed, "step " + step);
+            if (isResumed) {
+                assertThat(failed.store.objects.keySet()).allMatch(key -> key.startsWith("data/"));
+            }
         }
     }
 
