@@ -135,14 +135,10 @@ class StreamRestoreIT {
             client.topics().configure("orders", Map.of("remote.log.copy.disable", "true"), List.of());
             for (int round = 6; round < 24; round++) {
                 transact(producer, round);
-                IntStream.range(0, 40).forEach(i -> client.put("clicks", "key", new byte[50_000]));
+                String key = "click after round " + round;
+                IntStream.range(0, 40).forEach(i -> client.put("clicks", key, new byte[50_000]));
             }
-            Await.until(
-                    "the records are packed",
-                    () -> cluster.metrics(0)
-                            .lines()
-                            .filter(line -> line.startsWith("millrace_store_unpacked_bytes"))
-                            .allMatch(line -> line.endsWith(" 0.0")));
+            awaitPackedUpTo("click after round 23");
             List<String> committed = read("orders", 3, 144);
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("orders", 0, "key", "open at the backup"))
@@ -724,6 +720,23 @@ class StreamRestoreIT {
                 () -> client.operations().tier().streams().stream()
                         .anyMatch(it -> it.name().equals(stream) && it.tieredBytes() > 0 && it.localBytes() == 0),
                 () -> client.operations().tier().toString());
+    }
+
+    /**
+     * Waits until the log files are packed or final, up to the first with a text. The metric alone does not show that, because it counts
+     * a closed file only when Raft has handed it to the store, which happens once a second and in order.
+     */
+    private static void awaitPackedUpTo(String text) {
+        Path stores = cluster.config(0).data().dir().resolve("groups");
+        Await.until(
+                "the store has the log file",
+                () -> !FileSearch.filesWith(stores, text).isEmpty());
+        Await.until(
+                "the records are packed",
+                () -> cluster.metrics(0)
+                        .lines()
+                        .filter(line -> line.startsWith("millrace_store_unpacked_bytes"))
+                        .allMatch(line -> line.endsWith(" 0.0")));
     }
 
     private static void deleteRecords(Admin admin, String topic, long before) throws Exception {
