@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /**
  * Begins an audit in each group and follows it. A leader that changes goes on with what it was told; one that was told nothing
- * yet is asked to begin.
+ * yet is asked to begin. If no known node leads a group, a new node may lead it, or the balancer may have deleted it.
  */
 final class AuditRun {
 
@@ -74,7 +74,7 @@ final class AuditRun {
             throw CommandFailure.usage((stream.isEmpty() ? "there is" : "stream " + stream + " has") + " no group "
                     + unknown + "; the groups are " + groups);
         }
-        return chosen.isEmpty() ? groups : chosen;
+        return new TreeSet<>(chosen.isEmpty() ? groups : chosen);
     }
 
     private void begin(Set<Integer> groups, String stream, long id) {
@@ -82,11 +82,32 @@ final class AuditRun {
         long deadline = now() + LEADERLESS.toNanos();
         while (!waiting.isEmpty()) {
             waiting.removeAll(servers.start(waiting, stream, id));
+            lookAgain(waiting, groups);
             if (!waiting.isEmpty()) {
-                pauseUntil(
-                        deadline,
-                        "groups " + waiting + " have no leader that responds; 'millrace cluster status' shows why");
+                pauseUntil(deadline, noLeader(waiting));
             }
+        }
+    }
+
+    /** Looks for new nodes if some groups have no leader, and removes deleted groups from both sets. */
+    private void lookAgain(Set<Integer> leaderless, Set<Integer> groups) {
+        if (leaderless.isEmpty()) {
+            return;
+        }
+        for (int group : servers.refresh(leaderless)) {
+            leaderless.remove(group);
+            groups.remove(group);
+            note("group " + group + " had no shards left and has been deleted");
+        }
+    }
+
+    private static String noLeader(Set<Integer> groups) {
+        return "groups " + groups + " have no leader that responds; 'millrace cluster status' shows why";
+    }
+
+    private void note(String text) {
+        if (verbosity != Verbosity.QUIET) {
+            context.terminal().err().println(text);
         }
     }
 
@@ -99,16 +120,28 @@ final class AuditRun {
                         verbosity,
                         environment().time())) {
             Map<Integer, Led> audits = servers.describe();
+            long quietSince = now();
             while (!isOver(groups, audits, id)) {
                 Set<Integer> lost = lost(groups, audits, id);
                 if (!lost.isEmpty()) {
                     servers.start(lost, stream, id);
                 }
+                Set<Integer> leaderless = new TreeSet<>(groups);
+                leaderless.removeAll(audits.keySet());
+                lookAgain(leaderless, groups);
+                if (leaderless.isEmpty()) {
+                    quietSince = now();
+                } else if (now() - quietSince > LEADERLESS.toNanos()) {
+                    note("the audit is waiting, because " + noLeader(leaderless));
+                    quietSince = now();
+                }
                 show(progress, audits);
                 pauseUntil(
                         deadline,
                         "the audit has not finished after " + Human.duration(timeout)
-                                + " and continues in the cluster; check it with --status, or increase --wait-timeout");
+                                + (leaderless.isEmpty()
+                                        ? " and continues in the cluster; check it with --status, or increase --wait-timeout"
+                                        : ", and " + noLeader(leaderless)));
                 audits = servers.describe();
             }
             return audits;

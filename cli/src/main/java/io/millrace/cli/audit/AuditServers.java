@@ -36,12 +36,27 @@ final class AuditServers {
 
     private final ServerList list;
     private final ServerChannels channels;
-    private final Map<String, String> nodes;
+    private Map<String, String> nodes;
 
     AuditServers(ServerList list, ServerChannels channels) {
         this.channels = channels;
         this.list = list;
         nodes = list.nodes();
+    }
+
+    /**
+     * Lists the nodes again, because one may have joined or changed its address, and returns those of the groups that have been deleted.
+     * While no server can tell, the nodes stay the same, and no group counts as deleted.
+     */
+    Set<Integer> refresh(Set<Integer> groups) {
+        try {
+            nodes = list.nodes();
+            Set<Integer> deleted = new TreeSet<>(groups);
+            deleted.removeAll(groups(""));
+            return deleted;
+        } catch (CommandFailure noResponse) {
+            return Set.of();
+        }
     }
 
     /** An answer and the node that gave it. */
