@@ -8,19 +8,25 @@ import io.millrace.cli.terminal.Pause;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.cli.terminal.Verbosity;
 import io.millrace.common.env.Environment;
+import io.millrace.common.env.RandomSource;
 import io.millrace.proto.internal.v1.AuditPass;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * Begins an audit in each group and follows it. A leader that changes goes on with what it was told; one that was told nothing
- * yet is asked to begin. If no known node leads a group, a new node may lead it, or the balancer may have deleted it.
+ * yet is asked to begin. If no known node leads a group, a new node may lead it, or the balancer may have deleted it. A partition
+ * that moves can escape the audits of both its groups, so its new group is audited again once the move has ended.
  */
 final class AuditRun {
 
     private static final Duration PAUSE = Duration.ofMillis(300);
+
+    /** Each look at the moves reads the whole metadata. */
+    private static final Duration MOVE_PAUSE = Duration.ofSeconds(2);
 
     /** An election takes a few seconds. */
     private static final Duration LEADERLESS = Duration.ofSeconds(20);
@@ -29,6 +35,7 @@ final class AuditRun {
     private final CommandContext context;
     private final Verbosity verbosity;
     private final Duration timeout;
+    private final RandomSource ids;
 
     /** What to do. */
     enum Mode {
@@ -45,6 +52,7 @@ final class AuditRun {
         this.context = context;
         this.verbosity = verbosity;
         this.timeout = timeout;
+        ids = context.environment().random("audit-command");
     }
 
     /**
@@ -54,16 +62,69 @@ final class AuditRun {
      * @param chosen empty: all groups
      */
     AuditReport run(String stream, Set<Integer> chosen, Mode mode) {
+        if (mode == Mode.WAIT) {
+            Map<Integer, Led> audits = auditAll(stream, chosen);
+            return AuditReport.of(audits.keySet(), audits, AuditReport.Asked.THIS_PASS);
+        }
         Set<Integer> groups = groups(stream, chosen);
         if (mode == Mode.STATUS) {
             return AuditReport.of(groups, servers.describe(), AuditReport.Asked.WHAT_IS_LEFT);
         }
-        long id = environment().random("audit-command").nextLong();
-        begin(groups, stream, id);
-        if (mode == Mode.START) {
-            return AuditReport.of(groups, servers.describe(), AuditReport.Asked.NOTHING);
+        begin(groups, stream, ids.nextLong());
+        return AuditReport.of(groups, servers.describe(), AuditReport.Asked.NOTHING);
+    }
+
+    /** Audits until each partition has stayed in a group throughout one audit of it. The pending partitions only become fewer. */
+    private Map<Integer, Led> auditAll(String stream, Set<Integer> chosen) {
+        long deadline = now() + timeout.toNanos();
+        Placement pending = servers.placement(stream, chosen);
+        Set<Integer> groups = groups(stream, chosen);
+        Map<Integer, Led> audits = new TreeMap<>();
+        while (!groups.isEmpty()) {
+            long id = ids.nextLong();
+            begin(groups, stream, id);
+            followed(groups, stream, id, deadline)
+                    .forEach((group, led) -> audits.merge(group, led, (earlier, later) -> later.after(earlier)));
+            pending = awaitMoves(placement(stream, chosen, deadline).movedSince(pending), stream, chosen, deadline);
+            groups = pending.groups();
         }
-        return AuditReport.of(groups, followed(groups, stream, id), AuditReport.Asked.THIS_PASS);
+        return audits;
+    }
+
+    private Placement awaitMoves(Placement moved, String stream, Set<Integer> chosen, long deadline) {
+        if (!moved.places().isEmpty()) {
+            note(Human.count(moved.places().size(), "partition") + " moved during the audit, so groups "
+                    + moved.groups()
+                    + " will be audited once the moves have ended; 'millrace cluster balance' shows their progress");
+        }
+        Placement latest = moved;
+        while (latest.isMoving()) {
+            pauseUntil(
+                    deadline,
+                    MOVE_PAUSE,
+                    unfinished() + ", because partitions are still moving; repeat it after the moves");
+            latest = placement(stream, chosen, deadline).within(moved);
+        }
+        return latest;
+    }
+
+    /** An outage of the controllers must not void an audit that may have taken hours. */
+    private Placement placement(String stream, Set<Integer> chosen, long deadline) {
+        for (boolean first = true; ; first = false) {
+            try {
+                return servers.placement(stream, chosen);
+            } catch (CommandFailure noResponse) {
+                String cause = "the controllers cannot tell whether partitions have moved: " + noResponse.getMessage();
+                if (first) {
+                    note("the audit is waiting, because " + cause);
+                }
+                pauseUntil(deadline, MOVE_PAUSE, unfinished() + ", because " + cause);
+            }
+        }
+    }
+
+    private String unfinished() {
+        return "the audit has not finished after " + Human.duration(timeout);
     }
 
     private Set<Integer> groups(String stream, Set<Integer> chosen) {
@@ -82,22 +143,22 @@ final class AuditRun {
         long deadline = now() + LEADERLESS.toNanos();
         while (!waiting.isEmpty()) {
             waiting.removeAll(servers.start(waiting, stream, id));
-            lookAgain(waiting, groups);
+            lookAgain(waiting, groups, stream);
             if (!waiting.isEmpty()) {
-                pauseUntil(deadline, noLeader(waiting));
+                pauseUntil(deadline, PAUSE, noLeader(waiting));
             }
         }
     }
 
-    /** Looks for new nodes if some groups have no leader, and removes deleted groups from both sets. */
-    private void lookAgain(Set<Integer> leaderless, Set<Integer> groups) {
+    /** Looks for new nodes if no leader audits some groups, and removes the groups with nothing to audit from both sets. */
+    private void lookAgain(Set<Integer> leaderless, Set<Integer> groups, String stream) {
         if (leaderless.isEmpty()) {
             return;
         }
-        for (int group : servers.refresh(leaderless)) {
+        for (int group : servers.refresh(leaderless, stream)) {
             leaderless.remove(group);
             groups.remove(group);
-            note("group " + group + " had no shards left and has been deleted");
+            note("group " + group + " no longer has shards to audit");
         }
     }
 
@@ -111,8 +172,7 @@ final class AuditRun {
         }
     }
 
-    private Map<Integer, Led> followed(Set<Integer> groups, String stream, long id) {
-        long deadline = now() + timeout.toNanos();
+    private Map<Integer, Led> followed(Set<Integer> groups, String stream, long id, long deadline) {
         try (ProgressDisplay progress = context.terminal()
                 .progress(
                         "comparing replicas",
@@ -122,13 +182,14 @@ final class AuditRun {
             Map<Integer, Led> audits = servers.describe();
             long quietSince = now();
             while (!isOver(groups, audits, id)) {
-                Set<Integer> lost = lost(groups, audits, id);
-                if (!lost.isEmpty()) {
-                    servers.start(lost, stream, id);
-                }
                 Set<Integer> leaderless = new TreeSet<>(groups);
                 leaderless.removeAll(audits.keySet());
-                lookAgain(leaderless, groups);
+                Set<Integer> lost = lost(groups, audits, id);
+                if (!lost.isEmpty()) {
+                    lost.removeAll(servers.start(lost, stream, id));
+                    leaderless.addAll(lost);
+                }
+                lookAgain(leaderless, groups, stream);
                 if (leaderless.isEmpty()) {
                     quietSince = now();
                 } else if (now() - quietSince > LEADERLESS.toNanos()) {
@@ -138,12 +199,14 @@ final class AuditRun {
                 show(progress, audits);
                 pauseUntil(
                         deadline,
-                        "the audit has not finished after " + Human.duration(timeout)
+                        PAUSE,
+                        unfinished()
                                 + (leaderless.isEmpty()
                                         ? " and continues in the cluster; check it with --status, or increase --wait-timeout"
                                         : ", and " + noLeader(leaderless)));
                 audits = servers.describe();
             }
+            audits.keySet().retainAll(groups);
             return audits;
         }
     }
@@ -179,11 +242,11 @@ final class AuditRun {
         return led.audit().getState().getPass();
     }
 
-    private void pauseUntil(long deadlineNanos, String failure) {
+    private void pauseUntil(long deadlineNanos, Duration pause, String failure) {
         if (now() - deadlineNanos > 0) {
             throw CommandFailure.refused(failure);
         }
-        Pause.of(PAUSE, environment());
+        Pause.of(pause, environment());
     }
 
     private Environment environment() {

@@ -8,13 +8,13 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.Retry;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
-import io.millrace.proto.api.v1.ClusterStatusRequest;
 import io.millrace.proto.api.v1.GroupStatus;
 import io.millrace.proto.api.v1.ListShardsRequest;
 import io.millrace.proto.api.v1.ListShardsResponse;
 import io.millrace.proto.api.v1.Shard;
 import io.millrace.proto.internal.v1.AuditServiceGrpc;
 import io.millrace.proto.internal.v1.AuditServiceGrpc.AuditServiceBlockingStub;
+import io.millrace.proto.internal.v1.AuditTotals;
 import io.millrace.proto.internal.v1.DescribeAuditsRequest;
 import io.millrace.proto.internal.v1.GroupAuditStatus;
 import io.millrace.proto.internal.v1.LostRange;
@@ -45,34 +45,46 @@ final class AuditServers {
     }
 
     /**
-     * Lists the nodes again, because one may have joined or changed its address, and returns those of the groups that have been deleted.
-     * While no server can tell, the nodes stay the same, and no group counts as deleted.
+     * Lists the nodes again, because one may have joined or changed its address, and returns those of the groups that have been deleted
+     * or have no shard of the stream left. While no server can tell, the nodes stay the same, and no group is returned.
      */
-    Set<Integer> refresh(Set<Integer> groups) {
+    Set<Integer> refresh(Set<Integer> groups, String stream) {
         try {
             nodes = list.nodes();
-            Set<Integer> deleted = new TreeSet<>(groups);
-            deleted.removeAll(groups(""));
-            return deleted;
+            Set<Integer> emptied = new TreeSet<>(groups);
+            emptied.removeAll(groups(stream));
+            return emptied;
         } catch (CommandFailure noResponse) {
             return Set.of();
         }
     }
 
+    /** Returns where the partitions are now. For the arguments, see {@link Placement#of}. */
+    Placement placement(String stream, Set<Integer> groups) {
+        return Placement.of(list.metadata(), stream, groups);
+    }
+
     /** An answer and the node that gave it. */
-    record Led(String node, GroupAuditStatus audit) {}
+    record Led(String node, GroupAuditStatus audit) {
+
+        /** Adds what the group's earlier audit found, which would otherwise be missing from the report. */
+        Led after(Led earlier) {
+            AuditTotals found = earlier.audit.getState().getPass().getTotals();
+            GroupAuditStatus.Builder both = audit.toBuilder();
+            AuditTotals.Builder totals = both.getStateBuilder().getPassBuilder().getTotalsBuilder();
+            totals.setDivergent(totals.getDivergent() + found.getDivergent())
+                    .setDamaged(totals.getDamaged() + found.getDamaged())
+                    .setRepaired(totals.getRepaired() + found.getRepaired());
+            return new Led(node, both.build());
+        }
+    }
 
     /** Groups that hold shards of the stream; of all streams when it has no name. */
     Set<Integer> groups(String stream) {
         if (!stream.isEmpty()) {
             return groupsOf(stream);
         }
-        return list
-                .atOne(server -> AdminServiceGrpc.newBlockingStub(server)
-                        .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .clusterStatus(ClusterStatusRequest.getDefaultInstance())
-                        .getGroupsList())
-                .stream()
+        return list.status().getGroupsList().stream()
                 .map(GroupStatus::getGroup)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -1,17 +1,31 @@
 package io.millrace.cli.live;
 
 import io.grpc.Channel;
+import io.grpc.Context;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.metadata.MetadataDelta;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.ClusterStatusRequest;
+import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.ListNodesRequest;
 import io.millrace.proto.api.v1.NodeStatus;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
+import io.millrace.proto.internal.v1.ControllerServiceGrpc;
+import io.millrace.proto.internal.v1.FollowImageRequest;
+import io.millrace.proto.internal.v1.ImageUpdate;
+import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.server.config.ControllerAddress;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.grpc.ServerChannels;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,10 +57,7 @@ public final class ServerList {
 
     /** gRPC endpoints by name. Of controllers that are no nodes only the settings know where they are. */
     public Map<String, String> all() {
-        Set<String> known = Set.copyOf(atOne(server -> AdminServiceGrpc.newBlockingStub(server)
-                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .clusterStatus(ClusterStatusRequest.getDefaultInstance())
-                .getControllersList()));
+        Set<String> known = Set.copyOf(status().getControllersList());
         Map<String, String> endpoints = new TreeMap<>();
         controllers.stream()
                 .filter(it -> known.contains(it.id().value()))
@@ -67,13 +78,68 @@ public final class ServerList {
     }
 
     /**
+     * Returns the metadata, at least as new as it was when the call began. Only controllers provide it.
+     *
+     * @throws CommandFailure when no controller answers
+     */
+    public MetadataImage metadata() {
+        long version = status().getMetadataVersion();
+        Set<String> candidates = new LinkedHashSet<>(asked);
+        candidates.addAll(all().values());
+        return atOne(candidates, server -> metadata(server, version));
+    }
+
+    private static MetadataImage metadata(Channel server, long minVersion) {
+        // The updates never end, so the call has to be canceled.
+        Context.CancellableContext call = Context.current().withCancellation();
+        Context outer = call.attach();
+        try {
+            Iterator<ImageUpdate> updates = ControllerServiceGrpc.newBlockingStub(server)
+                    .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .followImage(FollowImageRequest.newBuilder()
+                            .setReadsResharded(true)
+                            .build());
+            MetadataImage image = MetadataImage.EMPTY;
+            List<MetadataRecord> records = new ArrayList<>();
+            while (image.version() < minVersion) {
+                if (!updates.hasNext()) {
+                    throw Status.UNAVAILABLE
+                            .withDescription("the server is stopping")
+                            .asRuntimeException();
+                }
+                ImageUpdate update = updates.next();
+                update.getRecordsList().forEach(record -> records.add(MetadataRecords.parse(record)));
+                if (update.getComplete()) {
+                    image = MetadataDelta.next(
+                            update.getSnapshot() ? MetadataImage.EMPTY : image, update.getVersion(), records);
+                    records.clear();
+                }
+            }
+            return image;
+        } finally {
+            call.detachAndCancel(outer, null);
+        }
+    }
+
+    /** Returns the status of the cluster. */
+    public ClusterStatusResponse status() {
+        return atOne(server -> AdminServiceGrpc.newBlockingStub(server)
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .clusterStatus(ClusterStatusRequest.getDefaultInstance()));
+    }
+
+    /**
      * Asks one server after the other.
      *
      * @throws CommandFailure when none answers
      */
     public <T> T atOne(Function<Channel, T> question) {
+        return atOne(asked, question);
+    }
+
+    private <T> T atOne(Collection<String> endpoints, Function<Channel, T> question) {
         String last = "";
-        for (String endpoint : asked) {
+        for (String endpoint : endpoints) {
             try {
                 return question.apply(channels.to(endpoint));
             } catch (StatusRuntimeException e) {

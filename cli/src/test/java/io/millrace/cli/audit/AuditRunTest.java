@@ -15,17 +15,35 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
+import io.millrace.common.hash.HashKeyRange;
+import io.millrace.common.id.GroupId;
+import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.BalanceInfo;
+import io.millrace.common.metadata.MetadataRecords;
+import io.millrace.common.metadata.ShardInfo;
+import io.millrace.common.metadata.StreamStatus;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.ClusterStatusRequest;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.ListNodesRequest;
 import io.millrace.proto.api.v1.ListNodesResponse;
+import io.millrace.proto.api.v1.ListShardsRequest;
+import io.millrace.proto.api.v1.ListShardsResponse;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.internal.v1.AuditServiceGrpc;
+import io.millrace.proto.internal.v1.AuditTotals;
+import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.DescribeAuditsRequest;
 import io.millrace.proto.internal.v1.DescribeAuditsResponse;
+import io.millrace.proto.internal.v1.FollowImageRequest;
+import io.millrace.proto.internal.v1.ImageUpdate;
 import io.millrace.proto.internal.v1.StartAuditRequest;
 import io.millrace.proto.internal.v1.StartAuditResponse;
+import io.millrace.proto.storage.v1.BalanceRecord;
+import io.millrace.proto.storage.v1.MetadataRecord;
+import io.millrace.proto.storage.v1.MovedPartition;
+import io.millrace.proto.storage.v1.PartitionMove;
+import io.millrace.proto.storage.v1.StreamState;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,6 +59,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,11 +73,20 @@ class AuditRunTest {
     private static final String NEW = "new";
     private static final String NOBODY = "";
 
+    /** It has one partition, which begins in group 2. */
+    private static final String STREAM = "orders";
+
+    private static final long STREAM_UID = 7;
+    private static final long MOVE_ID = 9;
+
     private final Map<String, Server> servers = new ConcurrentHashMap<>();
     private final Set<String> registered = ConcurrentHashMap.newKeySet();
     private final Map<Integer, String> leaders = new ConcurrentHashMap<>(Map.of(1, OLD, 2, OLD));
     private final Queue<Runnable> changes = new ArrayDeque<>();
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final List<MetadataRecord> metadata = new CopyOnWriteArrayList<>();
+    private final List<Integer> audited = new CopyOnWriteArrayList<>();
+    private volatile int partitionGroup;
     private volatile boolean controllerIsDown;
     private volatile boolean auditsHaveEnded;
 
@@ -72,11 +101,19 @@ class AuditRunTest {
                     NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                             .addService(new Groups())
                             .addService(new Nodes())
+                            .addService(new Images())
                             .addService(new Audits(node))
                             .build()
                             .start());
         }
         registered.add(OLD);
+        metadata.add(MetadataRecords.group(new GroupId(1), List.of()));
+        metadata.add(MetadataRecords.group(new GroupId(2), List.of()));
+        metadata.add(MetadataRecords.stream(StreamState.newBuilder()
+                .setUid(STREAM_UID)
+                .setName(STREAM)
+                .setStage(MetadataRecords.stage(StreamStatus.ACTIVE))));
+        move(2);
     }
 
     @AfterEach
@@ -100,10 +137,90 @@ class AuditRunTest {
     }
 
     @Test
-    void aDeletedGroupIsNotAwaited() throws IOException {
-        changes.add(() -> leaders.remove(2));
+    void thePartitionsOfADeletedGroupAreAuditedInTheirNewGroup() throws IOException {
+        changes.add(() -> {
+            move(1);
+            leaders.remove(2);
+        });
 
-        assertThat(audit(0)).containsPattern("1 +old ").containsOnlyOnce("group 2 had no shards left");
+        assertThat(audit(0))
+                .containsOnlyOnce("group 2 no longer has shards")
+                .containsOnlyOnce("1 partition moved during the audit, so groups [1] will be audited");
+        assertThat(audited).containsExactly(1, 2, 1);
+    }
+
+    @Test
+    void theReportHasWhatBothAuditsOfAGroupFound() throws IOException {
+        changes.add(() -> move(1));
+
+        assertThat(audit(0, "-o", "json"))
+                .containsPattern("\"divergent\" ?: 3,\\s+\"damaged\" ?: 3,\\s+\"repaired\" ?: 6");
+    }
+
+    @Test
+    void aPartitionThatLeavesAndReturnsIsAuditedAgain() throws IOException {
+        changes.add(() -> {
+            move(1);
+            move(2);
+        });
+
+        audit(0, "--stream", STREAM);
+
+        assertThat(audited).containsExactly(2, 2);
+    }
+
+    @Test
+    void aPartitionThatWasBeingCopiedIsAuditedAgain() throws IOException {
+        beginCopy();
+        changes.add(this::endCopy);
+
+        audit(0, "--stream", STREAM);
+
+        assertThat(audited).containsExactly(2, 2);
+    }
+
+    @Test
+    void aCopyThatNeverEndsFailsTheAudit() throws IOException {
+        beginCopy();
+        auditsHaveEnded = true;
+
+        assertThat(audit(1)).contains("because partitions are still moving");
+        assertThat(audited).containsExactly(1, 2);
+    }
+
+    @Test
+    void aGroupThatTheStreamHasLeftIsNotAwaitedFromANewLeader() throws IOException {
+        registered.add(NEW);
+        leaders.put(2, NOBODY);
+        changes.add(() -> leaders.put(2, OLD));
+        changes.add(() -> {
+            move(1);
+            leaders.put(2, NEW);
+        });
+
+        assertThat(audit(0, "--stream", STREAM)).containsPattern("1 +old ");
+    }
+
+    @Test
+    void aGroupThatWasNotChosenIsNeverAudited() throws IOException {
+        changes.add(() -> move(1));
+
+        audit(0, "--group", "2");
+
+        assertThat(audited).containsExactly(2);
+    }
+
+    @Test
+    void theEndOfTheAuditWaitsForTheControllers() throws IOException {
+        changes.add(() -> {
+            move(1);
+            controllerIsDown = true;
+            auditsHaveEnded = true;
+        });
+        changes.add(() -> controllerIsDown = false);
+
+        assertThat(audit(0)).containsOnlyOnce("the controllers cannot tell whether partitions have moved");
+        assertThat(audited).containsExactly(1, 2, 1);
     }
 
     @Test
@@ -122,6 +239,7 @@ class AuditRunTest {
             leaders.put(2, NOBODY);
         });
         changes.add(() -> leaders.put(2, OLD));
+        changes.add(() -> controllerIsDown = false);
 
         assertThat(audit(0)).containsPattern("2 +old ");
     }
@@ -131,7 +249,29 @@ class AuditRunTest {
         leaders.put(2, NEW);
     }
 
-    private String audit(int exitCode) throws IOException {
+    private void move(int group) {
+        partitionGroup = group;
+        metadata.add(MetadataRecords.shard(
+                STREAM_UID,
+                new ShardInfo(
+                        1, new ShardId(0), HashKeyRange.even(1).get(0), new GroupId(group), 1, List.of(), 0, -1)));
+        metadata.add(BalanceInfo.recordOf(BalanceRecord.newBuilder()
+                .setMoved(MovedPartition.newBuilder().setStreamUid(STREAM_UID).setEpochOffset(metadata.size()))));
+    }
+
+    private void beginCopy() {
+        metadata.add(BalanceInfo.recordOf(BalanceRecord.newBuilder()
+                .setMove(PartitionMove.newBuilder()
+                        .setId(MOVE_ID)
+                        .setStreamUid(STREAM_UID)
+                        .setPhase(PartitionMove.Phase.COPYING))));
+    }
+
+    private void endCopy() {
+        metadata.add(BalanceInfo.recordOf(BalanceRecord.newBuilder().setMoveGone(MOVE_ID)));
+    }
+
+    private String audit(int exitCode, String... options) throws IOException {
         Path config = Files.writeString(
                 directory.resolve("millrace.yaml"),
                 "node: {id: old}\ncluster: {controllers: ['old@" + endpoint(OLD) + ":1']}\n");
@@ -143,7 +283,9 @@ class AuditRunTest {
         CommandLine command = new CommandLine(new AuditCommand(context));
         ClientCommands.finish(command, context);
 
-        int actual = command.execute("--wait", "--wait-timeout", "30s", "--config", config.toString());
+        int actual = command.execute(Stream.concat(
+                        Stream.of("--wait", "--wait-timeout", "30s", "--config", config.toString()), Stream.of(options))
+                .toArray(String[]::new));
 
         assertThat(actual).as(output.toString(UTF_8)).isEqualTo(exitCode);
         assertThat(changes).isEmpty();
@@ -190,7 +332,7 @@ class AuditRunTest {
             if (!changes.isEmpty()) {
                 changes.remove().run();
             }
-            auditsHaveEnded = changes.isEmpty();
+            auditsHaveEnded |= changes.isEmpty();
             Timer timer = simulated.timers().after(delay, task);
             simulated.runFor(delay);
             return timer;
@@ -207,7 +349,41 @@ class AuditRunTest {
         public void clusterStatus(ClusterStatusRequest request, StreamObserver<ClusterStatusResponse> observer) {
             ClusterStatusResponse.Builder status = ClusterStatusResponse.newBuilder();
             leaders.keySet().forEach(group -> status.addGroupsBuilder().setGroup(group));
-            replyAsController(observer, status.build());
+            replyAsController(
+                    observer, status.setMetadataVersion(metadata.size()).build());
+        }
+
+        @Override
+        public void listShards(ListShardsRequest request, StreamObserver<ListShardsResponse> observer) {
+            ListShardsResponse.Builder shards = ListShardsResponse.newBuilder();
+            shards.addShardsBuilder().setGroup(partitionGroup);
+            replyAsController(observer, shards.build());
+        }
+    }
+
+    /** A controller that is behind: it sends an old snapshot in two parts, and then one change at a time. */
+    private final class Images extends ControllerServiceGrpc.ControllerServiceImplBase {
+        private static final int SNAPSHOT_VERSION = 4;
+
+        @Override
+        public void followImage(FollowImageRequest request, StreamObserver<ImageUpdate> observer) {
+            observer.onNext(update(SNAPSHOT_VERSION, 0, 1)
+                    .setSnapshot(true)
+                    .setComplete(false)
+                    .build());
+            observer.onNext(update(SNAPSHOT_VERSION, 1, SNAPSHOT_VERSION)
+                    .setSnapshot(true)
+                    .build());
+            for (int version = SNAPSHOT_VERSION + 1; version <= metadata.size(); version++) {
+                observer.onNext(update(version, version - 1, version).build());
+            }
+        }
+
+        private ImageUpdate.Builder update(int version, int from, int to) {
+            ImageUpdate.Builder update =
+                    ImageUpdate.newBuilder().setVersion(version).setComplete(true);
+            List.copyOf(metadata).subList(from, to).forEach(record -> update.addRecords(record.toByteString()));
+            return update;
         }
     }
 
@@ -222,7 +398,7 @@ class AuditRunTest {
 
     private final class Audits extends AuditServiceGrpc.AuditServiceImplBase {
         private final String node;
-        private volatile long auditId;
+        private final Map<Integer, Long> auditIds = new ConcurrentHashMap<>();
 
         Audits(String node) {
             this.node = node;
@@ -236,8 +412,13 @@ class AuditRunTest {
 
         @Override
         public void startAudit(StartAuditRequest request, StreamObserver<StartAuditResponse> observer) {
-            auditId = request.getAuditId();
-            reply(observer, StartAuditResponse.newBuilder().addAllGroups(led()).build());
+            List<Integer> begun = led().stream()
+                    .filter(request.getGroupsList()::contains)
+                    .filter(group -> request.getStreamName().isEmpty() || group == partitionGroup)
+                    .toList();
+            begun.forEach(group -> auditIds.put(group, request.getAuditId()));
+            audited.addAll(begun);
+            reply(observer, StartAuditResponse.newBuilder().addAllGroups(begun).build());
         }
 
         @Override
@@ -247,7 +428,11 @@ class AuditRunTest {
                     .setGroup(group)
                     .getStateBuilder()
                     .getPassBuilder()
-                    .setId(auditId)
+                    .setId(auditIds.getOrDefault(group, 0L))
+                    .setTotals(AuditTotals.newBuilder()
+                            .setDivergent(1)
+                            .setDamaged(1)
+                            .setRepaired(2))
                     .setStartedMillis(1)
                     .setEndedMillis(auditsHaveEnded ? 2 : 0));
             reply(observer, audits.build());

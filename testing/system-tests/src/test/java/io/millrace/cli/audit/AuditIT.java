@@ -11,6 +11,7 @@ import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.terminal.Terminal;
 import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.client.MillraceClient;
+import io.millrace.client.OperationsClient;
 import io.millrace.node.store.GroupStore;
 import io.millrace.node.store.files.Disk;
 import io.millrace.node.store.index.RocksShared;
@@ -69,6 +70,7 @@ class AuditIT {
                 .failover()
                 .unlimited()
                 .setting("audit.read-rate", "64MiB")
+                .setting("cluster.groups-per-three-nodes", "2")
                 .start();
         config = Files.writeString(directory.resolve("millrace.yaml"), """
                 node: {id: %s}
@@ -155,6 +157,23 @@ class AuditIT {
         cluster.awaitReady();
 
         assertThat(audit(1, "--wait").toString()).contains("the progress of share group workers");
+    }
+
+    @Test
+    void partitionsThatAreMovingAreComparedInTheirNewGroup() throws IOException {
+        OperationsClient operations = cluster.client().operations();
+        operations.pauseBalancer(true);
+        List<Shard> shards = shards();
+        int target = shards.get(0).getGroup();
+        assertThat(shards).anyMatch(shard -> shard.getGroup() != target);
+        IntStream.range(0, shards.size()).forEach(partition -> operations.movePartition(STREAM, partition, target));
+
+        JsonNode report = audit(0, "--wait", "--stream", STREAM);
+
+        assertThat(report.get("groups"))
+                .filteredOn(group -> group.get("group").asInt() == target)
+                .singleElement()
+                .satisfies(group -> assertThat(group.get("records").asInt()).isEqualTo(RECORDS));
     }
 
     private Path store(int server, Shard shard) {
