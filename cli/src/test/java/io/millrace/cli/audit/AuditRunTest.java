@@ -101,7 +101,7 @@ class AuditRunTest {
                     NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                             .addService(new Groups())
                             .addService(new Nodes())
-                            .addService(new Images())
+                            .addServices(node.equals(OLD) ? List.of(new Images().bindService()) : List.of())
                             .addService(new Audits(node))
                             .build()
                             .start());
@@ -242,6 +242,11 @@ class AuditRunTest {
         changes.add(() -> controllerIsDown = false);
 
         assertThat(audit(0)).containsPattern("2 +old ");
+    }
+
+    @Test
+    void theEndpointNeedNotBeAController() throws IOException {
+        assertThat(audit(0, "--endpoint", endpoint(NEW))).containsPattern("2 +old ");
     }
 
     private void joinAndLead() {
