@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** What came of the audits of groups, as a page and as JSON. */
 final class AuditReport {
@@ -22,6 +23,7 @@ final class AuditReport {
     private final Map<Integer, Led> audits;
     private final List<Integer> leaderless;
     private final Asked asked;
+    private final @Nullable Moves moves;
 
     /** What decides whether all is well. */
     enum Asked {
@@ -33,7 +35,29 @@ final class AuditReport {
         THIS_PASS
     }
 
-    private AuditReport(Map<Integer, Led> audits, List<Integer> leaderless, Asked asked) {
+    /**
+     * What is known about partitions that moved during an audit.
+     *
+     * @param checked false if no controller could be asked
+     * @param movedOutTo the groups to which partitions went that the options then no longer selected
+     */
+    record Moves(boolean checked, Set<Integer> movedOutTo) {
+
+        List<String> remarks() {
+            if (!checked) {
+                return List.of(
+                        "moves were not checked, because no controller could be reached directly, so a partition"
+                                + " that moved may not have been compared; to check them, specify a controller with --endpoint");
+            }
+            return movedOutTo.stream()
+                    .map(group -> "partitions moved to group " + group
+                            + " and may not have been compared; audit them with --group " + group)
+                    .toList();
+        }
+    }
+
+    private AuditReport(Map<Integer, Led> audits, List<Integer> leaderless, Asked asked, @Nullable Moves moves) {
+        this.moves = moves;
         this.audits = audits;
         this.leaderless = leaderless;
         this.asked = asked;
@@ -45,7 +69,12 @@ final class AuditReport {
         return new AuditReport(
                 audits,
                 groups.stream().filter(group -> !audits.containsKey(group)).toList(),
-                asked);
+                asked,
+                null);
+    }
+
+    static AuditReport ofPass(Map<Integer, Led> audits, Moves moves) {
+        return new AuditReport(audits, List.of(), Asked.THIS_PASS, moves);
     }
 
     boolean isWell() {
@@ -53,7 +82,7 @@ final class AuditReport {
             case NOTHING -> true;
             case WHAT_IS_LEFT -> leaderless.isEmpty() && left() == 0;
             case THIS_PASS ->
-                leaderless.isEmpty()
+                (moves == null || moves.movedOutTo().isEmpty())
                         && left() == 0
                         && audits.values().stream().allMatch(led -> pass(led).getNotComparedCount() == 0);
         };
@@ -94,6 +123,9 @@ final class AuditReport {
         List<String> page = new ArrayList<>(table.lines());
         leaderless.forEach(group -> page.add("group " + group + " has no leader that responds"));
         audits.forEach((group, led) -> remarks(group, led).forEach(page::add));
+        if (moves != null) {
+            page.addAll(moves.remarks());
+        }
         return page;
     }
 
@@ -121,6 +153,9 @@ final class AuditReport {
         if (pass.getStartedMillis() == 0) {
             return "none yet";
         }
+        if (led.emptied()) {
+            return "emptied";
+        }
         boolean incremental = pass.getPeriodMillis() > 0;
         String progress = pass.getEndedMillis() == 0
                 ? "in progress, " + (incremental ? "at most " : "")
@@ -142,6 +177,10 @@ final class AuditReport {
         json.put("left", left());
         json.put("groups", audits.values().stream().map(AuditReport::json).toList());
         json.put("leaderless", leaderless);
+        if (moves != null) {
+            json.put("movesChecked", moves.checked());
+            json.put("movedOutTo", moves.movedOutTo());
+        }
         return json;
     }
 
@@ -157,7 +196,7 @@ final class AuditReport {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("group", led.audit().getGroup());
         json.put("leader", led.node());
-        json.put("running", pass.getStartedMillis() > 0 && pass.getEndedMillis() == 0);
+        json.put("running", !led.emptied() && pass.getStartedMillis() > 0 && pass.getEndedMillis() == 0);
         json.put("incremental", pass.getPeriodMillis() > 0);
         json.put(
                 "lastCompletedMillis",

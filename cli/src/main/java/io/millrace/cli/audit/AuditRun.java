@@ -12,6 +12,7 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.proto.internal.v1.AuditPass;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -63,8 +64,7 @@ final class AuditRun {
      */
     AuditReport run(String stream, Set<Integer> chosen, Mode mode) {
         if (mode == Mode.WAIT) {
-            Map<Integer, Led> audits = auditAll(stream, chosen);
-            return AuditReport.of(audits.keySet(), audits, AuditReport.Asked.THIS_PASS);
+            return auditAll(stream, chosen);
         }
         Set<Integer> groups = groups(stream, chosen);
         if (mode == Mode.STATUS) {
@@ -75,52 +75,71 @@ final class AuditRun {
     }
 
     /** Audits until each partition has stayed in a group throughout one audit of it. The pending partitions only become fewer. */
-    private Map<Integer, Led> auditAll(String stream, Set<Integer> chosen) {
+    private AuditReport auditAll(String stream, Set<Integer> chosen) {
         long deadline = now() + timeout.toNanos();
-        Placement pending = servers.placement(stream, chosen);
+        Optional<Placement> atStart = placementIfReachable();
+        Placement pending = atStart.orElse(Placement.NONE).select(stream, chosen);
         Set<Integer> groups = groups(stream, chosen);
         Map<Integer, Led> audits = new TreeMap<>();
+        Set<Integer> movedOutTo = new TreeSet<>();
         while (!groups.isEmpty()) {
             long id = ids.nextLong();
             begin(groups, stream, id);
             followed(groups, stream, id, deadline)
                     .forEach((group, led) -> audits.merge(group, led, (earlier, later) -> later.after(earlier)));
-            pending = awaitMoves(placement(stream, chosen, deadline).movedSince(pending), stream, chosen, deadline);
+            Placement moved = awaitMoves(pending, deadline);
+            pending = moved.select(stream, chosen);
+            movedOutTo.addAll(moved.without(pending).groups());
             groups = pending.groups();
+            if (!groups.isEmpty()) {
+                note(Human.count(pending.places().size(), "partition") + " moved during the audit, so groups " + groups
+                        + " will be audited");
+            }
         }
-        return audits;
+        return AuditReport.ofPass(audits, new AuditReport.Moves(atStart.isPresent(), movedOutTo));
     }
 
-    private Placement awaitMoves(Placement moved, String stream, Set<Integer> chosen, long deadline) {
-        if (!moved.places().isEmpty()) {
-            note(Human.count(moved.places().size(), "partition") + " moved during the audit, so groups "
-                    + moved.groups()
-                    + " will be audited once the moves have ended; 'millrace cluster balance' shows their progress");
+    /** Nodes forward all other calls, so the command also works where dedicated controllers are out of its reach. */
+    private Optional<Placement> placementIfReachable() {
+        try {
+            return Optional.of(servers.placement());
+        } catch (CommandFailure noResponse) {
+            return Optional.empty();
         }
-        Placement latest = moved;
-        while (latest.isMoving()) {
+    }
+
+    /** Returns the partitions that have not stayed in their places, once their moves have ended. */
+    private Placement awaitMoves(Placement before, long deadline) {
+        if (before.places().isEmpty()) {
+            return before;
+        }
+        Placement moved = placement(deadline).movedSince(before);
+        if (moved.isMoving()) {
+            note(
+                    "the audit is waiting, because partitions are moving; 'millrace cluster balance' shows their progress");
+        }
+        while (moved.isMoving()) {
             pauseUntil(
                     deadline,
                     MOVE_PAUSE,
                     unfinished() + ", because partitions are still moving; repeat it after the moves");
-            latest = placement(stream, chosen, deadline).within(moved);
+            moved = placement(deadline).within(moved);
         }
-        return latest;
+        return moved;
     }
 
     /** An outage of the controllers must not void an audit that may have taken hours. */
-    private Placement placement(String stream, Set<Integer> chosen, long deadline) {
-        for (boolean first = true; ; first = false) {
-            try {
-                return servers.placement(stream, chosen);
-            } catch (CommandFailure noResponse) {
-                String cause = "the controllers cannot tell whether partitions have moved: " + noResponse.getMessage();
-                if (first) {
-                    note("the audit is waiting, because " + cause);
-                }
-                pauseUntil(deadline, MOVE_PAUSE, unfinished() + ", because " + cause);
-            }
+    private Placement placement(long deadline) {
+        String cause = "no controller responds to tell whether partitions have moved";
+        Optional<Placement> placement = placementIfReachable();
+        if (placement.isEmpty()) {
+            note("the audit is waiting, because " + cause);
         }
+        while (placement.isEmpty()) {
+            pauseUntil(deadline, MOVE_PAUSE, unfinished() + ", because " + cause);
+            placement = placementIfReachable();
+        }
+        return placement.get();
     }
 
     private String unfinished() {
@@ -172,6 +191,7 @@ final class AuditRun {
         }
     }
 
+    /** Returns the last answer of each group about this audit, so that the findings of an emptied group are not lost. */
     private Map<Integer, Led> followed(Set<Integer> groups, String stream, long id, long deadline) {
         try (ProgressDisplay progress = context.terminal()
                 .progress(
@@ -180,6 +200,7 @@ final class AuditRun {
                         verbosity,
                         environment().time())) {
             Map<Integer, Led> audits = servers.describe();
+            Map<Integer, Led> latest = ofAudit(audits, id);
             long quietSince = now();
             while (!isOver(groups, audits, id)) {
                 Set<Integer> leaderless = new TreeSet<>(groups);
@@ -205,10 +226,17 @@ final class AuditRun {
                                         ? " and continues in the cluster; check it with --status, or increase --wait-timeout"
                                         : ", and " + noLeader(leaderless)));
                 audits = servers.describe();
+                latest.putAll(ofAudit(audits, id));
             }
-            audits.keySet().retainAll(groups);
-            return audits;
+            latest.replaceAll((group, led) -> groups.contains(group) ? led : led.asEmptied());
+            return latest;
         }
+    }
+
+    private static Map<Integer, Led> ofAudit(Map<Integer, Led> audits, long id) {
+        Map<Integer, Led> matching = new TreeMap<>(audits);
+        matching.values().removeIf(led -> pass(led).getId() != id);
+        return matching;
     }
 
     private static boolean isOver(Set<Integer> groups, Map<Integer, Led> audits, long id) {

@@ -59,13 +59,21 @@ final class AuditServers {
         }
     }
 
-    /** Returns where the partitions are now. For the arguments, see {@link Placement#of}. */
-    Placement placement(String stream, Set<Integer> groups) {
-        return Placement.of(list.metadata(), stream, groups);
+    /** Returns where the partitions are now, which only a controller can tell. */
+    Placement placement() {
+        return Placement.of(list.metadata());
     }
 
-    /** An answer and the node that gave it. */
-    record Led(String node, GroupAuditStatus audit) {
+    /**
+     * An answer and the node that gave it.
+     *
+     * @param emptied whether this was the last answer before the group's shards left it
+     */
+    record Led(String node, GroupAuditStatus audit, boolean emptied) {
+
+        Led asEmptied() {
+            return new Led(node, audit, true);
+        }
 
         /** Adds what the group's earlier audit found, which would otherwise be missing from the report. */
         Led after(Led earlier) {
@@ -75,7 +83,7 @@ final class AuditServers {
             totals.setDivergent(totals.getDivergent() + found.getDivergent())
                     .setDamaged(totals.getDamaged() + found.getDamaged())
                     .setRepaired(totals.getRepaired() + found.getRepaired());
-            return new Led(node, both.build());
+            return new Led(node, both.build(), emptied);
         }
     }
 
@@ -167,7 +175,7 @@ final class AuditServers {
                 stub(endpoint)
                         .describeAudits(DescribeAuditsRequest.getDefaultInstance())
                         .getGroupsList()
-                        .forEach(audit -> audits.put(audit.getGroup(), new Led(node, audit)));
+                        .forEach(audit -> audits.put(audit.getGroup(), new Led(node, audit, false)));
             } catch (StatusRuntimeException e) {
                 throwIfPermanent(e);
             }

@@ -6,9 +6,9 @@ import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.StreamInfo;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -17,10 +17,35 @@ import java.util.stream.Collectors;
  */
 record Placement(Map<Partition, Place> places) {
 
+    static final Placement NONE = new Placement(Map.of());
+
     record Partition(long streamUid, int number) {}
 
-    /** Each move raises the epoch, so a partition that has left and returned has another place. */
-    record Place(int group, int epoch, boolean moving) {}
+    /** Each move raises the epoch, so a partition that has left and returned has another one. Deleting a stream renames it. */
+    record Place(String stream, int group, int epoch, boolean moving) {
+
+        boolean hasStayedSince(Place earlier) {
+            return !moving && !earlier.moving && group == earlier.group && epoch == earlier.epoch;
+        }
+    }
+
+    static Placement of(MetadataImage image) {
+        Map<Partition, Place> places = new HashMap<>();
+        for (StreamInfo info : image.streams().values()) {
+            Partitions.all(info)
+                    .forEach(partition ->
+                            places.put(new Partition(info.uid(), partition.number()), place(image, info, partition)));
+        }
+        return new Placement(places);
+    }
+
+    private static Place place(MetadataImage image, StreamInfo stream, PartitionInfo partition) {
+        return new Place(
+                stream.name(),
+                partition.group().value(),
+                image.leaderEpoch(stream.uid(), partition.number(), 0),
+                image.balance().moveOf(stream.uid(), partition.number()).isPresent());
+    }
 
     /**
      * Selects partitions.
@@ -28,40 +53,32 @@ record Placement(Map<Partition, Place> places) {
      * @param stream empty for all streams
      * @param groups empty for all groups
      */
-    static Placement of(MetadataImage image, String stream, Set<Integer> groups) {
-        Map<Partition, Place> places = new HashMap<>();
-        for (StreamInfo info : image.streams().values()) {
-            if (stream.isEmpty() || stream.equals(info.name())) {
-                Partitions.all(info)
-                        .forEach(partition -> places.put(
-                                new Partition(info.uid(), partition.number()), place(image, info.uid(), partition)));
-            }
-        }
-        places.values().removeIf(place -> !groups.isEmpty() && !groups.contains(place.group()));
-        return new Placement(places);
-    }
-
-    private static Place place(MetadataImage image, long streamUid, PartitionInfo partition) {
-        return new Place(
-                partition.group().value(),
-                image.leaderEpoch(streamUid, partition.number(), 0),
-                image.balance().moveOf(streamUid, partition.number()).isPresent());
+    Placement select(String stream, Set<Integer> groups) {
+        return where((partition, place) -> (stream.isEmpty() || stream.equals(place.stream()))
+                && (groups.isEmpty() || groups.contains(place.group())));
     }
 
     /** Returns those of these partitions that an earlier placement has too. */
     Placement within(Placement earlier) {
-        Map<Partition, Place> kept = new HashMap<>(places);
-        kept.keySet().retainAll(earlier.places.keySet());
-        return new Placement(kept);
+        return where((partition, place) -> earlier.places.containsKey(partition));
+    }
+
+    Placement without(Placement others) {
+        return where((partition, place) -> !others.places.containsKey(partition));
     }
 
     /** Returns the partitions of an earlier placement that have moved since, or were moving at either moment. */
     Placement movedSince(Placement earlier) {
-        Map<Partition, Place> moved = new HashMap<>(within(earlier).places);
-        moved.entrySet()
-                .removeIf(entry -> !entry.getValue().moving()
-                        && Objects.equals(entry.getValue(), earlier.places.get(entry.getKey())));
-        return new Placement(moved);
+        return where((partition, place) -> {
+            Place before = earlier.places.get(partition);
+            return before != null && !place.hasStayedSince(before);
+        });
+    }
+
+    private Placement where(BiPredicate<Partition, Place> condition) {
+        Map<Partition, Place> kept = new HashMap<>(places);
+        kept.entrySet().removeIf(entry -> !condition.test(entry.getKey(), entry.getValue()));
+        return new Placement(kept);
     }
 
     boolean isMoving() {

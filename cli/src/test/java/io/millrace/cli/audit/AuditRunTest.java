@@ -88,6 +88,7 @@ class AuditRunTest {
     private final List<Integer> audited = new CopyOnWriteArrayList<>();
     private volatile int partitionGroup;
     private volatile boolean controllerIsDown;
+    private volatile boolean controllerIsOutOfReach;
     private volatile boolean auditsHaveEnded;
 
     @TempDir
@@ -109,10 +110,7 @@ class AuditRunTest {
         registered.add(OLD);
         metadata.add(MetadataRecords.group(new GroupId(1), List.of()));
         metadata.add(MetadataRecords.group(new GroupId(2), List.of()));
-        metadata.add(MetadataRecords.stream(StreamState.newBuilder()
-                .setUid(STREAM_UID)
-                .setName(STREAM)
-                .setStage(MetadataRecords.stage(StreamStatus.ACTIVE))));
+        name(STREAM);
         move(2);
     }
 
@@ -202,12 +200,48 @@ class AuditRunTest {
     }
 
     @Test
-    void aGroupThatWasNotChosenIsNeverAudited() throws IOException {
+    void aMoveToAGroupThatWasNotChosenFailsTheAudit() throws IOException {
         changes.add(() -> move(1));
 
-        audit(0, "--group", "2");
-
+        assertThat(audit(1, "--group", "2")).contains("audit them with --group 1");
         assertThat(audited).containsExactly(2);
+    }
+
+    @Test
+    void aMoveIntoTheChosenGroupDoesNotMatter() throws IOException {
+        changes.add(() -> move(1));
+
+        audit(0, "--group", "1");
+
+        assertThat(audited).containsExactly(1);
+    }
+
+    @Test
+    void aStreamThatIsDeletedAfterAMoveFailsTheAudit() throws IOException {
+        changes.add(() -> {
+            move(1);
+            name("orders-deleted");
+        });
+
+        assertThat(audit(1, "--stream", STREAM, "-o", "json")).containsPattern("\"movedOutTo\" ?: \\[\\s*1\\s*]");
+    }
+
+    @Test
+    void theReportHasWhatADeletedGroupFound() throws IOException {
+        changes.add(() -> leaders.put(2, NOBODY));
+        changes.add(() -> {
+            move(1);
+            leaders.remove(2);
+        });
+
+        assertThat(audit(0)).containsPattern("2 +old +emptied +0 +0 B +1 +1 +2 ");
+    }
+
+    @Test
+    void withoutAConnectionToAControllerTheReportSaysThatMovesWereNotChecked() throws IOException {
+        controllerIsOutOfReach = true;
+
+        assertThat(audit(0)).containsPattern("2 +old +done").contains("moves were not checked");
     }
 
     @Test
@@ -219,7 +253,7 @@ class AuditRunTest {
         });
         changes.add(() -> controllerIsDown = false);
 
-        assertThat(audit(0)).containsOnlyOnce("the controllers cannot tell whether partitions have moved");
+        assertThat(audit(0)).containsOnlyOnce("no controller responds to tell whether partitions have moved");
         assertThat(audited).containsExactly(1, 2, 1);
     }
 
@@ -252,6 +286,13 @@ class AuditRunTest {
     private void joinAndLead() {
         registered.add(NEW);
         leaders.put(2, NEW);
+    }
+
+    private void name(String stream) {
+        metadata.add(MetadataRecords.stream(StreamState.newBuilder()
+                .setUid(STREAM_UID)
+                .setName(stream)
+                .setStage(MetadataRecords.stage(StreamStatus.ACTIVE))));
     }
 
     private void move(int group) {
@@ -372,6 +413,10 @@ class AuditRunTest {
 
         @Override
         public void followImage(FollowImageRequest request, StreamObserver<ImageUpdate> observer) {
+            if (controllerIsOutOfReach) {
+                observer.onError(Status.UNAVAILABLE.asRuntimeException());
+                return;
+            }
             observer.onNext(update(SNAPSHOT_VERSION, 0, 1)
                     .setSnapshot(true)
                     .setComplete(false)
