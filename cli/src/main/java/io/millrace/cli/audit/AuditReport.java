@@ -30,9 +30,7 @@ final class AuditReport {
         /** Nothing: audits have only begun. */
         NOTHING,
         /** Whether replicas differ, as far as known. */
-        WHAT_IS_LEFT,
-        /** That, and whether the pass has compared all replicas. */
-        THIS_PASS
+        WHAT_IS_LEFT
     }
 
     /**
@@ -73,19 +71,21 @@ final class AuditReport {
                 null);
     }
 
+    /** Reports a pass that the command has awaited, which must also have compared everything. */
     static AuditReport ofPass(Map<Integer, Led> audits, Moves moves) {
-        return new AuditReport(audits, List.of(), Asked.THIS_PASS, moves);
+        return new AuditReport(audits, List.of(), Asked.WHAT_IS_LEFT, moves);
     }
 
     boolean isWell() {
         return switch (asked) {
             case NOTHING -> true;
-            case WHAT_IS_LEFT -> leaderless.isEmpty() && left() == 0;
-            case THIS_PASS ->
-                (moves == null || moves.movedOutTo().isEmpty())
-                        && left() == 0
-                        && audits.values().stream().allMatch(led -> pass(led).getNotComparedCount() == 0);
+            case WHAT_IS_LEFT -> leaderless.isEmpty() && left() == 0 && (moves == null || hasComparedAll(moves));
         };
+    }
+
+    private boolean hasComparedAll(Moves duringPass) {
+        return duringPass.movedOutTo().isEmpty()
+                && audits.values().stream().allMatch(led -> pass(led).getNotComparedCount() == 0);
     }
 
     private long left() {

@@ -57,7 +57,11 @@ public final class ServerList {
 
     /** gRPC endpoints by name. Of controllers that are no nodes only the settings know where they are. */
     public Map<String, String> all() {
-        Set<String> known = Set.copyOf(status().getControllersList());
+        return all(status());
+    }
+
+    private Map<String, String> all(ClusterStatusResponse status) {
+        Set<String> known = Set.copyOf(status.getControllersList());
         Map<String, String> endpoints = new TreeMap<>();
         controllers.stream()
                 .filter(it -> known.contains(it.id().value()))
@@ -83,10 +87,10 @@ public final class ServerList {
      * @throws CommandFailure when no controller answers
      */
     public MetadataImage metadata() {
-        long version = status().getMetadataVersion();
+        ClusterStatusResponse status = status();
         Set<String> candidates = new LinkedHashSet<>(asked);
-        candidates.addAll(all().values());
-        return atOne(candidates, server -> metadata(server, version));
+        candidates.addAll(all(status).values());
+        return atOne(candidates, server -> metadata(server, status.getMetadataVersion()));
     }
 
     private static MetadataImage metadata(Channel server, long minVersion) {

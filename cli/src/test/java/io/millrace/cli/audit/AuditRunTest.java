@@ -37,6 +37,7 @@ import io.millrace.proto.internal.v1.DescribeAuditsRequest;
 import io.millrace.proto.internal.v1.DescribeAuditsResponse;
 import io.millrace.proto.internal.v1.FollowImageRequest;
 import io.millrace.proto.internal.v1.ImageUpdate;
+import io.millrace.proto.internal.v1.NotCompared;
 import io.millrace.proto.internal.v1.StartAuditRequest;
 import io.millrace.proto.internal.v1.StartAuditResponse;
 import io.millrace.proto.storage.v1.BalanceRecord;
@@ -86,6 +87,7 @@ class AuditRunTest {
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final List<MetadataRecord> metadata = new CopyOnWriteArrayList<>();
     private final List<Integer> audited = new CopyOnWriteArrayList<>();
+    private final List<NotCompared> notCompared = new CopyOnWriteArrayList<>();
     private volatile int partitionGroup;
     private volatile boolean controllerIsDown;
     private volatile boolean controllerIsOutOfReach;
@@ -142,6 +144,7 @@ class AuditRunTest {
         });
 
         assertThat(audit(0))
+                .containsPattern("1 +old ")
                 .containsOnlyOnce("group 2 no longer has shards")
                 .containsOnlyOnce("1 partition moved during the audit, so groups [1] will be audited");
         assertThat(audited).containsExactly(1, 2, 1);
@@ -235,6 +238,22 @@ class AuditRunTest {
         });
 
         assertThat(audit(0)).containsPattern("2 +old +emptied +0 +0 B +1 +1 +2 ");
+    }
+
+    @Test
+    void theAuditOfADeletedGroupIsNotReportedAsRunning() throws IOException {
+        changes.add(() -> leaders.remove(2));
+
+        assertThat(audit(0, "-o", "json"))
+                .containsPattern("\"group\" ?: 2,\\s+\"leader\" ?: \"old\",\\s+\"running\" ?: false");
+    }
+
+    @Test
+    void aNodeThatWasOnlyPartlyComparedFailsTheAudit() throws IOException {
+        notCompared.add(
+                NotCompared.newBuilder().setNodeId(NEW).setReason("was down").build());
+
+        assertThat(audit(1)).contains("node new was only partly compared because it was down");
     }
 
     @Test
@@ -483,6 +502,7 @@ class AuditRunTest {
                             .setDivergent(1)
                             .setDamaged(1)
                             .setRepaired(2))
+                    .addAllNotCompared(notCompared)
                     .setStartedMillis(1)
                     .setEndedMillis(auditsHaveEnded ? 2 : 0));
             reply(observer, audits.build());
