@@ -336,7 +336,7 @@ public final class FeatureLevels {
     public static final int START_OFFSETS = 10;
 
     /** Highest level that this version decides. */
-    public static final int KNOWN = 10;
+    public static final int KNOWN = 11;
 
     /** Up to here every version that may run beside this one knows the rules, and nobody waits for an operator. */
     public static final int UNGATED = RETURNED_LEASES;
