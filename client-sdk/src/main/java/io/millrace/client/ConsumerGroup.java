@@ -19,7 +19,6 @@ import java.util.function.Consumer;
  * <pre>{@code
  * try (ConsumerGroup group = client.consumerGroup("billing")
  *         .stream("orders", StartPosition.trimHorizon())
- *         .onFailure(FailurePolicy.retry())
  *         .start(record -> bill(record.partitionKey(), record.data()))) {
  *     group.awaitEnd();
  * }
@@ -296,8 +295,7 @@ public interface ConsumerGroup extends AutoCloseable {
         }
 
         /**
-         * Sets how records that fail processing are handled. The default is {@link FailurePolicy#stop()}, but most services
-         * want {@link FailurePolicy#retry()}.
+         * Sets how records that fail processing are handled. The default is {@link FailurePolicy#retry()}.
          *
          * @param policy the number of attempts, the backoff, and the action after the last attempt
          * @return this builder

@@ -87,8 +87,8 @@ public record FailurePolicy(
     }
 
     /**
-     * Returns a policy that never gives up, so that a shard recovers by itself after an outage. After five attempts, the
-     * shard is reported as failing, and the pauses keep doubling up to 30 seconds.
+     * Returns the default policy. It never gives up, so that a shard recovers by itself after an outage. After five
+     * attempts, the shard is reported as failing, and the pauses keep doubling up to 30 seconds.
      *
      * <p>A {@link RecordProcessor} then receives the failed record again. A {@link ShardProcessor} may hold a broken
      * connection, so it is replaced: it receives {@code handOver}, and a new processor resumes after the checkpoint,
@@ -103,7 +103,7 @@ public record FailurePolicy(
                 Action.RETRY, Optional.empty(), base.attempts, base.firstPause, Duration.ofSeconds(30));
     }
 
-    /** {@return the default policy, which makes five attempts within about 1.5 seconds and then stops the shard} */
+    /** {@return a policy that makes five attempts within about 1.5 seconds and then stops the shard} */
     public static FailurePolicy stop() {
         return new FailurePolicy(Action.STOP, Optional.empty(), 5, Duration.ofMillis(100), Duration.ofSeconds(10));
     }

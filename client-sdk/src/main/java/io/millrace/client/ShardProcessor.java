@@ -113,7 +113,7 @@ public interface ShardProcessor {
      *
      * @param stream the name of the stream
      * @param shardId the ID of the shard
-     * @throws Exception if the processor cannot start; the shard then stops, or restarts with {@link FailurePolicy#retry()}
+     * @throws Exception if the processor cannot start; the shard then restarts or stops, as the {@link FailurePolicy} says
      */
     default void started(String stream, String shardId) throws Exception {}
 

@@ -270,6 +270,24 @@ class ConsumerGroupTest {
     }
 
     @Test
+    void byDefaultAShardGoesOnAfterAnOutageThatOutlastsItsAttempts() {
+        put("k", HashKey.MIN, 0, 10);
+        AtomicReference<ConsumerGroup.HeldShard> failing = new AtomicReference<>();
+        ConsumerGroup group = start(builder("w1").onShardStopped(failing::set), record -> {
+            if (failing.get() == null) {
+                throw new IllegalStateException("the database is away");
+            }
+            seen.add(text(record));
+        });
+
+        awaitSeen(10);
+
+        assertThat(failing.get().failure().orElseThrow()).hasMessage("the database is away");
+        assertThat(seen).isEqualTo(numbers("k", 0, 10));
+        Await.until("the failure is over", () -> group.problems().isEmpty());
+    }
+
+    @Test
     void aFailingRecordIsTriedAgainThenItsShardStandsStillAndOthersGoOn() {
         put("k", HashKey.MIN, 0, 10);
         put("m", HashKey.MAX, 0, 10);

@@ -155,9 +155,9 @@ class FailingApplicationIT {
     }
 
     @Test
-    void theDefaultPolicyStopsAShardAndSaysSo() {
+    void aStoppedShardSaysSo() {
         String name = cluster.name("stopped");
-        ConsumerGroup group = group(name).start(this::store);
+        ConsumerGroup group = group(name).onFailure(FailurePolicy.stop()).start(this::store);
         try (group) {
             assertThat(awaitFailure(name).isRetried()).isFalse();
             assertThat(group.problems()).extracting(Problem::kind).containsExactly(Problem.Kind.SHARD_STOPPED);

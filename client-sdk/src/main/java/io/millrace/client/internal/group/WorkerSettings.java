@@ -79,7 +79,7 @@ public record WorkerSettings(
         public int maxShards;
         public Optional<Duration> checkpoints = Optional.of(Duration.ofSeconds(1));
         public Optional<KeyProvider> decryption = Optional.empty();
-        public FailurePolicy failures = FailurePolicy.stop();
+        public FailurePolicy failures = FailurePolicy.retry();
         public long bufferBytes = 64L * 1024 * 1024;
         public int batchRecords = 1000;
         public int lanes = 8;
