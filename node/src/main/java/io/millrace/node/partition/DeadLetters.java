@@ -7,6 +7,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.job.JobFailures;
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamOptions;
@@ -18,6 +19,7 @@ import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.OffsetRange;
+import io.millrace.node.sharestate.ShareRules;
 import io.millrace.node.sharestate.ShareWindow;
 import io.millrace.proto.api.v1.Caller;
 import java.time.Duration;
@@ -101,14 +103,15 @@ final class DeadLetters {
         }
         List<ShareWindow.Discarded> discarded = share.discarded();
         share.whenStored().join();
-        // A group that reads its own dead letters would otherwise write them forever.
-        long below = group.configs()
-                .deadLetterTopic()
-                .filter(name -> !name.equals(led.get().stream().name()))
+        GroupConfigs configs = group.configs(led.get());
+        long below = configs.deadLetterTopic()
                 .map(name -> append(group, led.get(), discarded, topics.find(name)))
                 .orElse(Long.MAX_VALUE);
-        share.update(window -> discarded.forEach(range -> window.finishDiscarded(
-                new OffsetRange(range.offsets().from(), Math.min(range.offsets().to(), below)))));
+        share.update(window -> {
+            window.setRules(ShareRules.of(configs));
+            discarded.forEach(range -> window.finishDiscarded(new OffsetRange(
+                    range.offsets().from(), Math.min(range.offsets().to(), below))));
+        });
     }
 
     /** Returns the offset below which the letters are written. */

@@ -136,6 +136,10 @@ final class LedShare {
         return retired ? List.of() : window.discarded();
     }
 
+    synchronized boolean isStalled() {
+        return !retired && window.isStalled();
+    }
+
     private void scheduleWrite() {
         if (!retired && window.revision() != takenRevision) {
             writer.schedule(partition.replica(), this);

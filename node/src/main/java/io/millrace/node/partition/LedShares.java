@@ -1,7 +1,10 @@
 package io.millrace.node.partition;
 
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
+import io.millrace.common.job.JobFailures;
 import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.sharestate.Holder;
@@ -13,11 +16,13 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The share groups that are reading the partitions which this node leads. Thread-safe. */
 final class LedShares {
@@ -73,7 +78,7 @@ final class LedShares {
         Optional<LedShare> known =
                 find(group.name(), partition).filter(share -> share.epoch() >= start.getShareEpoch());
         if (known.isPresent()) {
-            return known.get().use(partition, ShareRules.of(group.configs()), nowMillis());
+            return known.get().use(partition, ShareRules.of(group.configs(partition)), nowMillis());
         }
         // This fails if a shard that the metadata lacks has continued the partition, and may have a newer row.
         long end = partition.readableEnd(group.configs().readsUncommitted());
@@ -99,7 +104,7 @@ final class LedShares {
     private synchronized CompletableFuture<LedShare> load(
             ShareDefinition group, LedPartition partition, KafkaOffsetState start, long firstOffset) {
         Key key = new Key(group.name(), ShareDefinition.Key.of(partition));
-        ShareRules rules = ShareRules.of(group.configs());
+        ShareRules rules = ShareRules.of(group.configs(partition));
         LedShare share = shares.get(key);
         if (share == null || !share.serves(partition) || share.epoch() < start.getShareEpoch()) {
             long lastUid = StoredShares.requireSettled(partition).uid();
@@ -129,10 +134,25 @@ final class LedShares {
     void unlock(String group, Predicate<Holder> holders, boolean failed) {
         shares.values().stream()
                 .filter(share -> share.group().equals(group))
-                .forEach(share -> share.update(window -> window.unlock(holders, failed)));
+                .forEach(share -> share.update(window -> window.unlock(holders, failed, nowMillis())));
     }
 
-    /** Ends the locks whose time is over, and forgets the shares that are no longer needed. */
+    /** Notes the partitions that deliver no new records because of those that keep failing. */
+    void reportStalls(JobFailures<LedShare> failures) {
+        Set<LedShare> stalled =
+                shares.values().stream().filter(LedShare::isStalled).collect(Collectors.toSet());
+        failures.retain(stalled);
+        stalled.forEach(
+                share -> failures.failed(
+                        share,
+                        "Share group " + share.group() + " in " + share.partition(),
+                        new MillraceException(
+                                ErrorCode.LIMIT_EXCEEDED,
+                                "It gets no new records, because those that it retries have reached share.partition.max.record.locks."
+                                        + " Repair its consumers, let them reject bad records, or give the group a dead-letter topic.")));
+    }
+
+    /** Ends the locks and delays whose time is over, and forgets the shares that are no longer needed. */
     void tick() {
         long now = nowMillis();
         synchronized (this) {

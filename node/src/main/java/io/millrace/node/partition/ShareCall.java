@@ -286,7 +286,9 @@ final class ShareCall {
                     signal();
                 }
             } catch (RuntimeException e) {
-                wanted.share().update(window -> window.unlock(holder::equals, false));
+                wanted.share()
+                        .update(window -> window.unlock(
+                                holder::equals, false, node.shares().nowMillis()));
                 fail(result, e);
             }
         }

@@ -30,6 +30,10 @@ record ShareDefinition(String name, GroupConfigs configs, Map<Key, KafkaOffsetSt
                 requestedNanos);
     }
 
+    GroupConfigs configs(LedPartition partition) {
+        return configs.inTopic(partition.stream().name());
+    }
+
     Optional<KafkaOffsetState> start(Key partition) {
         return Optional.ofNullable(starts.get(partition));
     }

@@ -7,6 +7,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.job.JobFailures;
 import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.cluster.ShareCoordinator;
 import io.millrace.node.job.JobKind;
@@ -24,10 +25,11 @@ import java.util.concurrent.Semaphore;
 
 /** Assembles what serves share groups on a node (ADR 0132). Thread-safe. */
 public final class SharePlane implements AutoCloseable {
-    /** A lock ends at most this much too late. */
+    /** A lock or delay ends at most this much too late. */
     private static final Duration TICK = Duration.ofMillis(200);
 
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration STALL_INTERVAL = Duration.ofSeconds(1);
     private static final int MAX_SESSION_LENGTH = 512;
 
     private final ShareDefinitions definitions;
@@ -83,6 +85,8 @@ public final class SharePlane implements AutoCloseable {
                 jobs.failures(JobKind.SHARES));
         jobs.repeat(JobKind.SHARES, thread, DeadLetters.IDLE_PAUSE, letters::step);
         jobs.every(JobKind.SHARES, thread, SWEEP_INTERVAL, sweeper::run);
+        JobFailures<LedShare> stalls = jobs.failures(JobKind.SHARES);
+        jobs.every(JobKind.SHARES, thread, STALL_INTERVAL, () -> node.shares().reportStalls(stalls));
     }
 
     /** Serves a call. Completing the future ends its wait. */

@@ -1,14 +1,21 @@
 package io.millrace.node.sharestate;
 
+import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.metadata.GroupConfigs;
 
 /**
  * The configs of a share group that decide about its records.
  *
+ * @param deliveryLimit {@link GroupConfigs#UNLIMITED} if a record is retried without end
  * @param maxUnfinished the most records of a partition that have been delivered and are not finished
  * @param deadLetters whether a discarded record stays unfinished until its dead letter is written
  */
 public record ShareRules(int lockMillis, int deliveryLimit, int maxUnfinished, boolean deadLetters) {
+    private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(100, 30_000);
+
+    /** Without a limit, records are isolated as early as with Kafka's default. */
+    private static final int ISOLATING_ATTEMPTS = 3;
+
     public static ShareRules of(GroupConfigs configs) {
         return new ShareRules(
                 configs.lockMillis(),
@@ -17,9 +24,18 @@ public record ShareRules(int lockMillis, int deliveryLimit, int maxUnfinished, b
                 configs.deadLetterTopic().isPresent());
     }
 
+    boolean isUnlimited() {
+        return deliveryLimit == GroupConfigs.UNLIMITED;
+    }
+
+    /** Returns how long records that have failed this often wait. One failure may only mean that a consumer has closed. */
+    long delayMillis(int attempts) {
+        return isUnlimited() && attempts > 1 ? BACKOFF.delay(attempts - 1).toMillis() : 0;
+    }
+
     /** Returns whether records that have failed this often are delivered without any others. */
     boolean isolates(int attempts) {
-        return attempts >= (deliveryLimit + 1) / 2;
+        return attempts >= (isUnlimited() ? ISOLATING_ATTEMPTS : (deliveryLimit + 1) / 2);
     }
 
     /**

@@ -17,13 +17,13 @@ import java.util.function.Predicate;
  * The progress of one share group in one partition.
  *
  * <p>No record from the <em>next offset</em> on has been delivered. Every record below it is <em>finished</em>, except for a
- * limited number, which are kept as ranges. Such a record is free, is locked for a consumer, or waits for its dead letter. The
- * size of the state thus depends neither on the backlog nor on how far one slow record has fallen behind.
+ * limited number, which are kept as ranges. Such a record is free, is delayed after a failure, is locked for a consumer, or waits
+ * for its dead letter. The size of the state thus depends neither on the backlog nor on how far one slow record has fallen behind.
  *
  * <p>The window does not know which offsets have records. Its owner reads from the {@link #wantedOffset}, and {@link #lock} then
  * takes only what was read. Offsets that turn out to have no record are finished.
  *
- * <p>A {@link #row} has no locks. A window that is loaded from it delivers those records again, without counting an attempt.
+ * <p>A {@link #row} has no locks or delays. A window that is loaded from it delivers those records at once, without counting an attempt.
  * Times are the milliseconds of a monotonic clock. One thread.
  */
 public final class ShareWindow {
@@ -33,7 +33,7 @@ public final class ShareWindow {
     private long next;
     private long revision;
 
-    /** No lock ends before this time. */
+    /** No lock or delay ends before this time. */
     private long firstTimeout = Long.MAX_VALUE;
 
     /**
@@ -125,6 +125,14 @@ public final class ShareWindow {
         return unfinished.records() < rules.maxUnfinished() ? next : Long.MAX_VALUE;
     }
 
+    /** Returns whether records that are retried without end leave no room for new ones. */
+    public boolean isStalled() {
+        return rules.isUnlimited()
+                && unfinished.records() >= rules.maxUnfinished()
+                && unfinished.all().stream()
+                        .allMatch(range -> range.attempts() > 0 && range.state() == State.AVAILABLE);
+    }
+
     /** Passes the offsets that the partition no longer has. A consumer that holds such a record can still acknowledge it. */
     public void trim(long firstRetained) {
         discards.setExpiredOffsets(discards.getExpiredOffsets() + pass(0, firstRetained));
@@ -191,7 +199,7 @@ public final class ShareWindow {
     private long pass(long from, long to) {
         long passed = 0;
         for (Range range : unfinished.within(from, to)) {
-            if (range.isFree()) {
+            if (range.awaitsDelivery()) {
                 unfinished.remove(range.from(), range.to());
                 passed += range.length();
             }
@@ -225,7 +233,7 @@ public final class ShareWindow {
                     acknowledgment.offsets().from(), acknowledgment.offsets().to())) {
                 switch (acknowledgment.type()) {
                     case ACCEPT -> finish(range);
-                    case RELEASE -> fail(range);
+                    case RELEASE -> fail(range, now);
                     case REJECT -> {
                         discards.setRejectedRecords(discards.getRejectedRecords() + range.length());
                         discard(range.failed(State.REJECTED));
@@ -258,12 +266,12 @@ public final class ShareWindow {
      *
      * @param failed whether their deliveries count as attempts
      */
-    public void unlock(Predicate<Holder> holders, boolean failed) {
+    public void unlock(Predicate<Holder> holders, boolean failed, long now) {
         for (Range range : List.copyOf(unfinished.all())) {
             RecordLock lock = range.lock();
             if (lock != null && holders.test(lock.holder())) {
                 if (failed) {
-                    fail(range);
+                    fail(range, now);
                 } else {
                     unfinished.put(range.lockedBy(null));
                 }
@@ -271,7 +279,7 @@ public final class ShareWindow {
         }
     }
 
-    /** Ends the locks whose time is over. */
+    /** Ends the locks and delays whose time is over. */
     public void expire(long now) {
         if (now < firstTimeout) {
             return;
@@ -280,9 +288,13 @@ public final class ShareWindow {
         for (Range range : List.copyOf(unfinished.all())) {
             RecordLock lock = range.lock();
             if (lock != null && lock.untilMillis() <= now) {
-                fail(range);
+                fail(range, now);
             } else if (lock != null) {
                 firstTimeout = Math.min(firstTimeout, lock.untilMillis());
+            } else if (range.isDelayed() && range.dueMillis() <= now) {
+                unfinished.put(range.freed());
+            } else if (range.isDelayed()) {
+                firstTimeout = Math.min(firstTimeout, range.dueMillis());
             }
         }
     }
@@ -296,11 +308,20 @@ public final class ShareWindow {
                 .toList();
     }
 
-    /** Finishes discarded records whose dead letters are written, or are no longer wanted. */
+    /**
+     * Finishes discarded records whose dead letters are written, or are no longer wanted. If the delivery limit has gone with the
+     * dead-letter topic, exhausted records are delivered again instead.
+     */
     public void finishDiscarded(OffsetRange offsets) {
-        unfinished.within(offsets.from(), offsets.to()).stream()
-                .filter(range -> range.state() != State.AVAILABLE)
-                .forEach(this::finish);
+        for (Range range : unfinished.within(offsets.from(), offsets.to())) {
+            if (range.state() == State.EXHAUSTED && rules.isUnlimited() && !rules.deadLetters()) {
+                discards.setExhaustedRecords(discards.getExhaustedRecords() - range.length());
+                unfinished.put(range.freed());
+                revision++;
+            } else if (range.state() != State.AVAILABLE) {
+                finish(range);
+            }
+        }
     }
 
     private RecordLock newLock(Holder holder, long now) {
@@ -309,9 +330,15 @@ public final class ShareWindow {
         return new RecordLock(holder, until);
     }
 
-    private void fail(Range range) {
+    private void fail(Range range, long now) {
         if (range.attempts() + 1 < rules.deliveryLimit()) {
-            unfinished.put(range.failed(State.AVAILABLE));
+            Range failed = range.failed(State.AVAILABLE);
+            long delay = rules.delayMillis(failed.attempts());
+            if (delay > 0) {
+                failed = failed.delayedUntil(now + delay);
+                firstTimeout = Math.min(firstTimeout, failed.dueMillis());
+            }
+            unfinished.put(failed);
             revision++;
         } else {
             discards.setExhaustedRecords(discards.getExhaustedRecords() + range.length());

@@ -10,6 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Ranges of records that do not overlap, and that are split wherever a part of one changes. One thread. */
 final class UnfinishedRanges {
+    /** Kafka's delivery count has 16 bits, and includes the running delivery. */
+    private static final int MAX_ATTEMPTS = Short.MAX_VALUE - 1;
+
+    private static final long NOT_DELAYED = Long.MIN_VALUE;
+
     private final NavigableMap<Long, Range> byStart = new TreeMap<>();
     private long records;
 
@@ -22,6 +27,7 @@ final class UnfinishedRanges {
      * @param attempts the deliveries that have failed, which do not include a running one
      * @param together how many consecutive records were delivered at once the last time
      * @param lock null unless a consumer holds the records
+     * @param dueMillis the end of the delay before the next delivery
      */
     record Range(
             long from,
@@ -29,17 +35,39 @@ final class UnfinishedRanges {
             int attempts,
             long together,
             State state,
-            @Nullable RecordLock lock) {
+            @Nullable RecordLock lock,
+            long dueMillis) {
+        Range(long from, long to, int attempts, long together, State state, @Nullable RecordLock lock) {
+            this(from, to, attempts, together, state, lock, NOT_DELAYED);
+        }
+
         long length() {
             return to - from;
         }
 
-        boolean isFree() {
+        /** Returns whether the records are to be delivered, now or after a delay. */
+        boolean awaitsDelivery() {
             return lock == null && state == State.AVAILABLE;
         }
 
+        boolean isDelayed() {
+            return dueMillis != NOT_DELAYED;
+        }
+
+        boolean isFree() {
+            return awaitsDelivery() && !isDelayed();
+        }
+
+        Range freed() {
+            return delayedUntil(NOT_DELAYED);
+        }
+
+        Range delayedUntil(long millis) {
+            return new Range(from, to, attempts, together, State.AVAILABLE, null, millis);
+        }
+
         Range cut(long start, long end) {
-            return new Range(Math.max(from, start), Math.min(to, end), attempts, together, state, lock);
+            return new Range(Math.max(from, start), Math.min(to, end), attempts, together, state, lock, dueMillis);
         }
 
         Range lockedBy(@Nullable RecordLock other) {
@@ -47,7 +75,7 @@ final class UnfinishedRanges {
         }
 
         Range failed(State next) {
-            return new Range(from, to, attempts + 1, together, next, null);
+            return new Range(from, to, Math.min(attempts + 1, MAX_ATTEMPTS), together, next, null);
         }
     }
 

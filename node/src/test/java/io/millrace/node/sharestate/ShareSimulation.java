@@ -2,6 +2,7 @@ package io.millrace.node.sharestate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.proto.storage.v1.ShareDiscards;
 import io.millrace.proto.storage.v1.ShareRange;
@@ -45,6 +46,7 @@ final class ShareSimulation {
         int attempts;
         String holder = "";
         long until;
+        long due;
     }
 
     private final Random random;
@@ -66,7 +68,11 @@ final class ShareSimulation {
     ShareSimulation(int seed, PlantedBug bug) {
         this.bug = bug;
         random = new Random(seed);
-        rules = new ShareRules(100, 2 + random.nextInt(5), 5 + random.nextInt(60), random.nextBoolean());
+        rules = new ShareRules(
+                100,
+                random.nextInt(3) == 0 ? GroupConfigs.UNLIMITED : 2 + random.nextInt(5),
+                5 + random.nextInt(60),
+                random.nextBoolean());
         window = new ShareWindow(stored, rules);
     }
 
@@ -150,6 +156,7 @@ final class ShareSimulation {
                 assertThat(read.batches().stream().flatMap(List::stream)).anyMatch(run -> run.contains(offset));
                 assertThat(List.of(entry.fate, entry.holder, range.deliveryCount()))
                         .isEqualTo(List.of(Fate.OPEN, "", entry.attempts + 1));
+                assertThat(entry.due).as("the end of the delay").isLessThanOrEqualTo(now);
                 entry.holder = session;
                 entry.until = now + rules.lockMillis();
             });
@@ -186,7 +193,7 @@ final class ShareSimulation {
     }
 
     private void close(String session, boolean broken) {
-        window.unlock(holder -> holder.session().equals(session), broken || bug == PlantedBug.CLOSE_COUNTS);
+        window.unlock(holder -> holder.session().equals(session), broken || bug == PlantedBug.CLOSE_COUNTS, now);
         model.values().stream()
                 .filter(entry -> entry.holder.equals(session))
                 .forEach(broken ? this::fail : entry -> end(entry, Fate.OPEN));
@@ -222,11 +229,15 @@ final class ShareSimulation {
     private void reload() {
         window = new ShareWindow(stored, rules);
         storedRevision = window.revision();
-        model.values().forEach(entry -> entry.holder = "");
+        model.values().forEach(entry -> {
+            entry.holder = "";
+            entry.due = 0;
+        });
     }
 
     private void drain() {
         pass(rules.lockMillis());
+        pass(30_000);
         writeDeadLetters();
         reads.clear();
         for (int round = 0; round <= model.size() && window.startOffset() < end; round++) {
@@ -253,6 +264,7 @@ final class ShareSimulation {
 
     private void fail(Entry entry) {
         entry.attempts++;
+        entry.due = now + rules.delayMillis(entry.attempts);
         end(entry, entry.attempts < rules.deliveryLimit() ? Fate.OPEN : Fate.DISCARDED);
     }
 

@@ -22,7 +22,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -149,9 +151,9 @@ class ShareGroupsIT {
     }
 
     @Test
-    void onlyReadCommittedWaitsForTransactionsAndPassesAbortedOnes() throws Exception {
-        create("isolated", Map.of(), "share.isolation.level=read_committed");
-        configureGroup("dirty");
+    void byDefaultAGroupWaitsForTransactionsAndPassesAbortedOnes() throws Exception {
+        create("isolated", Map.of());
+        configureGroup("dirty", "share.isolation.level=read_uncommitted");
         try (var producer =
                         cluster.kafka().producer(Map.of("transactional.id", "t", "transaction.timeout.ms", 600_000));
                 RawShareConsumer committed = raw("isolated");
@@ -262,7 +264,7 @@ class ShareGroupsIT {
     /** See https://github.com/apache/kafka/pull/20837. */
     @Test
     void aRecordThatCrashesEachConsumerTakesNoOtherAlong() {
-        create("poison", Map.of());
+        create("poison", Map.of(), "share.delivery.count.limit=5");
         write("poison", 0, 0, 500);
         try (RawShareConsumer consumer = raw("poison")) {
             for (int accepted = 0, crashes = 0; accepted < 499 || crashes < 5; ) {
@@ -280,6 +282,77 @@ class ShareGroupsIT {
             }
         }
         awaitFinished("poison", new GroupPartition.Share(0, 0, 1, 0, 0));
+    }
+
+    @Test
+    void byDefaultAnOutageDiscardsNothing() {
+        create("outage", Map.of());
+        write("outage", 0, 0, 100);
+        Set<Long> processed = new TreeSet<>();
+        try (var consumer = consumer("outage", EXPLICIT)) {
+            Await.until("all records are finished", () -> {
+                for (var record : consumer.poll(Duration.ofMillis(100))) {
+                    boolean works = record.deliveryCount().orElseThrow() > 5 && processed.add(record.offset());
+                    consumer.acknowledge(record, works ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
+                }
+                var unused = consumer.commitSync();
+                return progress("outage").committedOffset().orElse(0) == 100;
+            });
+        }
+
+        assertThat(processed.size()).isEqualTo(100);
+        awaitFinished("outage", new GroupPartition.Share(0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void aPartitionThatIsFullOfFailedRecordsSaysSo() {
+        create("stalled", Map.of());
+        write("stalled", 0, 0, 2001);
+        try (RawShareConsumer consumer = raw("stalled")) {
+            assertThat(consumer.take(5000)).isEqualTo("0-1999#1");
+            assertThat(consumer.acknowledge(0, 1999, RELEASE)).isEqualTo("NONE");
+            Await.until(
+                    "the reason",
+                    () -> problems().matches(".*Share group stalled .* gets no new records.*"),
+                    this::problems);
+
+            consumer.acknowledge(consumer.take(5000), ACCEPT);
+            assertThat(consumer.take(5000)).isEqualTo("2000-2000#1");
+            Await.until("the end of the stall", () -> !problems().contains("Share group stalled"));
+        }
+    }
+
+    @Test
+    void aDeadLetterTopicBringsALimitAndTakesItAlongWhenItIsRemoved() {
+        create("unburied", Map.of(), "errors.deadletterqueue.topic.name=missing");
+        write("unburied", 0, 0, 1);
+        try (RawShareConsumer consumer = raw("unburied")) {
+            assertThat(ShareRequests.value(consumer.client, "unburied", "share.delivery.count.limit"))
+                    .isEqualTo("5");
+            IntStream.range(0, 5).forEach(attempt -> consumer.acknowledge(consumer.take(1), RELEASE));
+            assertThat(progress("unburied").share()).hasValue(new GroupPartition.Share(0, 0, 1, 0, 1));
+
+            configureGroup("unburied", "errors.deadletterqueue.topic.name=");
+
+            assertThat(consumer.take(1)).isEqualTo("0-0#6");
+            assertThat(consumer.acknowledge(0, 0, ACCEPT)).isEqualTo("NONE");
+        }
+        awaitFinished("unburied", new GroupPartition.Share(0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void recordsThatCanGetNoDeadLetterAreRetried() {
+        create("own", Map.of(), "errors.deadletterqueue.topic.name=own");
+        configureGroup("patient", "errors.deadletterqueue.topic.name=missing", "share.delivery.count.limit=2147483647");
+        write("own", 0, 0, 1);
+        for (String group : List.of("own", "patient")) {
+            try (RawShareConsumer consumer = new RawShareConsumer(new RawClient(port), group, "own")) {
+                consumer.join();
+                IntStream.range(0, 5).forEach(attempt -> consumer.acknowledge(consumer.take(1), RELEASE));
+                assertThat(progress(group).share()).hasValue(new GroupPartition.Share(0, 0, 0, 0, 0));
+                assertThat(consumer.take(1)).isEqualTo("0-0#6");
+            }
+        }
     }
 
     @Test
@@ -368,12 +441,7 @@ class ShareGroupsIT {
 
     @Test
     void deadLettersWaitForTheirTopicAndStayEncrypted() {
-        create(
-                "secret",
-                Map.of(),
-                "errors.deadletterqueue.topic.name=failed",
-                "errors.deadletterqueue.copy.record.enable=true",
-                "share.delivery.count.limit=2");
+        create("secret", Map.of(), "errors.deadletterqueue.topic.name=failed", "share.delivery.count.limit=2");
         cluster.kinesis().startEncryption("secret", "key");
         cluster.streams().put("secret", "key", "MARKER rejected", "fine", "x".repeat(5000), "MARKER exhausted");
         try (RawShareConsumer consumer = raw("secret")) {
@@ -382,14 +450,7 @@ class ShareGroupsIT {
                     .isEqualTo("NONE");
             consumer.acknowledge(consumer.take(10), RELEASE);
         }
-        Await.until(
-                "the reason",
-                () -> cluster.client()
-                        .admin()
-                        .clusterStatus()
-                        .problems()
-                        .toString()
-                        .contains("Topic failed does not exist"));
+        Await.until("the reason", () -> problems().contains("Topic failed does not exist"));
         assertThat(progress("secret").share()).hasValue(new GroupPartition.Share(0, 2, 1, 0, 3));
         create("failed", Map.of("errors.deadletterqueue.group.enable", "true", "max.message.bytes", "2000"));
 
@@ -439,7 +500,7 @@ class ShareGroupsIT {
 
     @Test
     void aWaitingFetchFollowsAChangeOfTheIsolationLevel() throws Exception {
-        create("changed", Map.of());
+        create("changed", Map.of(), "share.isolation.level=read_uncommitted");
 
         try (var producer = cluster.kafka().producer(Map.of("transactional.id", "changed"));
                 RawShareConsumer consumer = raw("changed")) {
@@ -531,6 +592,10 @@ class ShareGroupsIT {
                 },
                 records::toString);
         return records;
+    }
+
+    private String problems() {
+        return cluster.client().admin().clusterStatus().problems().toString();
     }
 
     private GroupPartition progress(String group) {

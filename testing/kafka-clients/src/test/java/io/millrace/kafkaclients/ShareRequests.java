@@ -6,6 +6,7 @@ import java.util.List;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
@@ -47,6 +48,15 @@ final class ShareRequests {
         DescribeConfigsRequestData request = Requests.describeConfigs(group, name);
         request.resources().get(0).setResourceType(GROUP_RESOURCE);
         return request;
+    }
+
+    static String value(RawClient client, String group, String name) {
+        return client.call(config(group, name), 4, DescribeConfigsResponseData.class)
+                .results()
+                .get(0)
+                .configs()
+                .get(0)
+                .value();
     }
 
     static ShareGroupHeartbeatRequestData heartbeat(String group, String member, int epoch, String... topics) {

@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
@@ -194,6 +193,7 @@ final class ShareScript {
     }
 
     private void attempts() {
+        client.send(configure("attempts", "share.delivery.count.limit=5"), 1);
         try (RawShareConsumer consumer = start("attempts", 8)) {
             consumer.join();
             List<String> deliveries = new ArrayList<>();
@@ -325,12 +325,7 @@ final class ShareScript {
     }
 
     private String value(String group, String name) {
-        return client.call(config(group, name), 4, DescribeConfigsResponseData.class)
-                .results()
-                .get(0)
-                .configs()
-                .get(0)
-                .value();
+        return ShareRequests.value(client, group, name);
     }
 
     /** Kafka takes an extra epoch to prepare a new topic, and a share group has no use for leader epochs. */

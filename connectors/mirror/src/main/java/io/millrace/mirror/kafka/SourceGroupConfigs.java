@@ -30,6 +30,15 @@ record SourceGroupConfigs(Map<String, Map<String, String>> byGroup, Set<String> 
     /** Any name shows whether Kafka has group configs. */
     private static final String PROBE = "millrace-migrate";
 
+    /** Kafka's defaults that differ from Millrace's. Nobody has chosen them, and they lose records or show aborted ones. */
+    private static final Map<String, String> KAFKAS_DEFAULTS = Map.of(
+            GroupConfigs.DELIVERY_COUNT_LIMIT,
+            "5",
+            GroupConfigs.DEAD_LETTER_COPIES,
+            "false",
+            "share.isolation.level",
+            "read_uncommitted");
+
     /**
      * @param existing all groups that Kafka lists
      * @param shareGroups those of them that are share groups
@@ -111,8 +120,9 @@ record SourceGroupConfigs(Map<String, Map<String, String>> byGroup, Set<String> 
     }
 
     private static boolean hasOtherDefault(ConfigEntry entry) {
-        return GroupConfigs.all().stream()
-                .anyMatch(config -> config.name().equals(entry.name())
-                        && !config.defaultValue().equals(entry.value()));
+        return !entry.value().equals(KAFKAS_DEFAULTS.get(entry.name()))
+                && GroupConfigs.all().stream()
+                        .anyMatch(config -> config.name().equals(entry.name())
+                                && !config.defaultValue().equals(entry.value()));
     }
 }

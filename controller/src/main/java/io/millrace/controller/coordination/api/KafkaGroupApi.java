@@ -177,11 +177,16 @@ public final class KafkaGroupApi implements BindableService {
     private CompletableFuture<KafkaGroupResponse> configure(ConfigureKafkaGroupRequest request) {
         KafkaGroupCommand command = KafkaGroupRequests.configuration(
                 request,
+                groups().configsOf(request.getGroupName()),
                 Optional.of(Callers.current())
                         .filter(any -> backend.image().cluster().allows(FeatureLevels.CONFIG_AUTHORS)));
         KafkaConfigChange change = command.getConfigure();
         if (change.getSetMap().keySet().stream().anyMatch(GroupConfigs::isOfConsumers)) {
             backend.image().cluster().require(FeatureLevels.CONSUMER_GROUP_CONFIGS, "configs of consumer groups");
+        }
+        if (Integer.toString(GroupConfigs.UNLIMITED)
+                .equals(change.getSetMap().get(GroupConfigs.DELIVERY_COUNT_LIMIT))) {
+            backend.image().cluster().require(FeatureLevels.UNLIMITED_DELIVERIES, "a delivery limit above 25");
         }
         GroupConfigs next = KafkaGroupHandler.configured(groups(), command.getGroup(), change);
         // This check depends on a setting, so the state machine cannot make it.
@@ -210,8 +215,10 @@ public final class KafkaGroupApi implements BindableService {
     }
 
     private DescribeGroupConfigsResponse describeGroupConfigs(KafkaGroupRequest request) {
+        GroupConfigs configs = groups().configsOf(request.getGroupName());
         return DescribeGroupConfigsResponse.newBuilder()
-                .putAllConfigs(groups().configsOf(request.getGroupName()).values())
+                .putAllConfigs(configs.values())
+                .putAllDefaults(configs.defaults())
                 .putDefaults(GroupConfigs.CONSUMER_SESSION_TIMEOUT, Long.toString(consumerSession.toMillis()))
                 .build();
     }

@@ -195,7 +195,8 @@ final class KafkaGroupRequests {
     }
 
     /** @param author the caller, if the cluster can store it */
-    static KafkaGroupCommand configuration(ConfigureKafkaGroupRequest request, Optional<Caller> author) {
+    static KafkaGroupCommand configuration(
+            ConfigureKafkaGroupRequest request, GroupConfigs current, Optional<Caller> author) {
         KafkaConfigChange.Builder change = KafkaConfigChange.newBuilder();
         try {
             request.getSetMap().forEach((name, value) -> change.putSet(name, GroupConfigs.checked(name, value)));
@@ -205,6 +206,14 @@ final class KafkaGroupRequests {
                     .forEach(config -> change.addReset(config.name()));
         } catch (MillraceException invalid) {
             throw GroupError.INVALID_CONFIG.because(String.valueOf(invalid.getMessage()));
+        }
+        // A reset that turns copying on needs an author too, and only a config with a value has one.
+        if (change.getResetList().contains(GroupConfigs.DEAD_LETTER_COPIES)
+                && !change.getResetList().contains(GroupConfigs.DEAD_LETTER_TOPIC)
+                && !change.containsSet(GroupConfigs.DEAD_LETTER_COPIES)
+                && !current.copiesRecords()
+                && "true".equals(current.defaults().get(GroupConfigs.DEAD_LETTER_COPIES))) {
+            change.putSet(GroupConfigs.DEAD_LETTER_COPIES, "true");
         }
         // The caller chooses its user agent, which may be long.
         author.map(caller ->

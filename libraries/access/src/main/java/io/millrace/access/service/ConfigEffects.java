@@ -79,7 +79,7 @@ public final class ConfigEffects {
                 .filter(name -> OF_GROUPS.get(name) == Effect.READS && set.containsKey(name))
                 .filter(name -> !set.getOrDefault(name, "")
                         .strip()
-                        .equalsIgnoreCase(GroupConfigs.named(name).defaultValue()))
+                        .equalsIgnoreCase(name.equals(GroupConfigs.DEAD_LETTER_COPIES) ? "false" : ""))
                 .sorted()
                 .toList();
     }

@@ -335,6 +335,9 @@ public final class FeatureLevels {
     /** A start at LATEST is stored as offsets if a node's time may be behind. */
     public static final int START_OFFSETS = 10;
 
+    /** The configs of a share group can say that it has no delivery limit. */
+    public static final int UNLIMITED_DELIVERIES = 11;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 11;
 

@@ -25,6 +25,9 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
     public static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
     public static final String DEAD_LETTER_COPIES = "errors.deadletterqueue.copy.record.enable";
     public static final String CONSUMER_SESSION_TIMEOUT = "consumer.session.timeout.ms";
+    public static final String DELIVERY_COUNT_LIMIT = "share.delivery.count.limit";
+    /** The delivery limit of a group that retries without end. */
+    public static final int UNLIMITED = Integer.MAX_VALUE;
     /** A node that can reach the controllers uses the configs that it has got for at most this long. */
     public static final Duration MAX_AGE = Duration.ofSeconds(3);
 
@@ -32,6 +35,7 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
 
     private static final String BY_DURATION = "by_duration:";
     private static final int MAX_QUOTED = 100;
+    private static final int LIMIT_WITH_DEAD_LETTERS = 5;
 
     private static final TopicConfig START = new TopicConfig(
             "share.auto.offset.reset",
@@ -45,7 +49,7 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
     private static final TopicConfig ISOLATION = new TopicConfig(
             "share.isolation.level",
             ValueType.STRING,
-            "read_uncommitted",
+            "read_committed",
             Set.of("read_uncommitted", "read_committed")::contains,
             "read_uncommitted or read_committed",
             "Whether the group gets the records of open and aborted transactions.");
@@ -53,8 +57,14 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
             number("share.record.lock.duration.ms", 30_000, 1_000, 3_600_000, "How long a consumer may hold a record.");
     private static final TopicConfig RENEWALS =
             flag("share.renew.acknowledge.enable", true, "Whether consumers may renew their locks.");
-    private static final TopicConfig DELIVERY_LIMIT =
-            number("share.delivery.count.limit", 5, 2, 25, "A record is discarded after this many failed deliveries.");
+    private static final TopicConfig DELIVERY_LIMIT = new TopicConfig(
+            DELIVERY_COUNT_LIMIT,
+            ValueType.INT,
+            Integer.toString(UNLIMITED),
+            value -> Integer.parseInt(value) == UNLIMITED
+                    || (Integer.parseInt(value) >= 2 && Integer.parseInt(value) <= 25),
+            "a whole number from 2 to 25, or " + UNLIMITED + " for no limit",
+            "A record is discarded after this many failed deliveries. By default, only a group with a dead-letter topic has a limit.");
     private static final TopicConfig MAX_LOCKS = number(
             "share.partition.max.record.locks",
             2_000,
@@ -77,7 +87,7 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
             "empty, or the name of a topic that does not begin with __",
             "The topic that gets a dead letter for each rejected or exhausted record.");
     private static final TopicConfig COPIES =
-            flag(DEAD_LETTER_COPIES, false, "Whether a dead letter has the key, value and headers of its record.");
+            flag(DEAD_LETTER_COPIES, true, "Whether a dead letter has the key, value and headers of its record.");
 
     private static final TopicConfig CONSUMER_HEARTBEAT = number(
             "consumer.heartbeat.interval.ms",
@@ -183,7 +193,25 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
     }
 
     public String value(TopicConfig config) {
-        return values.getOrDefault(config.name(), config.defaultValue());
+        return values.getOrDefault(config.name(), defaults().getOrDefault(config.name(), config.defaultValue()));
+    }
+
+    /** Returns the defaults that a dead-letter topic changes. Without its author, no Deny could stop the copying of records. */
+    public Map<String, String> defaults() {
+        return deadLetterTopic().isEmpty()
+                ? Map.of()
+                : Map.of(
+                        DELIVERY_COUNT_LIMIT,
+                        Integer.toString(LIMIT_WITH_DEAD_LETTERS),
+                        DEAD_LETTER_COPIES,
+                        Boolean.toString(authors.containsKey(DEAD_LETTER_TOPIC)));
+    }
+
+    /** Returns the configs for one topic. A group that reads its own dead letters would write them forever, so it writes none there. */
+    public GroupConfigs inTopic(String topic) {
+        return topic.equals(values.get(DEAD_LETTER_TOPIC))
+                ? new GroupConfigs(TreePMap.from(values).minus(DEAD_LETTER_TOPIC), authors)
+                : this;
     }
 
     public boolean startsAtEarliest() {
@@ -224,7 +252,7 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
     }
 
     public Optional<String> deadLetterTopic() {
-        return Optional.of(value(DEAD_LETTERS)).filter(name -> !name.isEmpty());
+        return Optional.ofNullable(values.get(DEAD_LETTER_TOPIC)).filter(name -> !name.isEmpty());
     }
 
     public boolean copiesRecords() {

@@ -70,6 +70,10 @@ final class ReadRoutes {
                     scene -> reject(scene, "later", () -> {})),
             Route.of(
                     "dead letters that the owner copies", ReadRoutes::redirectWithoutCopies, ReadRoutes::copyAndReject),
+            Route.of(
+                    "dead letters after a reset of their config",
+                    ReadRoutes::resetCopies,
+                    scene -> reject(scene, "reset", () -> {})),
             Route.of("an own name with another UID", ReadRoutes::mixNames).mayFail(),
             Route.of("moving the owner's messages", scene -> ownersQueue(scene, "moved"), ReadRoutes::move)
                     .mayFail());
@@ -278,7 +282,7 @@ final class ReadRoutes {
     }
 
     private static void redirect(Scene scene, String group) {
-        redirect(scene, group, Map.of(TOPIC, letters(scene, group), COPIES, "true"));
+        redirect(scene, group, Map.of(TOPIC, letters(scene, group)));
     }
 
     /** The user may do this, because the group may be its own. */
@@ -291,7 +295,17 @@ final class ReadRoutes {
     }
 
     private static void redirectWithoutCopies(Scene scene) {
-        redirect(scene, "copied", Map.of(TOPIC, letters(scene, "copied")));
+        redirect(scene, "copied", Map.of(TOPIC, letters(scene, "copied"), COPIES, "false"));
+    }
+
+    private static void resetCopies(Scene scene) {
+        scene.create(letters(scene, "reset"), Map.of("errors.deadletterqueue.group.enable", "true"));
+        ConfigureKafkaGroupRequest off =
+                configs(scene, "reset", Map.of(TOPIC, letters(scene, "reset"), COPIES, "false"));
+        scene.call(KafkaGroupServiceGrpc.getConfigureKafkaGroupMethod(), off);
+        scene.intruder.attempt(
+                KafkaGroupServiceGrpc.getConfigureKafkaGroupMethod(),
+                off.toBuilder().clearSet().addReset(COPIES).build());
     }
 
     private static void copyAndReject(Scene scene) {
