@@ -33,5 +33,6 @@ HEALTHCHECK --interval=15s --timeout=10s --start-period=120s --retries=4 \
     CMD ["java", "-Xmx32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "@/opt/millrace/app/classes.options", "io.millrace.server.MillraceMain", "health"]
 
 # A published port cannot reach loopback, where "dev" listens outside the image.
-ENTRYPOINT ["java", "-Dmillrace.dev.host=0.0.0.0", "@/opt/millrace/app/jvm.options", "@/opt/millrace/app/classes.options", "io.millrace.server.MillraceMain"]
+# Agents have a file of their own, because the health check and Kubernetes' stop hook would load those in JDK_JAVA_OPTIONS too.
+ENTRYPOINT ["java", "-Dmillrace.dev.host=0.0.0.0", "@/opt/millrace/app/jvm.options", "@/opt/millrace/app/agents/jvm.options", "@/opt/millrace/app/classes.options", "io.millrace.server.MillraceMain"]
 CMD ["server"]

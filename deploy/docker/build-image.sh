@@ -85,12 +85,13 @@ done
 
 context=$(mktemp -d)
 trap 'rm -rf "$context"' EXIT
-mkdir -p "$context/lib" "$context/app" "$context/bin" "$context/data" "$context/licenses"
+mkdir -p "$context/lib" "$context/app/agents" "$context/bin" "$context/data" "$context/licenses"
 cp "$here/Dockerfile" "$context/"
 cp "$here/millrace.sh" "$context/bin/millrace"
 cp "$jar" "$home/tools/support/src/main/resources/io/millrace/local/jvm.options" "$context/app/"
 # Huge pages speed up memory access. Only JVMs for Linux know the option.
 echo -XX:+UseTransparentHugePages >>"$context/app/jvm.options"
+echo '# Mount a directory with Java agents and their jvm.options over this one.' >"$context/app/agents/jvm.options"
 for library in "${used[@]}"; do
     case ${library##*/} in
         millrace-*) cp "$library" "$context/app/" ;;

@@ -32,6 +32,7 @@ class ClassArchiveScriptTest {
     @BeforeEach
     void install() throws IOException {
         Files.writeString(root.resolve("a.jar"), "a");
+        Files.setLastModifiedTime(Files.writeString(root.resolve("classes.list"), "A\nB\n"), LONG_AGO);
         Files.writeString(Files.createDirectories(root.resolve("jdk/lib")).resolve("modules"), "17");
         Path java = Files.writeString(
                 Files.createDirectories(root.resolve("jdk/bin")).resolve("java"), """
@@ -55,15 +56,18 @@ class ClassArchiveScriptTest {
     }
 
     @Test
-    void isReplacedWhenAJarOrJavaChanges() throws IOException {
+    void isReplacedWhenAJarJavaOrTheListChanges() throws IOException {
         String first = run("start");
         Files.setLastModifiedTime(root.resolve("a.jar"), LONG_AGO);
         String second = run("start");
         Files.writeString(root.resolve("jdk/lib/modules"), "17.0.1");
         String third = run("start");
+        // An archive may give all of its files the same time in every version.
+        Files.setLastModifiedTime(Files.writeString(root.resolve("classes.list"), "A\n"), LONG_AGO);
+        String fourth = run("start");
 
-        assertThat(List.of(first, second, third)).doesNotHaveDuplicates();
-        assertThat(third).isEqualTo("-XX:SharedArchiveFile=" + onlyFile());
+        assertThat(List.of(first, second, third, fourth)).doesNotHaveDuplicates();
+        assertThat(fourth).isEqualTo("-XX:SharedArchiveFile=" + onlyFile());
     }
 
     @Test
