@@ -132,6 +132,8 @@ class ArchitectureTest {
                             "java.net..")
                     // A queue's settings are stored as these values, and an update merges them when it is applied.
                     .and(not(nameMatching("io.millrace.proto.api.v1.(QueueSpec|QueueStart|DeadLetter).*")))
+                    // The offsets of Kafka groups are stored with this value.
+                    .and(not(nameMatching("io.millrace.proto.api.v1.KafkaStartPosition")))
                     // The commands about mirror streams are stored as these values.
                     .and(
                             not(

@@ -37,6 +37,7 @@ import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.KafkaMemberId;
 import io.millrace.proto.api.v1.LeaveKafkaGroupRequest;
 import io.millrace.proto.api.v1.ListKafkaGroupsResponse;
+import io.millrace.proto.api.v1.ReportOffsetLookupsRequest;
 import io.millrace.proto.api.v1.SyncKafkaGroupRequest;
 import io.millrace.proto.api.v1.SyncKafkaGroupResponse;
 import io.millrace.proto.api.v1.UpdateMatchedTopicsRequest;
@@ -51,6 +52,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** KafkaGroupService on a controller. The leader responds, and the others forward calls to it. Handlers do not block. */
@@ -99,7 +101,16 @@ public final class KafkaGroupApi implements BindableService {
                         KafkaGroupServiceGrpc.getDeleteOffsetsMethod(),
                         rejecting(request -> write(KafkaGroupRequests.deletion(request, backend.image()))))
                 .later(KafkaGroupServiceGrpc.getDeleteKafkaGroupMethod(), this::deleteKafkaGroup)
-                .readLater(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), this::fetchOffsets)
+                .local(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), (request, caller) -> {
+                    // The caller is unknown on the thread that continues after the read barrier.
+                    KafkaGroupStarts starts = new KafkaGroupStarts(backend);
+                    calls.readLater(
+                            KafkaGroupServiceGrpc.getFetchOffsetsMethod(),
+                            request,
+                            caller,
+                            it -> fetchOffsets(it, starts));
+                })
+                .later(KafkaGroupServiceGrpc.getReportOffsetLookupsMethod(), this::reportLookups)
                 .readLater(KafkaGroupServiceGrpc.getDescribeKafkaGroupMethod(), this::describeKafkaGroup)
                 .readLater(KafkaGroupServiceGrpc.getListKafkaGroupsMethod(), request -> backend.ask(this::list))
                 .build();
@@ -232,12 +243,15 @@ public final class KafkaGroupApi implements BindableService {
     }
 
     private CompletableFuture<KafkaGroupResponse> commit(CommitOffsetsRequest request) {
+        KafkaGroupStarts starts = new KafkaGroupStarts(backend);
         return write(
                 KafkaGroupRequests.commit(withKind(request), backend.image()),
                 RequestPosition.newBuilder()
                         .setConnectionMicros(request.getConnectionMicros())
                         .setSequence(request.getSequence())
-                        .build());
+                        .build(),
+                command -> command.setCommit(
+                        starts.addTo(command.getGroup(), command.getCommit(), Optional.of(request.getClientId()))));
     }
 
     private CommitOffsetsRequest withKind(CommitOffsetsRequest request) {
@@ -257,18 +271,20 @@ public final class KafkaGroupApi implements BindableService {
     }
 
     private CompletableFuture<KafkaGroupResponse> write(KafkaGroupCommand command) {
-        return write(command, RequestPosition.getDefaultInstance());
+        return write(command, RequestPosition.getDefaultInstance(), UnaryOperator.identity());
     }
 
-    private CompletableFuture<KafkaGroupResponse> write(KafkaGroupCommand command, RequestPosition position) {
+    /** @param complete runs on the thread of the coordinator */
+    private CompletableFuture<KafkaGroupResponse> write(
+            KafkaGroupCommand command, RequestPosition position, UnaryOperator<KafkaGroupCommand.Builder> complete) {
         if (command.getCommit().getShare() || command.getDeleteOffsets().getShare()) {
             requireShareGroups();
         }
         String creator = creator();
         return backend.askKafka(coordinator -> coordinator.write(
-                        groups().group(command.getGroup()).isPresent()
-                                ? command
-                                : command.toBuilder().setCreator(creator).build(),
+                        complete.apply(command.toBuilder())
+                                .setCreator(groups().group(command.getGroup()).isPresent() ? "" : creator)
+                                .build(),
                         position))
                 .thenApply(KafkaGroupResponses::results);
     }
@@ -278,12 +294,20 @@ public final class KafkaGroupApi implements BindableService {
         return Creators.ofGroups(Callers.current(), backend.image());
     }
 
-    private CompletableFuture<FetchOffsetsResponse> fetchOffsets(FetchOffsetsRequest request) {
+    private CompletableFuture<FetchOffsetsResponse> fetchOffsets(FetchOffsetsRequest request, KafkaGroupStarts starts) {
         return answer(
                 () -> request.getShare()
                         ? startOffsets(request)
-                        : backend.ask(() -> KafkaGroupResponses.offsets(backend.state(), request, backend.image())),
+                        : backend.askKafka(coordinator -> starts.fetch(request)),
                 error -> FetchOffsetsResponse.newBuilder().setError(error).build());
+    }
+
+    private CompletableFuture<KafkaGroupResponse> reportLookups(ReportOffsetLookupsRequest request) {
+        KafkaGroupStarts starts = new KafkaGroupStarts(backend);
+        return backend.ask(() -> {
+            starts.report(request);
+            return KafkaGroupResponse.getDefaultInstance();
+        });
     }
 
     private CompletableFuture<FetchOffsetsResponse> startOffsets(FetchOffsetsRequest request) {

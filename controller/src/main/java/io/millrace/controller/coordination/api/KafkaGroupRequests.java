@@ -2,6 +2,7 @@ package io.millrace.controller.coordination.api;
 
 import io.millrace.access.service.ConfigEffects;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
@@ -12,6 +13,7 @@ import io.millrace.controller.coordination.kafka.ServerAssignedGroup;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
+import io.millrace.controller.coordination.kafkastate.TopicStart;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
@@ -21,6 +23,7 @@ import io.millrace.proto.api.v1.JoinKafkaGroupRequest;
 import io.millrace.proto.api.v1.KafkaAssignment;
 import io.millrace.proto.api.v1.KafkaMemberId;
 import io.millrace.proto.api.v1.KafkaOffset;
+import io.millrace.proto.api.v1.KafkaStartPosition;
 import io.millrace.proto.api.v1.KafkaTopicPartitions;
 import io.millrace.proto.api.v1.LeaveKafkaGroupRequest;
 import io.millrace.proto.api.v1.SyncKafkaGroupRequest;
@@ -36,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Checks the requests of KafkaGroupService and translates them for the coordinator. Pure. */
@@ -230,8 +234,10 @@ final class KafkaGroupRequests {
     private static List<KafkaOffsetState> offsets(
             List<KafkaOffset> offsets, long retentionMillis, MetadataImage image) {
         checkCount(offsets.size(), MAX_ENTRIES, "offsets");
+        boolean starts = image.cluster().allows(FeatureLevels.TOPIC_STARTS);
         return offsets.stream()
-                .map(offset -> KafkaOffsetState.newBuilder()
+                .map(offset -> start(starts ? offset : KafkaOffset.getDefaultInstance())
+                        .addTo(KafkaOffsetState.newBuilder())
                         .setStreamUid(image.stream(offset.getTopicName())
                                 .map(StreamInfo::uid)
                                 .filter(uid -> !offset.hasStreamUid() || uid == offset.getStreamUid())
@@ -243,6 +249,15 @@ final class KafkaGroupRequests {
                         .setRetentionMillis(Math.max(0, retentionMillis))
                         .build())
                 .toList();
+    }
+
+    private static TopicStart start(KafkaOffset offset) {
+        return new TopicStart(Math.max(0, offset.getStartMillis()), known(offset.getStartPosition()));
+    }
+
+    /** Takes a position of a later version for an unknown one. */
+    static KafkaStartPosition known(KafkaStartPosition position) {
+        return position == KafkaStartPosition.UNRECOGNIZED ? KafkaStartPosition.KAFKA_START_OTHER : position;
     }
 
     private static void checkCount(int count, int max, String what) {

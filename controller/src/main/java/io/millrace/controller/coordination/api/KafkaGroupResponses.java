@@ -88,12 +88,17 @@ final class KafkaGroupResponses {
         return response.build();
     }
 
-    static FetchOffsetsResponse offsets(CoordinationState state, FetchOffsetsRequest request, MetadataImage image) {
-        String name = request.getGroupName();
-        KafkaGroup group = state.kafkaGroups()
+    /** Returns an empty group if there is no consumer group of this name. */
+    static KafkaGroup consumerGroup(CoordinationState state, String name) {
+        return state.kafkaGroups()
                 .group(name)
                 .filter(found -> !found.isShare())
                 .orElseGet(() -> KafkaGroup.empty(name));
+    }
+
+    static FetchOffsetsResponse offsets(CoordinationState state, FetchOffsetsRequest request, MetadataImage image) {
+        String name = request.getGroupName();
+        KafkaGroup group = consumerGroup(state, name);
         if (group.header().getServerAssigned() && !request.getMemberId().isEmpty() && request.getEpoch() >= 0) {
             group.checkEpoch(request.getMemberId(), request.getEpoch());
         }
@@ -113,6 +118,8 @@ final class KafkaGroupResponses {
                         .topic(image)
                         .filter(stream -> request.getAll() || wanted.contains(stream.name()))
                         .ifPresent(stream -> response.addOffsetsBuilder()
+                                .setStartMillis(offset.getStartMillis())
+                                .setStartPosition(offset.getStartPosition())
                                 .setTopicName(stream.name())
                                 .setPartition(partition.number())
                                 .setOffset(offset.getOffset())

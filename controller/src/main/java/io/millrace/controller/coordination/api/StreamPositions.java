@@ -46,9 +46,10 @@ public record StreamPositions(List<CommitOffsetsRequest> offsets, List<ImportChe
                 .setGroupName(group.name())
                 .setGeneration(-1)
                 .setShare(false);
-        group.offsets().values().stream()
-                .filter(offset -> offset.getStreamUid() == stream.uid())
+        group.offsetsIn(stream.uid())
                 .forEach(offset -> request.addOffsetsBuilder()
+                        .setStartMillis(offset.getStartMillis())
+                        .setStartPosition(offset.getStartPosition())
                         .setPartition(offset.getPartition())
                         .setOffset(offset.getOffset())
                         .setMetadata(offset.getMetadata())

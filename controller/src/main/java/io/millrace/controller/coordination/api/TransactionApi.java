@@ -27,6 +27,7 @@ import io.millrace.proto.api.v1.TransactionServiceGrpc;
 import io.millrace.proto.api.v1.TransactionalProducer;
 import io.millrace.proto.storage.v1.TransactionAbort;
 import io.millrace.proto.storage.v1.TransactionCommand;
+import io.millrace.proto.storage.v1.TransactionOffsetCommit;
 import io.millrace.proto.storage.v1.TransactionState;
 import java.time.Duration;
 import java.util.Collections;
@@ -99,6 +100,7 @@ public final class TransactionApi implements BindableService {
     /** The check and the submission are one step of the coordinator, so no later transaction can begin in between. */
     private CompletableFuture<TransactionResponse> commitOffsets(CommitOffsetsInTransactionRequest request) {
         TransactionCommand command = TransactionRequests.offsets(request, backend.image());
+        KafkaGroupStarts starts = new KafkaGroupStarts(backend);
         requireComparable(request.getProducer().getOrder(), command);
         return backend.askTransactions(coordinator -> backend.state()
                 .transactions()
@@ -106,7 +108,15 @@ public final class TransactionApi implements BindableService {
                 .filter(state -> request.hasConfirmedAbort() && !request.getMayBegin())
                 .flatMap(state -> unconfirmed(state, command, request.getConfirmedAbort()))
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> coordinator.submit(command).thenApply(TransactionApi::response)));
+                .orElseGet(() -> coordinator.submit(withStarts(command, starts)).thenApply(TransactionApi::response)));
+    }
+
+    private static TransactionCommand withStarts(TransactionCommand command, KafkaGroupStarts starts) {
+        TransactionOffsetCommit offsets = command.getOffsets();
+        return command.toBuilder()
+                .setOffsets(offsets.toBuilder()
+                        .setCommit(starts.addTo(offsets.getGroup(), offsets.getCommit(), Optional.empty())))
+                .build();
     }
 
     private static Optional<TransactionResponse> unconfirmed(

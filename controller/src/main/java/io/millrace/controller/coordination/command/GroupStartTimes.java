@@ -7,6 +7,8 @@ import io.millrace.controller.coordination.CoordinationCodec;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.Lease;
 import io.millrace.controller.coordination.LeasePosition;
+import io.millrace.controller.coordination.kafkastate.KafkaGroup;
+import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,15 @@ public final class GroupStartTimes {
         long epoch = state.nextEpoch();
         for (ConsumerGroup group : state.groups().values()) {
             epoch = correct(group, limit.getAsLong(), epoch, records);
+        }
+        for (KafkaGroup group : state.kafkaGroups().byName().values()) {
+            group.offsets().values().stream()
+                    .filter(offset -> offset.getStartMillis() > Math.max(0, limit.getAsLong()))
+                    .map(offset -> KafkaGroups.recordOf(group.name())
+                            .setOffset(offset.toBuilder().setStartMillis(limit.getAsLong())))
+                    .forEach(change -> records.add(CoordinationRecord.newBuilder()
+                            .setKafkaGroup(change)
+                            .build()));
         }
         if (epoch > state.nextEpoch()) {
             records.add(CoordinationRecord.newBuilder().setNextEpoch(epoch).build());

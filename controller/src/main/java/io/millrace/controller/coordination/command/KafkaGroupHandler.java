@@ -18,6 +18,7 @@ import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
+import io.millrace.controller.coordination.kafkastate.TopicStart;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.KafkaConfigChange;
@@ -227,7 +228,7 @@ public final class KafkaGroupHandler {
         existingOrNew(name, false).checkCommitter(commit.getMemberId(), commit.getInstanceId(), commit.getGeneration());
         List<GroupError> results = new ArrayList<>();
         Set<StreamPartition> stored = new HashSet<>();
-        for (KafkaOffsetState offset : commit.getOffsetsList()) {
+        for (KafkaOffsetState offset : committed(existing(name), commit.getOffsetsList(), image, stamp)) {
             GroupError result = store(name, offset);
             results.add(result);
             if (result == GroupError.NONE) {
@@ -240,6 +241,26 @@ public final class KafkaGroupHandler {
         return results;
     }
 
+    /** Returns offsets as a group stores them: with the time, and with the start that its first commit in their topic has set. */
+    static List<KafkaOffsetState> committed(
+            KafkaGroup group, List<KafkaOffsetState> offsets, MetadataImage image, Stamp stamp) {
+        Map<Long, TopicStart> starts = new HashMap<>();
+        List<KafkaOffsetState> committed = new ArrayList<>();
+        for (KafkaOffsetState offset : offsets) {
+            KafkaOffsetState.Builder stored = offset.toBuilder().setCommittedMillis(stamp.nowMillis());
+            if (image.cluster().allows(FeatureLevels.TOPIC_STARTS)) {
+                long millis = offset.getStartMillis() > 0 ? offset.getStartMillis() : stamp.nowMillis();
+                starts.computeIfAbsent(
+                                offset.getStreamUid(),
+                                uid -> TopicStart.of(group, uid)
+                                        .orElseGet(() -> new TopicStart(millis, offset.getStartPosition())))
+                        .addTo(stored);
+            }
+            committed.add(stored.build());
+        }
+        return committed;
+    }
+
     private GroupError store(String name, KafkaOffsetState offset) {
         long growth = KafkaGroups.bytes(offset)
                 - KafkaGroups.bytes(existing(name).offsets().get(StreamPartition.of(offset)));
@@ -249,7 +270,7 @@ public final class KafkaGroupHandler {
                 growth,
                 KafkaGroupLimits.MAX_CLUSTER_BYTES - state.kafkaGroups().offsetBytes());
         if (result == GroupError.NONE) {
-            write(KafkaGroups.recordOf(name).setOffset(offset.toBuilder().setCommittedMillis(stamp.nowMillis())));
+            write(KafkaGroups.recordOf(name).setOffset(offset));
         }
         return result;
     }
@@ -313,10 +334,10 @@ public final class KafkaGroupHandler {
         deletion.getOffsetsList().stream()
                 .map(KafkaOffsetState::getStreamUid)
                 .distinct()
-                .flatMap(uid -> ShareStarts.of(group, uid).stream())
+                .flatMap(uid -> group.offsetsIn(uid).stream())
                 .forEach(start -> write(KafkaGroups.recordOf(group.name()).setOffsetGone(start)));
         return deletion.getOffsetsList().stream()
-                .map(topic -> ShareStarts.of(group, topic.getStreamUid()).isEmpty()
+                .map(topic -> group.offsetsIn(topic.getStreamUid()).isEmpty()
                         ? GroupError.UNKNOWN_TOPIC_OR_PARTITION
                         : GroupError.NONE)
                 .toList();

@@ -15,7 +15,6 @@ import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -53,7 +52,7 @@ final class ShareStarts {
                 .flatMap(uid -> new StreamPartition(uid, 0).topic(image).stream())
                 .toList()) {
             // All records of a partition that was added later are newer than the subscription.
-            long standard = of(group, stream.uid()).isEmpty() ? BY_CONFIG : 0;
+            long standard = group.offsetsIn(stream.uid()).isEmpty() ? BY_CONFIG : 0;
             for (int number = 0; number < Partitions.count(stream); number++) {
                 StreamPartition partition = new StreamPartition(stream.uid(), number);
                 boolean missing = !group.offsets().containsKey(partition);
@@ -93,12 +92,5 @@ final class ShareStarts {
                         .map(last -> last.shard().number() + 1)
                         .orElse(0)
                 : stream.nextShardNumber();
-    }
-
-    /** Returns a group's starts in one stream. */
-    static Collection<KafkaOffsetState> of(KafkaGroup group, long streamUid) {
-        return group.offsets()
-                .subMap(new StreamPartition(streamUid, 0), new StreamPartition(streamUid, Integer.MAX_VALUE))
-                .values();
     }
 }

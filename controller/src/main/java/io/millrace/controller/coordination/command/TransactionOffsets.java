@@ -128,14 +128,14 @@ final class TransactionOffsets {
                 }
                 changes.add(KafkaGroupHandler.creation(name, stamp));
             }
-            pending.getOffsetsList().stream()
+            KafkaGroup group = state.kafkaGroups().group(name).orElseGet(() -> KafkaGroup.empty(name));
+            KafkaGroupHandler.committed(group, pending.getOffsetsList(), image, stamp).stream()
                     .filter(offset -> StreamPartition.of(offset).exists(image)
                             || StreamPartition.of(offset)
                                     .keptTopic(image)
                                     .filter(StreamInfo::isDeleted)
                                     .isPresent())
-                    .forEach(offset -> changes.add(KafkaGroups.recordOf(name)
-                            .setOffset(offset.toBuilder().setCommittedMillis(stamp.nowMillis()))));
+                    .forEach(offset -> changes.add(KafkaGroups.recordOf(name).setOffset(offset)));
         }
         return changes.stream()
                 .map(change ->

@@ -18,10 +18,12 @@ import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaGroupRecord;
 import io.millrace.proto.storage.v1.KafkaMemberState;
+import io.millrace.proto.storage.v1.KafkaOffsetState;
 import io.millrace.proto.storage.v1.RequestPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -30,6 +32,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +54,7 @@ public final class KafkaCoordinator {
     private final Settings settings;
     private final WriteQueue<KafkaGroupCommand, CommandResult> queue;
     private final Map<String, LiveKafkaGroup> groups = new TreeMap<>();
+    private final StartSearches searches;
     private boolean leads;
     private long nextExpiry;
     private String expiredThrough = "";
@@ -79,6 +83,12 @@ public final class KafkaCoordinator {
         this.log = log;
         this.settings = settings;
         queue = new WriteQueue<>(log, new KafkaWrites());
+        searches = new StartSearches(() -> settings.time().get().millis());
+    }
+
+    /** Returns what this controller has seen of groups that have yet to commit. */
+    public StartSearches searches() {
+        return searches;
     }
 
     /** Takes over the groups as the log has them. */
@@ -96,6 +106,7 @@ public final class KafkaCoordinator {
         leads = false;
         groups.values().forEach(group -> group.abandon(reason));
         groups.clear();
+        searches.forget((group, streamUid) -> true);
         queue.clear(reason);
     }
 
@@ -113,6 +124,11 @@ public final class KafkaCoordinator {
         recount();
         if (now >= nextExpiry) {
             nextExpiry = now + EXPIRY_INTERVAL_MILLIS;
+            searches.forget((name, streamUid) -> log.state()
+                    .kafkaGroups()
+                    .group(name)
+                    .filter(group -> !group.offsetsIn(streamUid).isEmpty())
+                    .isPresent());
             expire();
         }
     }
@@ -151,12 +167,10 @@ public final class KafkaCoordinator {
             expiredThrough = group.name();
             if (isDue(group, settings.time().get())) {
                 // After a failure, the next check finds the same group.
-                var unused = KafkaWrites.offer(
-                        queue,
-                        KafkaGroupCommand.newBuilder()
-                                .setGroup(group.name())
-                                .setExpire(true)
-                                .build());
+                var unused = offer(KafkaGroupCommand.newBuilder()
+                        .setGroup(group.name())
+                        .setExpire(true)
+                        .build());
             }
         }
         expiredThrough = "";
@@ -309,7 +323,7 @@ public final class KafkaCoordinator {
         }
         LiveKafkaGroup group = groups.get(command.getGroup());
         if (group == null) {
-            return KafkaWrites.offer(queue, command);
+            return offer(command);
         }
         // If a change of membership has failed, it is repeated first, so that the command is checked against it.
         group.settle(now());
@@ -323,7 +337,25 @@ public final class KafkaCoordinator {
                 && classic.header.getGeneration() == command.getCommit().getGeneration()) {
             classic.touch(member, now());
         }
-        return KafkaWrites.offer(queue, command);
+        return offer(command);
+    }
+
+    /** A group that is deleted, or whose offsets are, begins anew. */
+    private CompletableFuture<List<GroupError>> offer(KafkaGroupCommand command) {
+        CompletableFuture<List<GroupError>> written = KafkaWrites.offer(queue, command);
+        if (command.hasCommit() || command.hasConfigure()) {
+            return written;
+        }
+        Set<Long> topics = command.getDeleteOffsets().getOffsetsList().stream()
+                .map(KafkaOffsetState::getStreamUid)
+                .collect(Collectors.toSet());
+        return written.thenApply(results -> {
+            boolean gone = log.state().kafkaGroups().group(command.getGroup()).isEmpty();
+            boolean deleted = results.contains(GroupError.NONE);
+            searches.forget((group, streamUid) ->
+                    group.equals(command.getGroup()) && (gone || (deleted && topics.contains(streamUid))));
+            return results;
+        });
     }
 
     /** Returns the milliseconds since the last request of a member, or since this controller began to lead. */

@@ -5,6 +5,7 @@ import io.millrace.proto.storage.v1.KafkaGroupPhase;
 import io.millrace.proto.storage.v1.KafkaGroupState;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -72,6 +73,12 @@ public record KafkaGroup(
                         Objects::nonNull,
                         last -> offsets.higherKey(new StreamPartition(last.streamUid(), Integer.MAX_VALUE)))
                 .map(StreamPartition::streamUid);
+    }
+
+    /** Returns the group's offsets in one stream. */
+    public Collection<KafkaOffsetState> offsetsIn(long streamUid) {
+        return offsets.subMap(new StreamPartition(streamUid, 0), new StreamPartition(streamUid, Integer.MAX_VALUE))
+                .values();
     }
 
     /** Returns whether the members agree on their partitions. */

@@ -15,11 +15,13 @@ import io.millrace.controller.coordination.command.Commands;
 import io.millrace.controller.coordination.command.CoordinationOutcome;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.KafkaGroups;
+import io.millrace.controller.coordination.kafkastate.TopicStart;
 import io.millrace.controller.coordination.session.GroupCoordinator;
 import io.millrace.controller.coordination.session.GroupReports;
 import io.millrace.controller.coordination.session.GroupView;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.controller.undelete.command.UndeleteCommands;
+import io.millrace.proto.api.v1.KafkaStartPosition;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaMembershipChange;
@@ -30,6 +32,9 @@ import io.millrace.proto.storage.v1.RetentionChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class KafkaOffsetsTest {
@@ -115,6 +120,82 @@ class KafkaOffsetsTest {
         leave();
 
         assertThat(rig.group().state().getUncommittedStreamUidsList()).isEmpty();
+    }
+
+    @Test
+    void theFirstCommitInATopicSetsItsStartUntilItsOffsetsAreGone() {
+        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.TOPIC_STARTS));
+        TopicStart first = new TopicStart(5, KafkaStartPosition.KAFKA_START_LATEST);
+        TopicStart second = new TopicStart(9, KafkaStartPosition.KAFKA_START_EARLIEST);
+        commit(0, first);
+        commit(1, second);
+        deleteOffset(0);
+        rig.failOver();
+        assertThat(start()).contains(first);
+
+        deleteOffset(1);
+        assertThat(start()).isEmpty();
+        commit(2, second);
+        assertThat(start()).contains(second);
+    }
+
+    @Test
+    void aGroupFromBeforeTheUpgradeStartsAtItsOldestCommit() {
+        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.TOPIC_STARTS - 1));
+        rig.commit("", -1, 1);
+        long committed = rig.world.nowMillis();
+        assertThat(rig.group().offsets().values()).allMatch(offset -> offset.getStartMillis() == 0);
+
+        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.TOPIC_STARTS));
+        rig.pass(Duration.ofHours(1));
+        rig.commit("", -1, 2);
+
+        assertThat(start()).contains(new TopicStart(committed, KafkaStartPosition.KAFKA_START_OTHER));
+        assertThat(start().orElseThrow().offset(3, 3)).hasValue(3);
+        assertThat(start().orElseThrow().offset(3, 4)).isEmpty();
+    }
+
+    @Test
+    void onlyLookupsOfTheCommitterThatAgreeShowWhereAGroupBegins() {
+        StartSearches searches = rig.coordinator.searches();
+        long topic = rig.partition("a", 0).streamUid();
+        var consumer = new StartSearches.Client("ann", "host", "consumer");
+        var monitor = new StartSearches.Client("ann", "host", "monitor");
+        Supplier<Optional<KafkaStartPosition>> position =
+                () -> searches.find(KafkaRig.GROUP, topic, consumer::equals).map(TopicStart::position);
+        searches.begin(KafkaRig.GROUP, topic, consumer);
+        searches.begin(KafkaRig.GROUP, topic, monitor);
+        searches.lookedUp(monitor, Map.of(topic, Set.of(KafkaStartPosition.KAFKA_START_EARLIEST)));
+        searches.lookedUp(consumer, Map.of(topic, Set.of(KafkaStartPosition.KAFKA_START_LATEST)));
+        assertThat(position.get()).contains(KafkaStartPosition.KAFKA_START_LATEST);
+
+        searches.lookedUp(consumer, Map.of(topic, Set.of(KafkaStartPosition.KAFKA_START_EARLIEST)));
+        assertThat(position.get()).contains(KafkaStartPosition.KAFKA_START_OTHER);
+
+        rig.commit("", -1, 1);
+        rig.write(KafkaGroupCommand.newBuilder()
+                .setGroup(KafkaRig.GROUP)
+                .setDeleteGroup(true)
+                .build());
+        assertThat(position.get()).isEmpty();
+    }
+
+    private Optional<TopicStart> start() {
+        return TopicStart.of(rig.group(), rig.partition("a", 0).streamUid());
+    }
+
+    private void commit(int partition, TopicStart start) {
+        KafkaGroupCommand.Builder command = KafkaRig.commitOf("", -1, rig.partition("a", partition), 1).toBuilder();
+        start.addTo(command.getCommitBuilder().getOffsetsBuilder(0));
+        assertThat(rig.write(command.build())).isEqualTo(GroupError.NONE);
+    }
+
+    private void deleteOffset(int partition) {
+        rig.write(KafkaGroupCommand.newBuilder()
+                .setGroup(KafkaRig.GROUP)
+                .setDeleteOffsets(
+                        KafkaOffsetDeletion.newBuilder().addOffsets(KafkaRig.offsetOf(rig.partition("a", partition))))
+                .build());
     }
 
     private GroupView view() {

@@ -74,6 +74,7 @@ final class OffsetReads {
                 .setRequireStable(requireStable)
                 .setAll(group.topics() == null)
                 .setMemberId(GroupCalls.orEmpty(group.memberId()))
+                .setClientId(context.clientId())
                 .setEpoch(group.memberEpoch());
         Map<Wanted, Set<Integer>> wanted = new LinkedHashMap<>();
         if (group.topics() != null) {
@@ -86,6 +87,7 @@ final class OffsetReads {
                 fetch.addTopicNames(named.name());
             }
         }
+        wanted.forEach((key, partitions) -> addToRead(context, key.topic(), partitions, fetch));
         return GroupCalls.call(
                         context,
                         KafkaGroupServiceGrpc.getFetchOffsetsMethod(),
@@ -95,6 +97,14 @@ final class OffsetReads {
                                 .build())
                 .thenCompose(response ->
                         awaitNames(context, response).thenApply(known -> translate(context, group, wanted, response)));
+    }
+
+    private static void addToRead(
+            RequestContext context, TopicRef topic, Set<Integer> partitions, FetchOffsetsRequest.Builder fetch) {
+        if (GroupCalls.admit(context, topic) == Errors.NONE) {
+            partitions.forEach(number ->
+                    fetch.addToReadBuilder().setTopicName(topic.name()).setPartition(number));
+        }
     }
 
     /** The response needs the ID of each topic, which this server may not have heard of yet. */

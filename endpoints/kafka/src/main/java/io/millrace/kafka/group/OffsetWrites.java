@@ -39,6 +39,7 @@ final class OffsetWrites {
                 .setMember(GroupCalls.member(request.memberId(), request.groupInstanceId()))
                 .setGeneration(request.generationIdOrMemberEpoch())
                 .setShare(false)
+                .setClientId(context.clientId())
                 .setConnectionMicros(order.getConnectionMicros())
                 .setSequence(order.getSequence())
                 .setRetentionMillis(request.retentionTimeMs());

@@ -1,11 +1,16 @@
 package io.millrace.kafka.record;
 
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicNames;
+import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
+import io.millrace.proto.api.v1.KafkaStartPosition;
 import io.millrace.proto.api.v1.ListPartitionOffsetsRequest;
 import io.millrace.proto.api.v1.PartitionOffset;
 import io.millrace.proto.api.v1.PartitionOffsetQuery;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
+import io.millrace.proto.api.v1.ReportOffsetLookupsRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +48,12 @@ final class OffsetHandlers {
             ListOffsetsRequest.LATEST_TIERED_TIMESTAMP, 9,
             ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP, 11);
 
+    private static final Map<Long, KafkaStartPosition> POSITIONS = Map.of(
+            ListOffsetsRequest.LATEST_TIMESTAMP, KafkaStartPosition.KAFKA_START_LATEST,
+            ListOffsetsRequest.EARLIEST_TIMESTAMP, KafkaStartPosition.KAFKA_START_EARLIEST);
+
     private static final int LEADER_EPOCH_VERSION = 4;
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     private OffsetHandlers() {}
 
@@ -80,7 +90,31 @@ final class OffsetHandlers {
                 }
             }
         }
-        return queries.run().thenApply(ignored -> response);
+        return queries.run().thenCombine(report(context, queries.request), (found, reported) -> response);
+    }
+
+    /**
+     * Tells the coordinator what a client has looked up, from which it learns where the client's group begins. The response waits for
+     * this, so that no commit overtakes it, but not for long, because reading must work without the controllers.
+     */
+    private static CompletableFuture<?> report(RequestContext context, ListPartitionOffsetsRequest.Builder queries) {
+        if (queries.getPartitionsCount() == 0
+                || !context.backend().image().get().cluster().allows(FeatureLevels.TOPIC_STARTS)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        ReportOffsetLookupsRequest report = ReportOffsetLookupsRequest.newBuilder()
+                .setClientId(context.clientId())
+                .addAllLookups(queries.getPartitionsList().stream()
+                        .map(query -> ReportOffsetLookupsRequest.Lookup.newBuilder()
+                                .setTopicName(query.getStreamName())
+                                .setPosition(POSITIONS.getOrDefault(
+                                        query.getTimestampMillis(), KafkaStartPosition.KAFKA_START_OTHER))
+                                .build())
+                        .distinct()
+                        .toList())
+                .build();
+        return context.call(KafkaGroupServiceGrpc.getReportOffsetLookupsMethod(), report, REPORT_TIMEOUT)
+                .handle((response, failure) -> report);
     }
 
     /** Every broker serves tiered records like local ones, so the port reports all records as local. */

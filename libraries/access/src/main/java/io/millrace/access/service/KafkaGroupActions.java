@@ -10,6 +10,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
+import io.millrace.proto.api.v1.ReportOffsetLookupsRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -69,13 +70,23 @@ final class KafkaGroupActions {
             harmless(KafkaGroupServiceGrpc.getCommitOffsetsMethod())
                     .needsOnGroup("millrace:Checkpoint", it -> it.getGroupName())
                     .carriesData()
-                    .logs("group_name !generation !retention_millis !share !connection_micros !sequence")
+                    .logs("group_name !generation !retention_millis !share !connection_micros !sequence !client_id")
                     .logsIn("CopyFence", "!stream_uid !owner !promotions")
-                    .logsIn("KafkaOffset", "topic_name partition offset !leader_epoch !metadata !lag !stream_uid"),
+                    .logsIn("KafkaOffset", "topic_name partition offset !leader_epoch !metadata !lag !stream_uid")
+                    .logsIn("KafkaOffset", "!start_millis !start_position"),
             harmless(KafkaGroupServiceGrpc.getFetchOffsetsMethod())
                     .needsOnGroup(DESCRIBE, it -> it.getGroupName())
                     .carriesData()
-                    .logs("group_name topic_names !all !member_id !epoch !require_stable !share"),
+                    .logs("group_name topic_names !all !member_id !epoch !require_stable !share !client_id"),
+            harmless(KafkaGroupServiceGrpc.getReportOffsetLookupsMethod())
+                    .needsComputed(
+                            List.of(PartitionActions.SEARCH),
+                            (it, names) -> PartitionActions.toSearch(
+                                    it.getLookupsList(), ReportOffsetLookupsRequest.Lookup::getTopicName, names))
+                    .carriesData()
+                    .since(FeatureLevels.TOPIC_STARTS, "the starts of Kafka groups")
+                    .logs("!client_id")
+                    .logsIn("ReportOffsetLookupsRequest.Lookup", "topic_name !position"),
             harmless(KafkaGroupServiceGrpc.getDeleteOffsetsMethod())
                     .needsOnGroup("millrace:ResetGroup", it -> it.getGroupName())
                     .logs("group_name share"),

@@ -25,7 +25,7 @@ final class PartitionActions {
     private static final String PUT = "kinesis:PutRecords";
     private static final String PUT_TO_OWNER = "firehose:PutRecordBatch";
     private static final String READ = "kinesis:GetRecords";
-    private static final String SEARCH = "kinesis:GetShardIterator";
+    static final String SEARCH = "kinesis:GetShardIterator";
     private static final String TRIM = "kinesis:DecreaseStreamRetentionPeriod";
 
     static final PublicService SERVICE = new PublicService(
@@ -72,10 +72,7 @@ final class PartitionActions {
             harmless(PartitionServiceGrpc.getListPartitionOffsetsMethod())
                     .needsComputed(
                             List.of(SEARCH),
-                            (it, names) -> on(
-                                    SEARCH,
-                                    streams(it.getPartitionsList(), PartitionOffsetQuery::getStreamName),
-                                    names))
+                            (it, names) -> toSearch(it.getPartitionsList(), PartitionOffsetQuery::getStreamName, names))
                     .carriesData()
                     .logs("!read_uncommitted")
                     .logsIn("PartitionOffsetQuery", "stream_name partition !timestamp_millis !leader_epoch"),
@@ -98,6 +95,10 @@ final class PartitionActions {
         return partitions.isEmpty()
                 ? List.of("")
                 : partitions.stream().map(name).distinct().toList();
+    }
+
+    static <P> List<Permission> toSearch(List<P> partitions, Function<P, String> name, ResourceNames names) {
+        return on(SEARCH, streams(partitions, name), names);
     }
 
     private static List<Permission> on(String action, List<String> streams, ResourceNames names) {

@@ -133,6 +133,7 @@ class PublicServicesTest {
                         "UpdateMatchedTopics",
                         "CommitOffsets",
                         "FetchOffsets",
+                        "ReportOffsetLookups",
                         "InitTransactions",
                         "AddPartitionsToTransaction",
                         "AddOffsetsToTransaction",

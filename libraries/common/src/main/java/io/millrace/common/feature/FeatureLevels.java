@@ -338,6 +338,9 @@ public final class FeatureLevels {
     /** The configs of a share group can say that it has no delivery limit. */
     public static final int UNLIMITED_DELIVERIES = 11;
 
+    /** The offsets of a Kafka group say when and where it began to read their topic. */
+    public static final int TOPIC_STARTS = 11;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 11;
 
