@@ -382,7 +382,7 @@ public final class KafkaGroupHandler {
             if (stream.isEmpty()
                     || (group.members().isEmpty()
                             && !group.isShare()
-                            && idleMillis >= retentionMillis(offset, stream.get()))) {
+                            && idleMillis >= retentionMillis(offset, stream.get(), image))) {
                 changes.add(KafkaGroups.recordOf(group.name()).setOffsetGone(offset));
             }
         }
@@ -392,10 +392,13 @@ public final class KafkaGroupHandler {
         return unused ? List.of(KafkaGroups.recordOf(group.name()).setGroupGone(true)) : changes;
     }
 
-    /** An offset outlives the records that it may point to, so that a consumer that pauses does not start over. */
-    private static long retentionMillis(KafkaOffsetState offset, StreamInfo stream) {
+    /** Even a group that has read everything needs its offsets, or it would skip the records that arrive before it returns. */
+    private static long retentionMillis(KafkaOffsetState offset, StreamInfo stream, MetadataImage image) {
         if (offset.getRetentionMillis() > 0) {
             return offset.getRetentionMillis();
+        }
+        if (image.cluster().allows(FeatureLevels.LASTING_OFFSETS)) {
+            return Long.MAX_VALUE;
         }
         return stream.retention().compareTo(KafkaGroupLimits.MAX_OFFSET_RETENTION) > 0
                 ? KafkaGroupLimits.MAX_OFFSET_RETENTION.toMillis()

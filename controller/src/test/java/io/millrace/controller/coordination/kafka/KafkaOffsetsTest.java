@@ -68,7 +68,20 @@ class KafkaOffsetsTest {
     }
 
     @Test
-    void anUnusedGroupExpiresAfterAWeekOrTheRetentionOfItsTopic() {
+    void offsetsExpireOnlyIfTheirCommitterAsksForIt() {
+        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.LASTING_OFFSETS));
+        rig.commit("", -1, 1);
+        KafkaGroupCommand.Builder brief = KafkaRig.commitOf("", -1, rig.partition("b", 0), 1).toBuilder();
+        brief.getCommitBuilder().getOffsetsBuilder(0).setRetentionMillis(1000);
+        rig.write(brief.build());
+
+        rig.pass(Duration.ofDays(400));
+
+        assertThat(rig.group().offsets()).containsOnlyKeys(rig.partition("a", 0));
+    }
+
+    @Test
+    void untilTheUpgradeIsFinalizedAnUnusedGroupExpiresAfterAWeekOrTheRetentionOfItsTopic() {
         rig.world.accept(
                 MetadataCommands.updateRetention("b", Duration.ofDays(30), RetentionChange.RETENTION_CHANGE_INCREASE));
         rig.commit("", -1, 1);

@@ -40,7 +40,8 @@ final class BrokerConfigs {
     /** Consoles choose their requests by this config, and assume Kafka 1.0 without it. */
     private static final String PROTOCOL_VERSION = "4.4";
 
-    private static final Duration OFFSET_RETENTION = Duration.ofDays(7);
+    /** Offsets do not expire, and the config has no value for that. */
+    private static final Duration OFFSET_RETENTION = Duration.ofMinutes(Integer.MAX_VALUE);
 
     private BrokerConfigs() {}
 

@@ -341,6 +341,9 @@ public final class FeatureLevels {
     /** The offsets of a Kafka group say when and where it began to read their topic. */
     public static final int TOPIC_STARTS = 11;
 
+    /** The offsets of a Kafka group expire only if their committer has asked for that. */
+    public static final int LASTING_OFFSETS = 11;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 11;
 
