@@ -366,6 +366,9 @@ tests:
         alertname: MillraceQueueBehind
         exp_alerts: []
       - eval_time: 60m
+        alertname: MillraceQueueHasDeadLetters
+        exp_alerts: []
+      - eval_time: 20m
         alertname: MillraceQueueStalled
         exp_alerts: []
       - eval_time: 60m
@@ -990,6 +993,24 @@ tests:
             exp_annotations:
               summary: "the oldest message of queue mail has used 75% of its retention period"
               runbook: docs/operate/alerts.md#millracequeuebehind
+  - name: MillraceQueueHasDeadLetters
+    interval: 15s
+    input_series:
+      - series: 'millrace_queue_messages{queue="mail",state="dead_letter",instance="a"}'
+        values: '3x80'
+      - series: 'millrace_queue_messages{queue="jobs",state="available",instance="a"}'
+        values: '7x80'
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: MillraceQueueHasDeadLetters
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: MillraceQueueHasDeadLetters
+        exp_alerts:
+          - exp_labels: {severity: ticket, queue: mail}
+            exp_annotations:
+              summary: "queue mail has 3 dead letters, which will expire"
+              runbook: docs/operate/alerts.md#millracequeuehasdeadletters
   - name: MillraceQueueStalled
     interval: 15s
     input_series:

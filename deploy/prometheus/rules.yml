@@ -274,6 +274,13 @@ groups:
         annotations:
           summary: "the oldest message of queue {{ $labels.queue }} has used {{ $value | humanizePercentage }} of its retention period"
           runbook: docs/operate/alerts.md#millracequeuebehind
+      - alert: MillraceQueueHasDeadLetters
+        expr: max by (queue) (millrace_queue_messages{state="dead_letter"}) > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "queue {{ $labels.queue }} has {{ $value }} dead letters, which will expire"
+          runbook: docs/operate/alerts.md#millracequeuehasdeadletters
       - alert: MillraceQueueStalled
         expr: max by (queue) (millrace_queue_stalled) > 0
         for: 10m

@@ -61,6 +61,39 @@ class QueueIT {
     }
 
     @Test
+    void byDefaultNoOutageMakesADeadLetter() {
+        cluster.createStream("outlasting-events", 1);
+        queues.createOverStream("outlasting-stream", "outlasting-events", StartPosition.trimHorizon(), PATIENT);
+        queues.create("outlasting", PATIENT);
+        cluster.client().put("outlasting-events", "k", bytes("job"));
+        queues.send("outlasting", NewMessage.of("job"));
+
+        for (String queue : List.of("outlasting-stream", "outlasting")) {
+            for (int receive = 1; receive <= 25; receive++) {
+                assertThat(queues.receive(queue, WAITING.withVisibilityTimeout(Duration.ZERO)))
+                        .map(QueueMessage::receiveCount)
+                        .containsExactly(receive);
+            }
+        }
+    }
+
+    @Test
+    void aDeadLetterQueueBringsALimitUnlessOneIsGiven() {
+        queues.create("limit-target", PATIENT);
+        QueueSettings moving = PATIENT.withDeadLetterQueue("limit-target");
+        queues.create("limit-updated", PATIENT);
+        queues.create("limit-kept", PATIENT.withMaxReceiveCount(3));
+
+        assertThat(List.of(
+                        queues.create("limit-created", moving),
+                        queues.update("limit-updated", moving),
+                        queues.update("limit-kept", moving),
+                        queues.create("limit-none", moving.withMaxReceiveCount(0))))
+                .map(queue -> queue.settings().maxReceiveCount().orElseThrow())
+                .containsExactly(20, 20, 3, 0);
+    }
+
+    @Test
     void aReleasedMessageDoesNotUseUpAReceive() {
         queues.create("released", PATIENT.withMaxReceiveCount(1));
         queues.send("released", NewMessage.of("unseen"));
@@ -152,7 +185,9 @@ class QueueIT {
                 "the metrics have it",
                 Await.LIMIT,
                 Duration.ofMillis(200),
-                () -> QueueMetricsPage.anyHas(cluster, "millrace_queue_stalled{queue=\"orphaned\",} 1.0"),
+                () -> QueueMetricsPage.anyHas(cluster, "millrace_queue_stalled{queue=\"orphaned\",} 1.0")
+                        && QueueMetricsPage.anyHas(
+                                cluster, "millrace_queue_messages{queue=\"orphaned\",state=\"dead_letter\",} 1.0"),
                 cluster::logs);
 
         queues.create("replacement", PATIENT);

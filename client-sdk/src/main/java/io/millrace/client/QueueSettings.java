@@ -54,7 +54,7 @@ public final class QueueSettings {
     /**
      * Sets how often a message is delivered before it becomes a dead letter.
      *
-     * @param count 1 to 1,000, or 0 for no limit; by default 6 in a queue over a stream, and 20 in a standalone queue
+     * @param count 1 to 1,000, or 0 for no limit; by default there is none, or 20 once the queue gets a dead-letter queue
      * @return the new settings
      */
     public QueueSettings withMaxReceiveCount(int count) {

@@ -76,7 +76,8 @@ class AlertCausesIT {
     private static final String DATA_KEY_UNAVAILABLE = "MillraceDataKeyUnavailable";
 
     /** They need many minutes: {@code QueueIT} has the causes and reads the metrics. */
-    private static final List<String> QUEUES = List.of("MillraceQueueBehind", "MillraceQueueStalled");
+    private static final List<String> QUEUES =
+            List.of("MillraceQueueBehind", "MillraceQueueHasDeadLetters", "MillraceQueueStalled");
 
     /** Lost records stay lost, so the cluster would not be whole for the next cause: {@code RepairIT} has it. */
     private static final String RECORDS_LOST = "MillraceRecordsLost";

@@ -71,7 +71,7 @@ public final class QueueCommand {
             footer = {
                 "",
                 "Examples:",
-                "  millrace queue create mail --max-receives 5",
+                "  millrace queue create mail",
                 "  millrace queue create jobs.fifo --sqs",
                 "  millrace queue create billing --stream orders --from oldest --ordered"
             })
@@ -112,8 +112,8 @@ public final class QueueCommand {
                 return output.print(QueueViews.json(created), List::of);
             }
             if (!kind.sqs && kind.stream.isEmpty()) {
-                SqsDefaults.differences(queue.name(), kind.ordered, options)
-                        .forEach(connection.terminal().err()::println);
+                SqsDefaults.difference(queue.name(), kind.ordered)
+                        .ifPresent(connection.terminal().err()::println);
             }
             return output.print(QueueViews.json(created), () -> List.of("queue '" + queue.name() + "' is created"));
         });

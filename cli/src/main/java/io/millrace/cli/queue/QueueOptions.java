@@ -22,7 +22,7 @@ final class QueueOptions {
             names = "--max-receives",
             paramLabel = "COUNT",
             description =
-                    "Deliveries before a message becomes a dead letter, or 0 for no limit (default: 6 over a stream, otherwise 20).")
+                    "Deliveries before a message becomes a dead letter, or 0 for no limit (default: no limit, or 20 with --dead-letter-queue).")
     private @Nullable Integer maxReceives;
 
     @Option(

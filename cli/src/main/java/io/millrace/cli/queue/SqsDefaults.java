@@ -2,8 +2,7 @@ package io.millrace.cli.queue;
 
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.QueueSettings;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
 
 /** How a queue that SQS creates differs from a standalone queue with Millrace's defaults. */
 final class SqsDefaults {
@@ -26,18 +25,11 @@ final class SqsDefaults {
         return options.hasMaxReceives() ? settings : settings.withMaxReceiveCount(0);
     }
 
-    /** Returns a note for each default that would surprise a client of SQS. */
-    static List<String> differences(String name, boolean ordered, QueueOptions options) {
-        List<String> notes = new ArrayList<>();
-        if (name.endsWith(FIFO) && !ordered) {
-            notes.add("note: queue '" + name
-                    + "' is not ordered despite its name; create it with --sqs or --ordered for that");
-        }
-        if (!options.hasMaxReceives() && !options.hasDeadLetterQueue()) {
-            notes.add(
-                    "note: after 20 receives, a message of queue '" + name
-                            + "' becomes a dead letter, which clients of SQS cannot see; --sqs or --max-receives 0 removes the limit");
-        }
-        return notes;
+    /** Returns a note if a default would surprise a client of SQS. */
+    static Optional<String> difference(String name, boolean ordered) {
+        return name.endsWith(FIFO) && !ordered
+                ? Optional.of("note: queue '" + name
+                        + "' is not ordered despite its name; create it with --sqs or --ordered for that")
+                : Optional.empty();
     }
 }

@@ -83,10 +83,7 @@ public final class QueueAdminApi implements BindableService {
         byte[] id = new byte[ID_BYTES];
         random.nextBytes(id);
         MetadataEntry command = Creators.named(
-                QueueRequests.create(
-                        request, HexFormat.of().formatHex(id), backend.image().cluster()),
-                Callers.current(),
-                backend.image());
+                QueueRequests.create(request, HexFormat.of().formatHex(id)), Callers.current(), backend.image());
         // Of several callers that create the same queue at once, those who find it there must be able to use it too.
         return untilDeleted(name)
                 .thenCompose(gone -> propose(command))

@@ -6,7 +6,6 @@ import io.millrace.access.policy.PolicyType;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.queue.Queues;
 import io.millrace.proto.api.v1.CreateQueueRequest;
 import io.millrace.proto.api.v1.DeadLetterSources;
@@ -22,8 +21,7 @@ import java.util.TreeSet;
 final class QueueRequests {
 
     private static final int DEFAULT_VISIBILITY_SECONDS = 30;
-    private static final int DEFAULT_MAX_RECEIVE_COUNT = 6;
-    private static final int DEFAULT_STANDALONE_MAX_RECEIVE_COUNT = 20;
+    private static final int RECEIVES_WITH_DEAD_LETTER_QUEUE = 20;
     private static final int DEFAULT_RETENTION_SECONDS = 345_600;
     private static final int MAX_RECEIVE_COUNT = 1000;
     private static final int MIN_RETENTION_SECONDS = 60;
@@ -48,17 +46,14 @@ final class QueueRequests {
 
     private QueueRequests() {}
 
-    /** Until the upgrade is finalized, an earlier gateway may rely on standalone queues having no receive limit by default. */
-    static MetadataEntry create(CreateQueueRequest request, String id, ClusterInfo cluster) {
-        int standaloneLimit =
-                cluster.allows(FeatureLevels.DEFAULT_RECEIVE_LIMIT) ? DEFAULT_STANDALONE_MAX_RECEIVE_COUNT : 0;
-        QueueSpec given = request.getSpec();
+    static MetadataEntry create(CreateQueueRequest request, String id) {
+        QueueSpec given = withDefaultLimit(request.getSpec(), QueueSpec.getDefaultInstance());
         check(given, given);
         boolean standalone = given.getStreamName().isEmpty();
         checkStart(given, standalone);
         QueueSpec.Builder spec = QueueSpec.newBuilder()
                 .setVisibilityTimeoutSeconds(DEFAULT_VISIBILITY_SECONDS)
-                .setMaxReceiveCount(standalone ? standaloneLimit : DEFAULT_MAX_RECEIVE_COUNT)
+                .setMaxReceiveCount(0)
                 .setReceiveWaitSeconds(0);
         if (standalone) {
             spec.setDeadLetterQueue("")
@@ -81,7 +76,7 @@ final class QueueRequests {
     }
 
     static MetadataEntry update(UpdateQueueRequest request, QueueSpec present) {
-        QueueSpec given = request.getSpec();
+        QueueSpec given = withDefaultLimit(request.getSpec(), present);
         fixed(
                 "stream_name",
                 given.getStreamName().isEmpty() || given.getStreamName().equals(present.getStreamName()));
@@ -90,6 +85,19 @@ final class QueueRequests {
         fixed("start_millis", given.getStartMillis() == 0 || given.getStartMillis() == present.getStartMillis());
         check(given, present);
         return entry(QueueCommand.newBuilder().setName(request.getName()).setUpdate(given.toByteString()));
+    }
+
+    /** An outage can exhaust any receive limit, so a queue gets one without asking only when it gets a dead-letter queue. */
+    private static QueueSpec withDefaultLimit(QueueSpec given, QueueSpec present) {
+        boolean needsLimit = !given.hasMaxReceiveCount()
+                && !given.getDeadLetterQueue().isEmpty()
+                && present.getMaxReceiveCount() == 0
+                && present.getDeadLetterQueue().isEmpty();
+        return needsLimit
+                ? given.toBuilder()
+                        .setMaxReceiveCount(RECEIVES_WITH_DEAD_LETTER_QUEUE)
+                        .build()
+                : given;
     }
 
     static MetadataEntry delete(String name) {

@@ -134,9 +134,6 @@ public final class FeatureLevels {
     /** Partitions move between replica groups, and emptied groups are deleted. */
     public static final int PARTITION_MOVES = 7;
 
-    /** New standalone queues have a receive limit by default. */
-    public static final int DEFAULT_RECEIVE_LIMIT = 7;
-
     /** Schemas can name the units of numeric times, and fill columns with a record's metadata. */
     public static final int SCHEMA_UNITS_AND_METADATA = 7;
 

@@ -179,7 +179,7 @@ class AwsSetupIT {
     @Test
     void theCommandLineCreatesQueuesAsSqsDoesOrSaysWhatDiffers() {
         assertThat(create("amazon.fifo", "--sqs")).isEmpty();
-        assertThat(create("own.fifo")).contains("is not ordered", "after 20 receives");
+        assertThat(create("own.fifo")).contains("is not ordered");
         assertThat(create("limited", "--sqs", "--max-receives", "3")).contains("--dead-letter-queue");
 
         assertThat(attribute("amazon.fifo", "FifoQueue")).isEqualTo("true");

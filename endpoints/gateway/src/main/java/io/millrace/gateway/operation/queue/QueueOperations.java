@@ -39,6 +39,7 @@ public final class QueueOperations {
     private static final String VISIBILITY = "VisibilityTimeoutSeconds";
     private static final String DEAD_LETTERS = "DeadLetterConfiguration";
     private static final String MAX_RECEIVES = "MaxReceiveCount";
+    private static final int AMAZONS_MAX_RECEIVES = 6;
     private static final int DEFAULT_PAGE = 100;
     private static final int MAX_PAGE = 1000;
 
@@ -115,7 +116,9 @@ public final class QueueOperations {
         }
         CreateQueueRequest request = CreateQueueRequest.newBuilder()
                 .setName(input.text("QueueName"))
-                .setSpec(read(input.structure("QueueAttributes"))
+                .setSpec(QueueSpec.newBuilder()
+                        .setMaxReceiveCount(AMAZONS_MAX_RECEIVES)
+                        .mergeFrom(read(input.structure("QueueAttributes")).build())
                         .setStreamName(StreamRef.parse(source.text("StreamARN"), context)
                                 .name())
                         .setStart(QueueStart.valueOf(START_PREFIX + type))
