@@ -16,13 +16,14 @@ class ChangedControllersIT {
     void oneServerGrowsIntoThree() throws IOException {
         try (OperatedCluster cluster = new OperatedCluster(ClusterUnderTest.builder("one-to-three"))) {
             cluster.set(0, CONTROLLERS, "[]");
-            cluster.set(0, "cluster.replication-factor", "1");
+            for (int server = 0; server < 3; server++) {
+                cluster.unset(server, "cluster.replication-factor");
+            }
             cluster.start(0);
             cluster.write(3_000);
             String id = cluster.status().clusterId();
             cluster.server(0).stop();
             cluster.set(0, CONTROLLERS, cluster.controllers(0, 1, 2));
-            cluster.set(0, "cluster.replication-factor", "3");
 
             cluster.launch(0, 1);
             cluster.awaitProblem("Group 1 has 1 of 3 replicas. Each needs a running node");

@@ -13,6 +13,7 @@ import io.millrace.testkit.BackgroundFailures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -72,9 +73,13 @@ final class OperatedCluster implements AutoCloseable {
     }
 
     void set(int server, String key, String value) throws IOException {
+        unset(server, key);
+        Files.write(settings(server), List.of(key + ": " + value), StandardOpenOption.APPEND);
+    }
+
+    void unset(int server, String key) throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(settings(server)));
         lines.removeIf(line -> line.startsWith(key + ":"));
-        lines.add(key + ": " + value);
         Files.write(settings(server), lines);
     }
 

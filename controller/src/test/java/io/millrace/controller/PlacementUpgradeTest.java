@@ -50,7 +50,9 @@ class PlacementUpgradeTest {
     @Test
     void largeNodesAddTheirGroupsOnlyAfterTheUpgradeIsFinalized() {
         Balancing balancing = new Balancing(
-                new PlacementSettings(3, 1, PlacementSettings.ZoneRule.ONE_REPLICA_PER_ZONE, true, Duration.ZERO), 0);
+                new PlacementSettings(
+                        3, 1, PlacementSettings.ZoneRule.ONE_REPLICA_PER_ZONE, true, Duration.ZERO, false),
+                0);
         world.accept(MetadataCommands.registerNode(World.node("n4", "zone-n1", 1)));
         world.image()
                 .nodes()

@@ -64,8 +64,8 @@ final class PlacementWorld {
     private static final Duration STEP = Duration.ofSeconds(10);
     private static final Duration RETENTION = Duration.ofHours(1);
     private static final double COPY_BYTES_PER_SECOND = 100e6;
-    private static final PlacementSettings SETTINGS =
-            new PlacementSettings(3, 1, PlacementSettings.ZoneRule.ONE_REPLICA_PER_ZONE, true, Duration.ofMinutes(30));
+    private static final PlacementSettings SETTINGS = new PlacementSettings(
+            3, 1, PlacementSettings.ZoneRule.ONE_REPLICA_PER_ZONE, true, Duration.ofMinutes(30), false);
 
     /** Faults that the checks must find. */
     enum Bug {
@@ -120,7 +120,8 @@ final class PlacementWorld {
                 SETTINGS.groupsPerReplicaSet(),
                 bug == Bug.SHARES_ZONES ? PlacementSettings.ZoneRule.SHARED_ZONES : SETTINGS.zones(),
                 SETTINGS.groupPerLargeNode(),
-                bug == Bug.NEVER_REPLACES ? Duration.ZERO : SETTINGS.replaceAfter());
+                bug == Bug.NEVER_REPLACES ? Duration.ZERO : SETTINGS.replaceAfter(),
+                false);
         balancing = new Balancing(settings, now());
         rounds = new BalanceRounds(settings, () -> CompletableFuture.completedFuture(this::shardBytes), now());
         stamps = new LoadStamps(this::image, liveness, env.time());

@@ -137,11 +137,12 @@ final class ControllerRole implements AutoCloseable {
     private static ControllerSettings settings(ServerConfig config) {
         return ControllerSettings.DEFAULT
                 .withPlacement(new PlacementSettings(
-                        config.cluster().replicationFactor(),
+                        config.cluster().replicas(),
                         config.cluster().groupsPerThreeNodes().orElse(1),
                         PlacementSettings.ZoneRule.ONE_REPLICA_PER_ZONE,
                         config.cluster().groupsPerThreeNodes().isEmpty(),
-                        config.cluster().replaceAfter()))
+                        config.cluster().replaceAfter(),
+                        config.cluster().replicationFactor().isEmpty()))
                 .withMaxTransactionTimeout(config.kafka().maxTransactionTimeout())
                 .withKafkaSessions(new SessionTimeouts(
                         config.kafka().minSessionTimeout(),

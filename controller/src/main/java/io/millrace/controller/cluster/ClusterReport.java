@@ -154,6 +154,9 @@ public final class ClusterReport {
     List<Finding> findings(MetadataImage image, Liveness liveness, long nowNanos, long nowMillis) {
         List<Finding> findings = new ArrayList<>();
         GroupPlanner.problem(image, placement).map(Kind.REPLICATION::of).ifPresent(findings::add);
+        GroupPlanner.singleReplicaProblem(image, placement, controllers.size())
+                .map(Kind.REPLICATION::of)
+                .ifPresent(findings::add);
         findings.addAll(Kind.REPLICATION.ofAll(new ReplicaGrowth(
                         image, HeardHealth.of(liveness, nowNanos), HeardUsage.of(image, liveness, nowNanos), placement)
                 .problems()));

@@ -37,6 +37,10 @@ public final class GroupPlanner {
      */
     public static List<GroupInfo> plan(
             MetadataImage image, Collection<NodeId> alive, Set<NodeId> large, PlacementSettings settings) {
+        if (settings.replicas() == 1 && isReplicated(image)) {
+            // Shards would move to the new groups, and lose their other replicas.
+            return List.of();
+        }
         List<NodeInfo> nodes = alive.stream()
                 .flatMap(id -> image.node(id).stream())
                 .filter(NodeInfo::serves)
@@ -64,7 +68,8 @@ public final class GroupPlanner {
                 image.nodes().values().stream().filter(NodeInfo::serves).toList();
         if (image.groups().isEmpty() && nodes < settings.replicas()) {
             return Optional.of("No replica groups: " + nodes + " nodes have joined, but " + settings.replicas()
-                    + " are needed for " + settings.replicas() + " replicas.");
+                    + " are needed for " + settings.replicas() + " replicas."
+                    + (nodes == 1 ? " For a single server, set cluster.replication-factor: 1." : ""));
         }
         if (settings.zones() == ZoneRule.ONE_REPLICA_PER_ZONE
                 && zones < settings.replicas()
@@ -74,6 +79,26 @@ public final class GroupPlanner {
                     + " a group to share a zone.");
         }
         return Optional.empty();
+    }
+
+    /** Returns a sentence if a cluster that should survive the loss of a server keeps single replicas. */
+    public static Optional<String> singleReplicaProblem(
+            MetadataImage image, PlacementSettings settings, int controllers) {
+        String risk = ", so records may be on one disk only. Set cluster.replication-factor: 3 on ";
+        if (settings.replicas() == 1 && controllers > 1) {
+            return Optional.of("The cluster has " + controllers + " controllers and a replication factor of 1" + risk
+                    + "all controllers, and restart them.");
+        }
+        if (settings.assumesSingleServer() && image.nodes().size() > 1) {
+            return Optional.of("The cluster has " + image.nodes().size() + " nodes and the replication factor of a"
+                    + " single server" + risk + "the controller, or 1 to accept the risk, and restart it.");
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isReplicated(MetadataImage image) {
+        return image.groups().values().stream()
+                .anyMatch(group -> group.replicas().size() > 1);
     }
 
     /** Returns the number of groups that these nodes should have. */

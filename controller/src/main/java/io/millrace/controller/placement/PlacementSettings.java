@@ -10,9 +10,15 @@ import java.time.Duration;
  * @param zones whether replicas of one group may share a zone
  * @param groupPerLargeNode whether each node with at least {@link #LARGE_NODE_CORES} cores adds a whole group instead
  * @param replaceAfter how long a node is silent before its replicas are rebuilt elsewhere; zero for never
+ * @param assumesSingleServer whether nobody chose {@code replicas}, which is 1 because the server seemed to be alone
  */
 public record PlacementSettings(
-        int replicas, int groupsPerReplicaSet, ZoneRule zones, boolean groupPerLargeNode, Duration replaceAfter) {
+        int replicas,
+        int groupsPerReplicaSet,
+        ZoneRule zones,
+        boolean groupPerLargeNode,
+        Duration replaceAfter,
+        boolean assumesSingleServer) {
 
     /** More groups make a light load more expensive (ADR 0001), which only nodes with this many cores can afford. */
     public static final int LARGE_NODE_CORES = 4;
@@ -42,7 +48,7 @@ public record PlacementSettings(
 
     /** Creates settings with a fixed number of groups, which replace a node after 30 minutes. */
     public PlacementSettings(int replicas, int groupsPerReplicaSet, ZoneRule zones) {
-        this(replicas, groupsPerReplicaSet, zones, false, Duration.ofMinutes(30));
+        this(replicas, groupsPerReplicaSet, zones, false, Duration.ofMinutes(30), false);
     }
 
     /** Returns how many replicas a node may hold, unless it must take those of a drained or dead node. */

@@ -99,6 +99,16 @@ class ClusterReportTest {
         assertThat(problems(2)).isEmpty();
     }
 
+    @Test
+    void severalControllersWithOneReplicaAreUnhealthy() {
+        ClusterReport single = new ClusterReport(NODES.get(0), NODES, new PlacementSettings(1, 1, ONE_GROUP.zones()));
+
+        assertThat(single.findings(image, liveness, 2, 0))
+                .contains(Finding.Kind.REPLICATION.of("The cluster has 3 controllers and a replication factor of 1, so"
+                        + " records may be on one disk only. Set cluster.replication-factor: 3 on all controllers, and"
+                        + " restart them."));
+    }
+
     /** After its disk was replaced a node is ready long before its replicas are whole. */
     @Test
     void replicasThatAreMadeAnewAreNamed() {

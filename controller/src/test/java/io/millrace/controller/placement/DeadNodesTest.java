@@ -103,7 +103,7 @@ class DeadNodesTest {
 
     @Test
     void zeroTurnsReplacementOff() {
-        settings = new PlacementSettings(3, 3, ZoneRule.ONE_REPLICA_PER_ZONE, false, Duration.ZERO);
+        settings = new PlacementSettings(3, 3, ZoneRule.ONE_REPLICA_PER_ZONE, false, Duration.ZERO, false);
         cluster(6);
         silent(0);
         assertThat(after(6000)).isEqualTo(DeadNodes.NONE);

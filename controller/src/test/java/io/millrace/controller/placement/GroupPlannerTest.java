@@ -11,6 +11,7 @@ import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.NodeInfo;
 import io.millrace.controller.placement.PlacementSettings.ZoneRule;
 import io.millrace.proto.storage.v1.MetadataRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -88,6 +89,28 @@ class GroupPlannerTest {
     void oneReplicaNeedsOneNode() {
         assertThat(nodes(1, 1).plan(new PlacementSettings(1, 1, ZoneRule.ONE_REPLICA_PER_ZONE)))
                 .hasSize(1);
+    }
+
+    @Test
+    void aReplicatedClusterGetsNoGroupWithASingleReplica() {
+        nodes(3, 3).plan(new PlacementSettings(3, 1, ZoneRule.ONE_REPLICA_PER_ZONE));
+        assertThat(plan(new PlacementSettings(1, 1, ZoneRule.ONE_REPLICA_PER_ZONE)))
+                .isEmpty();
+    }
+
+    @Test
+    void nodesThatJoinASingleServerNeedAChosenReplicationFactor() {
+        PlacementSettings assumed =
+                new PlacementSettings(1, 1, ZoneRule.ONE_REPLICA_PER_ZONE, true, Duration.ZERO, true);
+        PlacementSettings chosen = new PlacementSettings(1, 1, ZoneRule.ONE_REPLICA_PER_ZONE);
+        nodes(1, 3).plan(assumed);
+        assertThat(GroupPlanner.singleReplicaProblem(image, assumed, 1)).isEmpty();
+
+        nodes(3, 3);
+
+        assertThat(GroupPlanner.singleReplicaProblem(image, assumed, 1).orElseThrow())
+                .contains("has 3 nodes", "Set cluster.replication-factor: 3");
+        assertThat(GroupPlanner.singleReplicaProblem(image, chosen, 1)).isEmpty();
     }
 
     @Test

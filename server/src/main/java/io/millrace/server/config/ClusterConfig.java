@@ -33,11 +33,12 @@ public record ClusterConfig(
         List<ControllerAddress> controllers,
 
         @Setting(
-                doc =
-                        "The number of replicas of each group, either 1 or 3. Each replica is placed in a"
-                                + " different zone. If you raise it, existing groups [gain replicas](../operate/operate.md#grow-from-one-server-to-three).",
-                fallback = "3")
-        int replicationFactor,
+                doc = "The number of replicas of each group, either 1 or 3. Each replica is placed in a"
+                        + " different zone. If it is not set, it is 3, or 1 for a server that stores records and has no"
+                        + " `cluster.controllers`. If it rises, existing groups [gain"
+                        + " replicas](../operate/operate.md#grow-from-one-server-to-three). A cluster with several"
+                        + " controllers and one replica is unhealthy.")
+        Optional<Integer> replicationFactor,
 
         @Setting(
                 doc = "The number of replica groups for every three nodes. If it is not set, each node with at least"
@@ -96,10 +97,8 @@ public record ClusterConfig(
                         == count,
                 "controllers",
                 "contains a duplicate ID: " + controllers);
-        Check.that(
-                replicationFactor == 1 || replicationFactor == 3,
-                "replication-factor",
-                replicationFactor + " is not supported; use 1 or 3");
+        replicationFactor.ifPresent(replicas -> Check.that(
+                replicas == 1 || replicas == 3, "replication-factor", replicas + " is not supported; use 1 or 3"));
         groupsPerThreeNodes.ifPresent(groups -> Check.between(1, MAX_GROUPS, "groups-per-three-nodes", groups));
         Check.that(
                 replaceAfter.isZero()
@@ -114,8 +113,13 @@ public record ClusterConfig(
         return Stream.concat(Stream.of(secret), acceptedSecrets.stream()).toList();
     }
 
-    ClusterConfig withControllers(List<ControllerAddress> others) {
+    /** Returns the number of replicas. In a {@link ServerConfig}, only a single server is without a replication factor. */
+    public int replicas() {
+        return replicationFactor.orElse(1);
+    }
+
+    ClusterConfig with(List<ControllerAddress> others, Optional<Integer> replicas) {
         return new ClusterConfig(
-                name, secret, acceptedSecrets, others, replicationFactor, groupsPerThreeNodes, replaceAfter, bootstrap);
+                name, secret, acceptedSecrets, others, replicas, groupsPerThreeNodes, replaceAfter, bootstrap);
     }
 }

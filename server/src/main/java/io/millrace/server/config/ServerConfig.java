@@ -125,7 +125,7 @@ public record ServerConfig(
                 !roles.isEmpty(),
                 "roles",
                 "is empty; specify controller, node or both, and optionally gateway and delivery");
-        cluster = withDefaultController(cluster, node, listen, roles);
+        cluster = withDefaults(cluster, node, listen, roles);
         checkGateway(roles, gateway, tls);
         Check.that(
                 !console.isEnabled() || roles.contains(Role.NODE),
@@ -153,7 +153,8 @@ public record ServerConfig(
                 security.authentication() != Authentication.REQUIRED
                         || !cluster.secret().isEmpty(),
                 "security.authentication",
-                "required needs cluster.secret: without it, anyone could impersonate a server of the cluster");
+                "required needs cluster.secret: without it, anyone could impersonate a server of the cluster;"
+                        + " set it to the output of 'openssl rand -hex 16', in a file that only the server can read");
     }
 
     public boolean has(Role role) {
@@ -190,14 +191,19 @@ public record ServerConfig(
         return new Endpoint(listen.advertised(), listen.raftPort()).toString();
     }
 
-    /** A single controller does not have to be configured with its own address. */
-    private static ClusterConfig withDefaultController(
+    /**
+     * A single controller does not have to be configured with its own address. If it also stores records, it is taken to be
+     * alone. A listed controller is not, even if it is the only one, because other nodes may have the same list.
+     */
+    private static ClusterConfig withDefaults(
             ClusterConfig cluster, NodeConfig node, ListenConfig listen, List<Role> roles) {
+        Optional<Integer> replicated = cluster.replicationFactor().or(() -> Optional.of(3));
         if (!cluster.controllers().isEmpty() || !roles.contains(Role.CONTROLLER)) {
-            return cluster;
+            return cluster.with(cluster.controllers(), replicated);
         }
-        return cluster.withControllers(
-                List.of(new ControllerAddress(node.id(), listen.advertised(), listen.grpcPort(), listen.raftPort())));
+        return cluster.with(
+                List.of(new ControllerAddress(node.id(), listen.advertised(), listen.grpcPort(), listen.raftPort())),
+                roles.contains(Role.NODE) ? cluster.replicationFactor() : replicated);
     }
 
     private static void checkControllers(List<Role> roles, ClusterConfig cluster, NodeConfig node) {
@@ -293,7 +299,7 @@ public record ServerConfig(
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(reachabilityWarnings());
         warnings.addAll(security.warnings());
-        if (cluster.replicationFactor() == 1 && cluster.controllers().size() > 1) {
+        if (cluster.replicas() == 1 && cluster.controllers().size() > 1) {
             warnings.add("cluster.replication-factor is 1, so each record is on one disk only, although there are "
                     + cluster.controllers().size() + " controllers; set it to 3 on all of them");
         }

@@ -34,7 +34,7 @@ class ServerConfigTest {
                         new Secret(""),
                         List.of(),
                         List.of(new ControllerAddress(new NodeId("node-1"), "127.0.0.1", 7400, 7401)),
-                        3,
+                        Optional.empty(),
                         Optional.empty(),
                         Duration.ofMinutes(30),
                         false));
@@ -323,7 +323,7 @@ class ServerConfigTest {
                                 new ControllerAddress(new NodeId("c1"), "10.0.0.1", 1, 2),
                                 new ControllerAddress(new NodeId("c2"), "10.0.0.2", 3, 4),
                                 new ControllerAddress(new NodeId("c3"), "[::1]", 5, 6)),
-                        1,
+                        Optional.of(1),
                         Optional.of(12),
                         Duration.ofHours(2),
                         true));
@@ -511,6 +511,23 @@ class ServerConfigTest {
         assertThat(config.roles()).containsExactly(Role.CONTROLLER);
         assertThat(config.cluster().controllers())
                 .containsExactly(new ControllerAddress(new NodeId("c"), "127.0.0.1", 7500, 7401));
+    }
+
+    @Test
+    void onlyAServerThatIsAloneHasOneReplicaByDefault() {
+        String one = "node-1@127.0.0.1:7400:7401";
+        String three = one + ", node-2@127.0.0.1:7410:7411, node-3@127.0.0.1:7420:7421";
+
+        assertThat(ConfigLoader.of(Map.of()).cluster().replicas()).isEqualTo(1);
+        assertThat(List.of(
+                        Map.of("cluster.controllers", three),
+                        Map.of("cluster.controllers", three, "roles", "controller"),
+                        Map.of("cluster.controllers", one),
+                        Map.of("roles", "controller"),
+                        Map.of("cluster.replication-factor", "3")))
+                .allSatisfy(settings -> assertThat(
+                                ConfigLoader.of(settings).cluster().replicas())
+                        .isEqualTo(3));
     }
 
     @Test
