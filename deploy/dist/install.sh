@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs or upgrades Millrace as a Debian package would lay it out; run it as root in the unpacked distribution.
 #   /usr/bin/millrace, /usr/share/millrace, /usr/share/doc/millrace   the program; replaced
-#   /etc/millrace, /etc/default/millrace*                             settings; kept when they are there
+#   /etc/millrace, /etc/default/millrace*                             settings; kept when they are there, else made with a new cluster.secret
 #   /var/lib/millrace                                                 records; kept
 #   millrace.service, millrace-backup.timer                           not started, not restarted
 #   DESTDIR   install under this directory instead, without making the user
@@ -30,7 +30,17 @@ cp -R "$here/docs/." "$root/usr/share/doc/millrace/"
 chmod -R u=rwX,go=rX "$root/usr/share/millrace" "$root/usr/share/doc/millrace"
 install -m 0644 "$here/LICENSE" "$here/NOTICE" "$here/THIRD-PARTY.txt" "$root/usr/share/doc/millrace/"
 install -m 0644 "$here/systemd/"* "$root/lib/systemd/system/"
-[ -e "$root/etc/millrace/millrace.yaml" ] || install -m 0640 "$here/etc/millrace.yaml" "$root/etc/millrace/millrace.yaml"
+settings=$root/etc/millrace/millrace.yaml
+if [ ! -e "$settings" ] && [ ! -L "$settings" ]; then
+    secret=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
+    [ ${#secret} -eq 32 ] || { echo 'install.sh: cannot generate cluster.secret from /dev/urandom' >&2; exit 1; }
+    install -m 0640 /dev/null "$settings.new"
+    # Not in sed's arguments, which every account can see.
+    sed -f - "$here/etc/millrace.yaml" >"$settings.new" <<SCRIPT
+s/^  secret: ""\$/  secret: "$secret"/
+SCRIPT
+    mv "$settings.new" "$settings"
+fi
 [ -e "$root/etc/default/millrace" ] || install -m 0644 "$here/etc/millrace.default" "$root/etc/default/millrace"
 [ -e "$root/etc/default/millrace-backup" ] || install -m 0600 "$here/etc/millrace-backup.default" "$root/etc/default/millrace-backup"
 if [ -z "$root" ]; then
@@ -38,4 +48,5 @@ if [ -z "$root" ]; then
     chown millrace:millrace /var/lib/millrace
     systemctl daemon-reload 2>/dev/null || true
     echo 'Installed. Look at /etc/millrace/millrace.yaml, then: systemctl enable --now millrace'
+    echo 'For the first access key: millrace access-key create --server-settings /etc/millrace/millrace.yaml'
 fi

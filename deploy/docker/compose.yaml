@@ -1,8 +1,9 @@
 # A cluster over three zones on one machine, with Prometheus on http://localhost:9090.
 #
 #   deploy/docker/build-image.sh
-#   MILLRACE_CLUSTER_SECRET=$(openssl rand -hex 16) docker compose -f deploy/docker/compose.yaml up -d
-#   ./millrace stream create orders --shards 4
+#   export MILLRACE_CLUSTER_SECRET=$(openssl rand -hex 16)
+#   docker compose -f deploy/docker/compose.yaml up -d
+#   ./millrace access-key create
 #
 # Kinesis clients use localhost:4567 (or 4577, 4587). gRPC clients learn the servers' own addresses, 10.74.0.11 to 13,
 # which a Linux host reaches; elsewhere run the command line inside:
@@ -34,9 +35,9 @@ x-settings: &settings
   MILLRACE_TIER_PLACE: ${MILLRACE_TIER_PLACE:-}
   AWS_ACCESS_KEY_ID: ${TIER_ACCESS_KEY_ID:-}
   AWS_SECRET_ACCESS_KEY: ${TIER_SECRET_ACCESS_KEY:-}
-  # Set both to required, and make keys with "millrace access-key create", when others can reach this machine.
-  MILLRACE_GATEWAY_AUTHENTICATION: ${MILLRACE_GATEWAY_AUTHENTICATION:-none}
-  MILLRACE_SECURITY_AUTHENTICATION: ${MILLRACE_SECURITY_AUTHENTICATION:-optional}
+  # Clients need an access key. With none and optional, every account of this machine is an administrator.
+  MILLRACE_GATEWAY_AUTHENTICATION: ${MILLRACE_GATEWAY_AUTHENTICATION:-required}
+  MILLRACE_SECURITY_AUTHENTICATION: ${MILLRACE_SECURITY_AUTHENTICATION:-required}
 
 services:
   millrace-a:

@@ -1,7 +1,11 @@
 package io.millrace.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.server.config.Authentication;
+import io.millrace.server.config.ConfigLoader;
+import io.millrace.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,18 +129,7 @@ class ArchiveTest {
     @ParameterizedTest
     @EnumSource(names = {"SERVER", "AGENT"})
     void runsWhereItIsInstalled(Archive archive, @TempDir Path directory) throws IOException {
-        Path unpacked = directory.resolve("unpacked");
-        for (Map.Entry<String, Path> file : archive.files.entrySet()) {
-            Path copy = unpacked.resolve(file.getKey());
-            Files.createDirectories(copy.getParent());
-            if (file.getKey().equals(THIRD_PARTY)) {
-                // The build writes it after the tests.
-                Files.createFile(copy);
-            } else {
-                Files.copy(file.getValue(), copy);
-            }
-        }
-        Files.createDirectories(unpacked.resolve("lib"));
+        Path unpacked = unpack(archive, directory);
         Path root = directory.toRealPath().resolve("root");
         Files.createDirectories(root.resolve("usr/lib"));
         // A hardened machine has this mask when it unpacks and when it installs.
@@ -177,6 +170,61 @@ class ArchiveTest {
         assertThat(called).contains("-cp " + root.resolve("usr/bin/../share")).endsWith(" status\n");
         assertThat(called).contains(" -Djavax.net.ssl.trustStore=/ca.p12 ");
         assertThat(called.contains("-Xmx9g")).as("has the service's heap").isEqualTo(archive == Archive.AGENT);
+    }
+
+    private static Path unpack(Archive archive, Path directory) throws IOException {
+        Path unpacked = directory.resolve("unpacked");
+        for (Map.Entry<String, Path> file : archive.files.entrySet()) {
+            Path copy = unpacked.resolve(file.getKey());
+            Files.createDirectories(copy.getParent());
+            if (file.getKey().equals(THIRD_PARTY)) {
+                // The build writes it after the tests.
+                Files.createFile(copy);
+            } else {
+                Files.copy(file.getValue(), copy);
+            }
+        }
+        Files.createDirectories(unpacked.resolve("lib"));
+        return unpacked;
+    }
+
+    @Test
+    void aNewInstallationRequiresKeysAndReplicatesWithThreeControllers(@TempDir Path directory) throws IOException {
+        Path unpacked = unpack(Archive.SERVER, directory);
+        Path settings = install(unpacked, directory.resolve("one"));
+        ServerConfig config = ConfigLoader.load(settings, Map.of());
+        String three = "node-1@127.0.0.1:7400:7401,node-2@127.0.0.1:7410:7411,node-3@127.0.0.1:7420:7421";
+
+        assertThat(config.security().authentication()).isEqualTo(Authentication.REQUIRED);
+        assertThat(Files.getPosixFilePermissions(settings)).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+        assertThat(config.cluster().secret().value())
+                .matches("[0-9a-f]{32}")
+                .isNotEqualTo(ConfigLoader.load(install(unpacked, directory.resolve("two")), Map.of())
+                        .cluster()
+                        .secret()
+                        .value());
+        assertThat(config.cluster().replicas()).isEqualTo(1);
+        assertThat(ConfigLoader.load(settings, Map.of("MILLRACE_CLUSTER_CONTROLLERS", three))
+                        .cluster()
+                        .replicas())
+                .isEqualTo(3);
+
+        Files.writeString(settings, "node.id: mine");
+        assertThat(install(unpacked, directory.resolve("one"))).hasContent("node.id: mine");
+    }
+
+    @Test
+    void thePackagedSettingsAreRefusedWithoutASecret() {
+        assertThatThrownBy(() -> ConfigLoader.load(Path.of("dist", "millrace.yaml"), Map.of()))
+                .hasMessageContainingAll("needs cluster.secret", "openssl rand");
+    }
+
+    /** Returns the installed settings file. */
+    private static Path install(Path unpacked, Path root) throws IOException {
+        Command.run(
+                Map.of("DESTDIR", root.toString()),
+                List.of("sh", unpacked.resolve("install.sh").toString()));
+        return root.resolve("etc/millrace/millrace.yaml");
     }
 
     @Test

@@ -2,8 +2,11 @@ package io.millrace.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.server.config.Authentication;
 import io.millrace.server.config.ConfigLoader;
+import io.millrace.server.config.GatewayAuthentication;
 import io.millrace.server.config.KafkaConfig;
+import io.millrace.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +20,7 @@ import org.yaml.snakeyaml.Yaml;
 class ComposeFileTest {
 
     @Test
-    void everyServerAdvertisesTheKafkaPortThatItPublishes() throws IOException {
+    void everyServerIsSafeAndAdvertisesTheKafkaPortThatItPublishes() throws IOException {
         // Unlike Jackson, SnakeYAML resolves the merge keys.
         Object compose = new Yaml().load(Files.readString(Path.of("docker/compose.yaml")));
         List<String> addresses = new ArrayList<>();
@@ -28,8 +31,12 @@ class ComposeFileTest {
                     .forEach((name, value) -> environment.put(
                             name.toString(), value.toString().replaceAll("\\$\\{\\w+:[-?](.*)}", "$1")));
 
-            KafkaConfig kafka = ConfigLoader.load(environment).kafka();
+            ServerConfig config = ConfigLoader.load(environment);
+            KafkaConfig kafka = config.kafka();
 
+            assertThat(config.cluster().replicas()).isEqualTo(3);
+            assertThat(config.security().authentication()).isEqualTo(Authentication.REQUIRED);
+            assertThat(config.gateway().authentication()).isEqualTo(GatewayAuthentication.REQUIRED);
             assertThat(PodTemplate.strings(Manifest.at(service, "ports")))
                     .contains(kafka.externalAddress() + ":" + kafka.externalPort());
             addresses.add(kafka.externalAddress());

@@ -169,6 +169,7 @@ public final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
                 "MILLRACE_LISTEN_ADMIN_PORT=" + adminPort,
                 "MILLRACE_GATEWAY_PORT=" + kinesisPort,
                 "MILLRACE_GATEWAY_AUTHENTICATION=none",
+                "MILLRACE_SECURITY_AUTHENTICATION=optional",
                 "MILLRACE_KAFKA_PORT=" + kafkaPort,
                 "MILLRACE_KAFKA_ADVERTISED_ADDRESS=" + kafkaAddress(),
                 // Short, so that restarts also begin from snapshots.

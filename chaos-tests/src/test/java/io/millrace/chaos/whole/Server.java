@@ -100,7 +100,10 @@ final class Server implements AutoCloseable {
 
     void launch(List<String> version) {
         Path log = directory.resolve(id + "-" + (runs.size() + 1) + ".log");
-        program = Optional.of(Jvm.millrace(log, environment, version, "server", "--config", config().toString()));
+        // Not in the file, because a version ignores the variables that it does not know.
+        List<String> variables = new ArrayList<>(List.of("MILLRACE_SECURITY_AUTHENTICATION=optional"));
+        variables.addAll(environment);
+        program = Optional.of(Jvm.millrace(log, variables, version, "server", "--config", config().toString()));
         runs.add(program.orElseThrow());
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.cli.server;
 
 import io.millrace.server.CertificateCheck;
+import io.millrace.server.LocalAccounts;
 import io.millrace.server.config.ConfigDocs;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
@@ -50,6 +51,7 @@ public final class ConfigCommand implements Runnable {
         Map<String, String> environment = System.getenv();
         ServerConfig config = ConfigLoader.load(file, environment);
         List<String> warnings = new ArrayList<>(config.warnings());
+        LocalAccounts.check(config).ifPresent(warnings::add);
         warnings.addAll(CertificateCheck.warnings(config));
         spec.commandLine()
                 .getOut()

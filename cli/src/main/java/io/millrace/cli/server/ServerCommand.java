@@ -1,5 +1,6 @@
 package io.millrace.cli.server;
 
+import io.millrace.server.LocalAccounts;
 import io.millrace.server.OpenFileLimit;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
@@ -33,6 +34,7 @@ public final class ServerCommand implements Callable<Integer> {
                 () -> given == null ? ConfigLoader.load(environment) : ConfigLoader.load(given, environment);
         ServerConfig config = source.get();
         LogOutput.apply(config.log());
+        LocalAccounts.keepOut(config);
         OpenFileLimit.check();
         ServerProcess process = new ServerProcess(config, source);
         process.run();

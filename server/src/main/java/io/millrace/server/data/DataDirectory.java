@@ -53,6 +53,11 @@ public final class DataDirectory implements AutoCloseable {
         return open(path, node, true);
     }
 
+    /** Returns whether a directory is known not to belong to a cluster yet. */
+    public static boolean isNew(Path path) {
+        return Files.notExists(path.resolve(LABEL));
+    }
+
     /** Returns whether a restore into a directory has begun and not finished. */
     public static boolean isPartlyRestored(Path path) {
         return Files.exists(path.resolve(UNFINISHED));

@@ -191,8 +191,15 @@ public final class LocalClusterBuilder {
         }
         all.put("data.dir", quoted(home.resolve("data").toString()));
         all.put("data.shared-disk", "true");
+        if (isLoopback(settings.getOrDefault("listen.host", "localhost"))) {
+            all.put("security.authentication", "optional");
+        }
         all.putAll(settings);
         return new ServerSpec(id, home, own, all, command(), readyTimeout);
+    }
+
+    private static boolean isLoopback(String host) {
+        return host.equals("localhost") || host.equals("::1") || host.startsWith("127.0.0.");
     }
 
     private static String controllerList(int controllers, List<Ports> ports) {

@@ -1,0 +1,72 @@
+package io.millrace.server;
+
+import io.millrace.common.file.DurableFiles;
+import io.millrace.server.config.Authentication;
+import io.millrace.server.config.ServerConfig;
+import io.millrace.server.data.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the other accounts of a machine out of a new server that an operator starts. Development clusters do not use it. */
+public final class LocalAccounts {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LocalAccounts.class);
+
+    private static final Set<PosixFilePermission> OTHERS = EnumSet.of(
+            PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE, PosixFilePermission.OTHERS_EXECUTE);
+
+    private LocalAccounts() {}
+
+    /**
+     * Returns a warning if a server that has data serves every local account, although nobody asked for that. Its clients may
+     * have no keys, so it keeps running.
+     *
+     * @throws StartException if a new server would do so
+     */
+    public static Optional<String> check(ServerConfig config) {
+        if (config.isExposed() || config.security().authentication() != Authentication.AUTOMATIC) {
+            return Optional.empty();
+        }
+        String problem = "security.authentication is automatic, which lets every account of this machine read records"
+                + " and create an administrator's key; set it to required"
+                + (config.cluster().secret().isEmpty() ? " and set cluster.secret" : "")
+                + ", or to optional if you trust them all";
+        if (DataDirectory.isNew(config.data().dir())) {
+            throw new StartException(problem);
+        }
+        return Optional.of(problem);
+    }
+
+    /**
+     * Does the {@link #check}, and closes a new data directory to all but its owner and its group.
+     *
+     * @throws StartException if the check fails
+     */
+    public static void keepOut(ServerConfig config) {
+        check(config).ifPresent(LOG::warn);
+        Path directory = config.data().dir();
+        if (!DataDirectory.isNew(directory)) {
+            return;
+        }
+        try {
+            DurableFiles.createDirectories(directory);
+            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(directory);
+            if (permissions.removeAll(OTHERS)) {
+                Files.setPosixFilePermissions(directory, permissions);
+            }
+        } catch (IOException | UnsupportedOperationException e) {
+            // A mounted volume may belong to another user, or have no modes.
+            LOG.warn(
+                    "data.dir {} cannot be closed to other accounts ({}); check who can read it",
+                    directory,
+                    e.toString());
+        }
+    }
+}
