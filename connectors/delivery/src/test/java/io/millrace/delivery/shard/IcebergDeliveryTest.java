@@ -900,6 +900,54 @@ class IcebergDeliveryTest {
         assertThat(lake.errors()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, .parquet", "false, errors", "true, .parquet", "true, errors"})
+    void filesThatACleanerRemovesWhileCommitsFailAreWrittenAgain(boolean isManaged, String suffix) {
+        lake.isManaged = isManaged;
+        useServersCatalog(Optional.empty());
+        AtomicBoolean isDenied = deliverWhileCommitsAreDenied();
+
+        assertThat(lake.objects.keySet().removeIf(key -> key.endsWith(suffix))).isTrue();
+        isDenied.set(false);
+        environment.runFor(Duration.ofMinutes(5));
+
+        assertThat(lake.values("id")).containsExactly("1");
+        assertThat(lake.errors()).hasSize(1);
+    }
+
+    @Test
+    void anOldFileThatACleanerMayHaveChosenIsNotCommitted() {
+        AtomicBoolean isDenied = deliverWhileCommitsAreDenied();
+        List<String> chosen = lake.objects.keySet().stream()
+                .filter(key -> key.endsWith(".parquet"))
+                .toList();
+        assertThat(chosen).hasSize(1);
+        environment.runFor(Duration.ofHours(1));
+
+        isDenied.set(false);
+        environment.runFor(Duration.ofMinutes(5));
+        chosen.forEach(lake.objects::remove);
+
+        assertThat(lake.values("id")).containsExactly("1");
+        assertThat(lake.errors()).hasSize(1);
+    }
+
+    /** Returns the switch that denies them. */
+    private AtomicBoolean deliverWhileCommitsAreDenied() {
+        AtomicBoolean isDenied = new AtomicBoolean();
+        network = calls -> (endpoint, request) -> {
+            if (isDenied.get() && request.body().length() > 0) {
+                throw new TableException("injected");
+            }
+            return calls.call(endpoint, request);
+        };
+        start();
+        isDenied.set(true);
+        deliver("{'id': 1}", "{'id': 'two'}");
+        assertThat(lake.table().currentSnapshot()).isNull();
+        return isDenied;
+    }
+
     /** The catalog is not Amazon's, so no credentials are requested from an instance metadata service. */
     @Test
     void onlyTheServersCatalogIsSignedAndEachRequestHasTheCurrentCredentials() {

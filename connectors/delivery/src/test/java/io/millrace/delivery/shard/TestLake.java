@@ -3,6 +3,7 @@ package io.millrace.delivery.shard;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import com.google.common.reflect.Reflection;
 import com.google.common.util.concurrent.MoreExecutors;
@@ -231,8 +232,10 @@ final class TestLake {
     /** Returns the lines of the error output. */
     List<JsonNode> errors() {
         List<JsonNode> errors = new ArrayList<>();
-        for (byte[] object :
-                objects.subMap("iceberg-failed/", "iceberg-failed0").values()) {
+        // As in query engines, files whose names begin with a dot are hidden.
+        for (byte[] object : Maps.filterKeys(
+                        objects.subMap("iceberg-failed/", "iceberg-failed0"), key -> !key.contains("/."))
+                .values()) {
             try (MappingIterator<JsonNode> lines =
                     JSON.readerFor(JsonNode.class).readValues(object)) {
                 lines.forEachRemaining(errors::add);

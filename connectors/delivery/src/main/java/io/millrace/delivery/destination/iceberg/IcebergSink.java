@@ -117,6 +117,7 @@ final class IcebergSink implements TableSink {
     @Override
     public void append(List<Segment> segments) {
         int conflicts = 0;
+        boolean isRetry = waiting != null;
         while (true) {
             TableMetadata base = load();
             Progress progress = progress(base);
@@ -126,12 +127,23 @@ final class IcebergSink implements TableSink {
                 return;
             }
             requireLayout(base);
-            if (upload == null) {
+            if (upload == null || (isRetry && !isSafeFromCleaners(upload))) {
                 waiting = upload(base, segments); // That takes time, so the table is loaded again.
             } else if (!commit(base, upload)) {
                 pauseAfterConflict(++conflicts);
             }
+            isRetry = false;
         }
+    }
+
+    /**
+     * Catalogs and other engines delete the files that no snapshot names, once they are old. A commit would still succeed, without their rows.
+     * An old file that exists is not safe either, because a cleaner may have chosen it already.
+     */
+    private boolean isSafeFromCleaners(Upload upload) {
+        return now() - upload.millis() < MAX_UPLOAD_AGE.toMillis()
+                && upload.files().stream().allMatch(file -> files.exists(file.location()))
+                && upload.errors().stream().allMatch(name -> errors.isStaged(upload.base(), name));
     }
 
     /** Loads the table, and completes the last commit to it. */

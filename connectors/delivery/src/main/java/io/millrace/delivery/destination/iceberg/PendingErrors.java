@@ -84,6 +84,11 @@ final class PendingErrors {
         return name;
     }
 
+    boolean isStaged(TableMetadata table, String name) {
+        Stores.Located file = locate(table, name);
+        return file.store().exists(file.key());
+    }
+
     private String name(String key, String fileName) {
         return files.isManaged()
                 ? route.bucket() + "/" + key.substring(0, key.lastIndexOf('/') + 1) + ownPrefix + fileName

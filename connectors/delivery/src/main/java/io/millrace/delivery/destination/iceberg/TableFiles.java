@@ -85,6 +85,11 @@ final class TableFiles implements FileIO {
         file.store().write(file.key(), contents, ObjectStore.Traits.NONE);
     }
 
+    boolean exists(String location) {
+        Stores.Located file = locate(location);
+        return file.store().exists(file.key());
+    }
+
     /** Returns empty if the file does not exist. */
     Optional<byte[]> read(String location) {
         return read(locate(location));
