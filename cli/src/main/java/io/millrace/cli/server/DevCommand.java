@@ -303,8 +303,7 @@ public final class DevCommand implements Callable<Integer> {
     /** Policies know only the configured region, so a cluster that checks them must return ARNs with that one. */
     private static boolean mayFollowRegion(Map<String, String> settings) {
         return !settings.containsKey("gateway.region")
-                && settings.getOrDefault("gateway.authentication", "none").equalsIgnoreCase("none")
-                && settings.getOrDefault("security.resource-policies", "report").equalsIgnoreCase("report");
+                && settings.getOrDefault("gateway.authentication", "none").equalsIgnoreCase("none");
     }
 
     private Map<String, String> overrides() {

@@ -50,8 +50,8 @@ public record GatewayConfig(
         @Setting(
                 doc = "Whether a request's ARNs may have the region that it is signed for, and its response uses that"
                         + " region. `millrace dev` enables this unless you set `gateway.region` or make it check"
-                        + " permissions. Policies know only `gateway.region`, so this needs `authentication: none`, and"
-                        + " resource policies that are not enforced.",
+                        + " permissions. The policies of users know only `gateway.region`, so this needs"
+                        + " `authentication: none`.",
                 fallback = "false")
         boolean followRegion,
 

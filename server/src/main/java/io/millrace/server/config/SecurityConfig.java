@@ -22,10 +22,10 @@ public record SecurityConfig(
         Authentication authentication,
 
         @Setting(
-                doc = "Determines whether the policies of streams and consumers (PutResourcePolicy) are"
-                        + " enforced. `report` serves requests that a policy denies, logs them and counts them in"
-                        + " `millrace_resource_policy_denials_total`. `enforce` rejects them.",
-                fallback = "report",
+                doc = "Determines whether the policies of streams, consumers and queues are enforced. `enforce` rejects"
+                        + " requests that a policy denies. `report` serves them, logs them and counts them in"
+                        + " `millrace_resource_policy_denials_total`.",
+                fallback = "enforce",
                 live = true)
         ResourcePolicyRule resourcePolicies,
 

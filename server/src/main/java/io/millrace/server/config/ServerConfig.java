@@ -135,11 +135,9 @@ public record ServerConfig(
         checkExposure(listen, tls, cluster);
         checkPlainGateway(roles, gateway, listen);
         Check.that(
-                !gateway.followRegion()
-                        || (gateway.authentication() == GatewayAuthentication.NONE
-                                && security.resourcePolicies() != ResourcePolicyRule.ENFORCE),
+                !gateway.followRegion() || gateway.authentication() == GatewayAuthentication.NONE,
                 "gateway.follow-region",
-                "needs gateway.authentication: none and security.resource-policies: report, because a Deny would miss"
+                "needs gateway.authentication: none, because a Deny would miss"
                         + " the ARNs of other regions; set gateway.region instead");
         checkKafka(roles, kafka, tls, listen);
         checkProvider("security.oidc", security.oidc(), listen);

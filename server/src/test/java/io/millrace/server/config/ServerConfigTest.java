@@ -201,7 +201,7 @@ class ServerConfigTest {
                 use-role: false
             security:
               authentication: required
-              resource-policies: enforce
+              resource-policies: report
               partition-keys-in-metrics: true
               max-role-session: 2h
               sealing-keys: [a-key-to-seal-with, one-of-last-year]
@@ -353,7 +353,7 @@ class ServerConfigTest {
         assertThat(config.security())
                 .isEqualTo(new SecurityConfig(
                         Authentication.REQUIRED,
-                        ResourcePolicyRule.ENFORCE,
+                        ResourcePolicyRule.REPORT,
                         List.of(new Secret("a-key-to-seal-with"), new Secret("one-of-last-year")),
                         true,
                         Duration.ofHours(2),
@@ -571,9 +571,6 @@ class ServerConfigTest {
                 new HashMap<>(Map.of("gateway.follow-region", "true", "gateway.authentication", "none"));
         assertThat(ConfigLoader.of(settings).gateway().followRegion()).isTrue();
 
-        settings.put("security.resource-policies", "enforce");
-        assertThatThrownBy(() -> ConfigLoader.of(settings)).hasMessageContaining("a Deny would miss");
-        settings.remove("security.resource-policies");
         settings.put("gateway.authentication", "required");
         assertThatThrownBy(() -> ConfigLoader.of(settings)).hasMessageContaining("a Deny would miss");
     }

@@ -53,6 +53,8 @@ final class DocumentReader {
     private static final Pattern ALL_PARTS =
             Pattern.compile("arn(?::(?:[^:$]|\\$\\{[^}]*+})*+){3}:(?:[\\d*?]|\\$\\{[^}]*+})*+:");
 
+    private static final Pattern REGION_AND_ACCOUNT = Pattern.compile("^(arn:[\\w-]+:\\w+:)[\\w*?-]*:[\\d*?]*:");
+
     private final PolicyType type;
 
     DocumentReader(PolicyType type) {
@@ -184,8 +186,11 @@ final class DocumentReader {
     /**
      * Names can have colons, so the wildcard for the account in {@code arn:aws:millrace:*:*:user/alice} could reach into the name
      * {@code user/x:user/alice}. A pattern that grants access is therefore compared part by part. One that takes it away is not.
+     *
+     * <p>A resource policy is often written for another region or account, or copied from there. It belongs to one resource, so what it
+     * takes away holds in spite of those two parts.
      */
-    private static Resources resources(Choice element, PolicyVersion version, Effect effect) {
+    private Resources resources(Choice element, PolicyVersion version, Effect effect) {
         boolean grants = (effect == Effect.ALLOW) != element.inverted();
         Map<Template, ArnTemplate> byParts = new HashMap<>();
         List<Template> patterns = new ArrayList<>();
@@ -197,7 +202,10 @@ final class DocumentReader {
                                 Place.quote(resource) + " is not an ARN; write"
                                         + " arn:aws:kinesis:us-east-1:123456789012:stream/orders, with * as a wildcard, or * for all.");
             }
-            Template pattern = Template.read(element.place(), resource, Template.Syntax.PATTERN, version);
+            String text = type == PolicyType.RESOURCE && !grants
+                    ? REGION_AND_ACCOUNT.matcher(resource).replaceFirst("$1*:*:")
+                    : resource;
+            Template pattern = Template.read(element.place(), text, Template.Syntax.PATTERN, version);
             patterns.add(pattern);
             if (grants && ALL_PARTS.matcher(resource).lookingAt()) {
                 byParts.put(pattern, ArnTemplate.read(element.place(), resource, version));

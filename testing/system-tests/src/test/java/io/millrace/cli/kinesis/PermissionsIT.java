@@ -66,6 +66,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -118,6 +120,26 @@ class PermissionsIT {
         anonymous.shutdownNow();
         operator.close();
         cluster.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"here, us-east-1:000000000000", "copied, eu-west-1:123456789012"})
+    void theDenyOfAResourcePolicyHoldsByDefault(String stream, String regionAndAccount) {
+        KinesisStreams.create(admin, stream, 1);
+        admin.putRecord(r -> r.streamName(stream).partitionKey("k").data(SdkBytes.fromUtf8String("secret")));
+        admin.putResourcePolicy(r -> r.resourceARN(STREAM + stream)
+                .policy(document("{'Effect':'Deny','Action':'kinesis:GetRecords',"
+                        + "'Principal':{'AWS':'arn:aws:iam::000000000000:user/reader-" + stream + "'},"
+                        + "'Resource':'arn:aws:kinesis:" + regionAndAccount + ":stream/" + stream + "'}")));
+        NewAccessKey key = user("reader-" + stream, ALLOW_ALL);
+        String iterator = admin.getShardIterator(
+                        r -> r.streamName(stream).shardId(SHARD).shardIteratorType(ShardIteratorType.TRIM_HORIZON))
+                .shardIterator();
+
+        try (KinesisClient reader = kinesis(key)) {
+            denied(() -> reader.getRecords(r -> r.shardIterator(iterator)), "explicit deny");
+        }
+        assertThat(admin.getRecords(r -> r.shardIterator(iterator)).records()).hasSize(1);
     }
 
     @Test
