@@ -8,6 +8,8 @@ metadata:
   {{- include "millrace.metadata" . | nindent 2 }}
   annotations:
     helm.sh/resource-policy: keep
+{{- /* A tool that only renders the chart makes a new value each time, which cannot open what the old one has sealed. */}}
+immutable: true
 data:
   cluster-secret: {{ get $old "cluster-secret" | default (randAlphaNum 48 | b64enc) | quote }}
 {{- end }}

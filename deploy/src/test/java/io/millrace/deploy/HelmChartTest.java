@@ -117,6 +117,14 @@ class HelmChartTest {
 
     @Test
     @Needs(Tool.HELM)
+    void aLaterRenderingCannotReplaceTheClusterSecret() {
+        Manifest secret = Manifest.find(Helm.render(directory, "shop"), "Secret", "millrace");
+
+        assertThat(secret.content().get("immutable")).isEqualTo(true);
+    }
+
+    @Test
+    @Needs(Tool.HELM)
     void kafkaCanUseTlsForOutsideClientsOnly() {
         List<Manifest> chart = Helm.render(
                 directory,
