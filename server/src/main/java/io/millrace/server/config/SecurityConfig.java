@@ -58,6 +58,8 @@ public record SecurityConfig(
         sealingKeys = List.copyOf(sealingKeys);
         issuers = Collections.unmodifiableMap(new TreeMap<>(issuers));
         checkDistinct(oidc, issuers);
+        checkLimited("oidc", oidc);
+        issuers.forEach((name, issuer) -> checkLimited("issuers." + name, issuer));
         Check.between(Duration.ofSeconds(10), Duration.ofHours(12), "max-role-session", maxRoleSession);
         Check.that(
                 sealingKeys.stream().allMatch(key -> key.value().length() >= ClusterConfig.SHORTEST_SECRET),
@@ -65,17 +67,14 @@ public record SecurityConfig(
                 "has an element of fewer than " + ClusterConfig.SHORTEST_SECRET + " characters; use a longer one");
     }
 
-    /** Returns a warning for each issuer that gives tokens to anybody, unless it is limited by claims. */
-    List<String> warnings() {
-        Map<String, TokenSettings> sections = new TreeMap<>(Map.of("security.oidc", oidc));
-        issuers.forEach((name, issuer) -> sections.put("security.issuers." + name, issuer));
-        return sections.entrySet().stream()
-                .filter(section -> PUBLIC_ISSUERS.contains(section.getValue().issuerName())
-                        && section.getValue().requiredClaims().isEmpty())
-                .map(section -> "anybody can get a token from "
-                        + section.getValue().issuer() + ", and with it whatever is allowed to all callers; set "
-                        + section.getKey() + ".required-claims")
-                .toList();
+    private static void checkLimited(String section, TokenSettings settings) {
+        Check.that(
+                !PUBLIC_ISSUERS.contains(settings.issuerName())
+                        || !settings.requiredClaims().isEmpty(),
+                section + ".required-claims",
+                "is empty, but anybody can get a token from " + settings.issuer()
+                        + ", and with it whatever is allowed to all callers; list the claims of your own tokens, or"
+                        + " sub=* to accept all");
     }
 
     /** An identity joins the issuer and a name with a slash, so an issuer could name the callers of one whose URL continues its own. */

@@ -296,7 +296,6 @@ public record ServerConfig(
     /** Returns one sentence for each setting that is valid but probably unintended. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(reachabilityWarnings());
-        warnings.addAll(security.warnings());
         if (cluster.replicas() == 1 && cluster.controllers().size() > 1) {
             warnings.add("cluster.replication-factor is 1, so each record is on one disk only, although there are "
                     + cluster.controllers().size() + " controllers; set it to 3 on all of them");

@@ -111,14 +111,17 @@ class TokenIssuersTest {
     }
 
     @Test
-    void anIssuerThatServesEverybodyIsNamedUntilItIsLimited() {
+    void anIssuerThatServesEverybodyIsRejectedUntilItIsLimited() {
         String github = "https://token.actions.githubusercontent.com";
 
-        assertThat(config(Map.of("ISSUER", github)).warnings())
-                .anyMatch(it -> it.contains("security.issuers.pods.required-claims"));
-        assertThat(config(Map.of("ISSUER", github, "REQUIRED_CLAIMS", "repository_owner_id=7"))
-                        .warnings())
-                .noneMatch(it -> it.contains("required-claims"));
+        assertThatThrownBy(() -> config(Map.of("ISSUER", github)))
+                .hasMessageContainingAll("security.issuers.pods.required-claims", github);
+        for (String claim : List.of("repository_owner_id=7", "sub=*")) {
+            assertThat(config(Map.of("ISSUER", github, "REQUIRED_CLAIMS", claim))
+                            .security()
+                            .issuers())
+                    .hasSize(1);
+        }
     }
 
     @Test
