@@ -63,24 +63,26 @@ public final class DeadLetterEncryption implements DeadLetters.Guard {
                 && time.monotonicNanos() - checked.atNanos() < CHECK_INTERVAL_NANOS) {
             return;
         }
-        sourceKey(source, checked == null).ifPresent(keyId -> encrypt(source, destination, keyId));
+        sourceKey(source, destination, hasSeenEncrypted).ifPresent(keyId -> encrypt(source, destination, keyId));
         checksBySource.put(source, new Check(time.monotonicNanos(), hasSeenEncrypted));
     }
 
-    /** Reading a stream needs no permission to describe it, so a consumer may be unable to find out. */
-    private Optional<String> sourceKey(String source, boolean warns) {
+    /** Reading a stream needs no permission to describe it, so a consumer may know only what the records show. */
+    private Optional<String> sourceKey(String source, String destination, boolean hasSeenEncrypted) {
         try {
             return encryption.keyId(source);
         } catch (MillraceException e) {
             if (e.code() != ErrorCode.ACCESS_DENIED) {
                 throw e;
             }
-            if (warns) {
-                LOG.warn(
-                        "This worker may not describe stream {}. If that stream is encrypted, encrypt its dead-letter stream too",
-                        source);
+            if (!hasSeenEncrypted) {
+                return Optional.empty();
             }
-            return Optional.empty();
+            try {
+                return Optional.of(encryption.keyId(destination).orElseThrow(() -> e));
+            } catch (MillraceException cause) {
+                throw notEncrypted(source, destination, cause);
+            }
         }
     }
 
@@ -94,12 +96,16 @@ public final class DeadLetterEncryption implements DeadLetters.Guard {
                 admin.awaitActive(destination, ACTIVE_LIMIT);
             }
         } catch (MillraceException e) {
-            throw new MillraceException(
-                    e.code(),
-                    "Stream " + source
-                            + " is encrypted, so its dead-letter stream must be too. Run `millrace stream encrypt "
-                            + destination + "`, and allow this worker to describe that stream. " + e.getMessage(),
-                    e);
+            throw notEncrypted(source, destination, e);
         }
+    }
+
+    private static MillraceException notEncrypted(String source, String destination, MillraceException cause) {
+        return new MillraceException(
+                cause.code(),
+                "Stream " + source
+                        + " is encrypted, so its dead-letter stream must be too. Run `millrace stream encrypt "
+                        + destination + "`, and allow this worker to describe that stream. " + cause.getMessage(),
+                cause);
     }
 }
