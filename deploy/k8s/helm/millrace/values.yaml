@@ -177,18 +177,19 @@ backup:
   to: ""
   existingClaim: ""
   # A secret with variables such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL_S3, or AZURE_STORAGE_KEY.
+  # They override those of envSecrets, so they must also allow listing and reading the tier.
   envSecret: ""
   # Verifies each backup, and then deletes all but this many. With 0, nothing is verified or deleted.
   keep: 0
   # In a bucket, backups share unchanged files instead of copying them.
   incremental: false
-  # Also copies the objects of the tier.
-  withTier: false
+  # Only names the objects of the tier instead of copying them, so a restore needs the tier.
+  withoutTier: false
   # The status and an alert report when the last backup is older than this, for example 26h.
   maxAge: ""
   # A job that runs for longer is stopped, because no other one starts until then. The next one resumes it.
   deadlineSeconds: 604800
-  # Runs backups with the service account millrace-backup, so that the servers need no access to them.
+  # Runs backups with the service account millrace-backup, so that the servers need no access to them. It must be able to read the tier.
   serviceAccount:
     enabled: false
     # For example, an IAM role.

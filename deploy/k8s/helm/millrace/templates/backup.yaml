@@ -54,8 +54,8 @@ spec:
               {{- if .Values.backup.incremental }}
               {{- $args = append $args "--incremental" }}
               {{- end }}
-              {{- if .Values.backup.withTier }}
-              {{- $args = append $args "--with-tier" }}
+              {{- if .Values.backup.withoutTier }}
+              {{- $args = append $args "--without-tier" }}
               {{- end }}
               args: {{ toJson $args }}
               env:

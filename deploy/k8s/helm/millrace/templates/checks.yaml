@@ -53,8 +53,11 @@
 {{- if and $v.backup.incremental $v.backup.existingClaim }}
 {{-   fail "backup.incremental is only for a bucket; remove it, because the backups on a volume already share files" }}
 {{- end }}
-{{- if and $v.backup.withTier (not (or ($v.tier).place ($v.tier).existingClaim (hasKey $v.settings "tier.place"))) }}
-{{-   fail "backup.withTier has no effect without tier.place or tier.existingClaim" }}
+{{- if and $v.backup.withTier $v.backup.withoutTier }}
+{{-   fail "backup.withTier contradicts backup.withoutTier; remove backup.withTier" }}
+{{- end }}
+{{- if and $v.backup.withoutTier (not (or ($v.tier).place ($v.tier).existingClaim (hasKey $v.settings "tier.place"))) }}
+{{-   fail "backup.withoutTier has no effect without tier.place or tier.existingClaim" }}
 {{- end }}
 {{- if and ($v.backup.serviceAccount).annotations (not $v.backup.serviceAccount.enabled) }}
 {{-   fail "backup.serviceAccount.annotations has no effect without backup.serviceAccount.enabled=true" }}
@@ -68,7 +71,7 @@
 {{- $section := splitList "." $key | first }}
 {{- $options := get $v $section }}
 {{- if not $place }}
-{{- if or $options.existingClaim $options.envSecret $options.nodeMap $options.acceptMissingRecords $options.gap $options.keep $options.incremental $options.withTier ($options.serviceAccount).enabled }}
+{{- if or $options.existingClaim $options.envSecret $options.nodeMap $options.acceptMissingRecords $options.gap $options.keep $options.incremental $options.withoutTier ($options.serviceAccount).enabled }}
 {{- fail (printf "the values in '%s' have no effect without %s" $section $key) }}
 {{- end }}
 {{- else if eq (contains "://" $place) (not (empty $options.existingClaim)) }}

@@ -180,7 +180,15 @@ class BucketRecoveryIT {
             link.delay(0);
             link.reset();
             awaitProblems(cluster, List::isEmpty);
-            millrace("cluster", "backup", "--config", configOf(cluster.server(0)), "--from-tier", "--to", backup);
+            millrace(
+                    "cluster",
+                    "backup",
+                    "--config",
+                    configOf(cluster.server(0)),
+                    "--from-tier",
+                    "--without-tier",
+                    "--to",
+                    backup);
         }
         Path object = bucket.list("", "", ObjectStore.UNLIMITED).stream()
                 .map(Path::of)

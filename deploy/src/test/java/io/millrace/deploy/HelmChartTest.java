@@ -156,7 +156,7 @@ class HelmChartTest {
                 podLabels: {azure.workload.identity/use: "true"}
                 tier: {place: "records=azure:shop?credential=workload-identity"}
                 backup: {schedule: "@daily", to: "azure://shop/backups/a?credential=workload-identity", keep: 14, incremental: true,
-                         withTier: true, maxAge: 26h}
+                         withoutTier: true, maxAge: 26h}
                 """);
         List<Manifest> chart = Helm.render(directory, "shop", "--values=" + values);
 
@@ -187,12 +187,27 @@ class HelmChartTest {
         assertThat(Manifest.at(job, "activeDeadlineSeconds")).isEqualTo(604_800);
         assertThat(job.toString())
                 .contains(
-                        "azure://shop/backups/a?credential=workload-identity", "--keep=14, --incremental, --with-tier");
+                        "azure://shop/backups/a?credential=workload-identity",
+                        "--keep=14, --incremental, --without-tier");
         assertThat(Manifest.find(chart, "Service", "millrace-bootstrap-kafka").at("spec", "selector"))
                 .isEqualTo(Map.of("app.kubernetes.io/name", "millrace"));
         assertThat(Manifest.find(chart, "Service", "millrace-kinesis-public").at("spec", "loadBalancerSourceRanges"))
                 .isEqualTo(List.of("203.0.113.0/24"));
         assertThat(fields(chart)).noneMatch(field -> field.contains("cluster.local"));
+    }
+
+    /** An upgrade with --reuse-values brings withTier=false along, which nobody has chosen. */
+    @Test
+    void theBackupJobCanReadTheTierAndCopiesIt() throws IOException {
+        List<Manifest> chart = Helm.render(
+                directory,
+                "shop",
+                "--set=tier.existingClaim=objects,envSecrets={tier-keys}",
+                "--set=backup.schedule=@daily,backup.to=s3://b,backup.withTier=false");
+
+        assertThat(Manifest.find(chart, "CronJob", "millrace-backup").at("spec").toString())
+                .contains("value=/mnt/tier", "mountPath=/mnt/tier", "claimName=objects", "name=tier-keys")
+                .doesNotContain("--without-tier");
     }
 
     @Test
@@ -359,7 +374,8 @@ class HelmChartTest {
                 "backup.schedule=@daily,backup.to=orders           | backup.existingClaim",
                 "backup.keep=3                                     | without backup.to",
                 "backup.schedule=@daily,backup.to=a,backup.existingClaim=c,backup.incremental=true | only for a bucket",
-                "backup.schedule=@daily,backup.to=s3://b,backup.withTier=true | without tier.place",
+                "backup.schedule=@daily,backup.to=s3://b,backup.withoutTier=true | without tier.place",
+                "backup.schedule=@daily,backup.to=s3://b,backup.withTier=true,backup.withoutTier=true | contradicts",
                 "restore.envSecret=s3                              | without restore.from",
                 "restore.gap=1000                                  | without restore.from",
                 "restore.from=../tmp,restore.existingClaim=c       | without '..'",

@@ -2,10 +2,12 @@ package io.millrace.cli.backup;
 
 import io.millrace.backup.Backup;
 import io.millrace.backup.BackupJob;
+import io.millrace.backup.BackupManifest;
 import io.millrace.backup.BackupSource;
 import io.millrace.backup.GrpcBackupSource;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.PruneJob;
+import io.millrace.backup.TierSource;
 import io.millrace.backup.VerifyJob;
 import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.PlaceOptions;
@@ -20,6 +22,7 @@ import io.millrace.cli.terminal.Human;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.error.MillraceException;
 import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.BackupPhase;
 import io.millrace.server.config.DataConfig;
@@ -93,11 +96,14 @@ public final class BackupCommand implements Callable<Integer> {
                             + "directory). For a lost cluster, it needs room for all groups (default: --to, if that is a directory).")
     private @Nullable Path scratch;
 
-    @Option(
-            names = "--with-tier",
-            description = "Also copy the objects of tiered storage. Otherwise, the backup only names them, and is "
-                    + "complete for as long as tier.delete-after.")
+    @Option(names = "--with-tier", description = "Copy the objects of tiered storage, which is the default.")
     private boolean withTier;
+
+    @Option(
+            names = "--without-tier",
+            description = "Only name the objects of tiered storage. A restore then needs the tier, which keeps "
+                    + "expired objects for tier.delete-after.")
+    private boolean withoutTier;
 
     @Option(names = "--full", description = "Fetch and verify every file again, and reuse nothing of complete backups.")
     private boolean full;
@@ -135,10 +141,10 @@ public final class BackupCommand implements Callable<Integer> {
                         "--keep is only for a running cluster, because earlier backups of a lost one may have records that this one lacks; leave it out");
             }
         }
-        ServerConfig config = settings.load();
-        if (withTier && config.tier().place().isEmpty()) {
-            throw CommandFailure.usage("--with-tier needs the setting tier.place; use the settings of a node");
+        if (withTier && withoutTier) {
+            throw CommandFailure.usage("give only one of --with-tier and --without-tier");
         }
+        ServerConfig config = settings.load();
         Narrator narrator = new TerminalNarrator(context, settings.verbosity());
         var unused = places.waiting(narrator.patience());
         try {
@@ -158,7 +164,7 @@ public final class BackupCommand implements Callable<Integer> {
         try (ServerChannels channels = ServerChannels.ofCommand(config, context.environment(), callbacks);
                 BackupPlace place = places.open(to, scratch(config.data()))) {
             BackupSource cluster = new GrpcBackupSource(config, channels, narrator);
-            BackupJob job = job(config, cluster, place, narrator);
+            BackupJob job = job(config, cluster, TierSource.of(config.tier().place()), place, narrator);
             Backup made = backUp(job, narrator);
             if (keep != null) {
                 verify(made, job.inherited(), config, narrator);
@@ -192,20 +198,29 @@ public final class BackupCommand implements Callable<Integer> {
                 ? scratch
                 : Path.of(PlaceOptions.isBucket(to) ? System.getProperty("java.io.tmpdir") : to);
         try (BackupPlace place = places.open(to, Scratch.chosen(work));
+                BackupPlace earlier = remains.openBase(places);
                 Salvage salvage = new Salvage(config, work, narrator)) {
-            backUp(job(config, remains.source(salvage, places, config.tier().place()), place, narrator), narrator);
+            Optional<Backup> base = earlier == null ? Optional.empty() : Optional.of(Backup.open(earlier));
+            Optional<Place> tier = config.tier().place();
+            BackupSource source = remains.source(salvage, base, tier);
+            backUp(job(config, source, new TierSource(tier, base, remains.acceptsLoss()), place, narrator), narrator);
         }
     }
 
-    private BackupJob job(ServerConfig config, BackupSource source, BackupPlace place, Narrator narrator) {
+    private BackupJob job(
+            ServerConfig config, BackupSource source, TierSource tier, BackupPlace place, Narrator narrator) {
         return new BackupJob(
-                config.cluster().name(), source, place, config.tier().place().filter(tier -> withTier), narrator);
+                config.cluster().name(), source, place, withoutTier ? Optional.empty() : Optional.of(tier), narrator);
     }
 
     private Backup backUp(BackupJob job, Narrator narrator) throws IOException {
         Backup made = StopOnSignal.run(job, new BackupJob.Options(full, incremental), context.terminal());
         narrator.result("backed up " + Human.bytes(made.manifest().bytes()) + " in "
                 + Human.count(made.manifest().groups().size(), "group") + " to " + made.location());
+        BackupManifest.Tier tier = made.manifest().tier();
+        if (tier != null && tier.lacksCopies()) {
+            narrator.result("the backup lacks tiered records, so a restore needs the objects in " + tier.place());
+        }
         return made;
     }
 

@@ -58,18 +58,23 @@ final class SalvageOptions {
         return wanted;
     }
 
-    BackupSource source(Salvage salvage, PlaceOptions places, Optional<Place> tier) throws IOException {
+    boolean acceptsLoss() {
+        return acceptMissingRecords;
+    }
+
+    /** Returns the place of the earlier backup, or null if there is none. The caller closes it. */
+    @Nullable
+    BackupPlace openBase(PlaceOptions places) throws IOException {
+        return base.isEmpty() ? null : places.open(base);
+    }
+
+    BackupSource source(Salvage salvage, Optional<Backup> earlier, Optional<Place> tier) throws IOException {
         if (fromTier && tier.isEmpty()) {
             throw CommandFailure.usage("--from-tier needs the setting tier.place; use the settings of a node");
         }
-        try (BackupPlace earlier = base.isEmpty() ? null : places.open(base)) {
-            return salvage.run(
-                    new Salvage.Remains(
-                            directories,
-                            earlier == null ? Optional.empty() : Optional.of(Backup.open(earlier)),
-                            tier.filter(place -> fromTier),
-                            Optional.ofNullable(clusterId)),
-                    acceptMissingRecords);
-        }
+        return salvage.run(
+                new Salvage.Remains(
+                        directories, earlier, tier.filter(place -> fromTier), Optional.ofNullable(clusterId)),
+                acceptMissingRecords);
     }
 }

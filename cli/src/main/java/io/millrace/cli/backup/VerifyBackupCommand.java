@@ -1,6 +1,7 @@
 package io.millrace.cli.backup;
 
 import io.millrace.backup.Backup;
+import io.millrace.backup.BackupManifest;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.VerifyJob;
 import io.millrace.backup.place.BackupPlace;
@@ -24,7 +25,8 @@ import picocli.CommandLine.Option;
         description = "Read an entire backup and verify the hash of every file.",
         footer = {
             "",
-            "If a file is corrupt or missing, the command names it and exits with 1. It does not need"
+            "If a file is corrupt or missing, the command names it and exits with 1. It also exits with 1 if the backup lacks"
+                    + " copies of its tiered objects, unless you give one of the options for the tier. It does not need"
                     + " a running cluster.",
             "",
             "Examples:",
@@ -58,6 +60,11 @@ public final class VerifyBackupCommand implements Callable<Integer> {
             description = "Download the tiered objects and verify their hashes, instead of comparing only their sizes.")
     private boolean readTier;
 
+    @Option(
+            names = "--without-tier",
+            description = "Accept a backup that only names its tiered objects, if the tier still has them.")
+    private boolean withoutTier;
+
     @Option(names = "--verbose", description = "Show the stack trace of a failure.")
     private boolean verbose;
 
@@ -70,10 +77,21 @@ public final class VerifyBackupCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Narrator narrator = new TerminalNarrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
         try (BackupPlace place = places.waiting(narrator.patience()).open(from)) {
-            new VerifyJob(chosenTier(), readTier, false, narrator).run(Backup.open(place));
+            Backup backup = Backup.open(place);
+            new VerifyJob(chosenTier(), readTier, false, narrator).run(backup);
+            requireWhole(backup);
             return ExitCode.OK;
         } catch (ObjectStoreException e) {
             throw CommandFailure.refused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Whoever gives an option for the tier knows that the backup depends on it. */
+    private void requireWhole(Backup backup) {
+        BackupManifest.Tier tier = backup.manifest().tier();
+        if (tier != null && tier.lacksCopies() && !withoutTier && !readTier && tierPlace.isEmpty()) {
+            throw CommandFailure.refused("the backup is intact but not whole, because its tiered records are only in "
+                    + tier.place() + ". Make a new backup, which copies them, or accept this with --without-tier.");
         }
     }
 

@@ -12,8 +12,11 @@ import io.millrace.common.file.DurableFiles;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.offline.DecidedTransactions;
+import io.millrace.node.tier.ObjectNames;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.objectstore.Problem;
+import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionPhase;
 import io.millrace.raft.checkpoint.FileHash;
@@ -314,14 +317,21 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
         return new DecidedTransactions(metadata.transactions().nextNumber(), undecided, committing);
     }
 
-    /** Returns its copies of tiered objects, by their keys in the tier. {@link #copy(StoredFile, OutputStream)} reads them. */
-    public Map<String, StoredFile> tierCopies() {
+    /**
+     * The copy of a tiered object.
+     *
+     * @param listed what its name and size say about it
+     */
+    public record TierObject(StoredFile file, ObjectRow listed) {}
+
+    /** Returns its copies of tiered objects, by their base keys. {@link #copy(StoredFile, OutputStream)} reads them. */
+    public Map<String, TierObject> tierCopies() {
         BackupManifest.Tier tier = manifest.tier();
-        Map<String, StoredFile> copies = new HashMap<>();
-        if (tier != null) {
-            tier.copies()
-                    .forEach(copy ->
-                            copies.put(copy.name().substring(copy.name().indexOf('/') + 1), copy));
+        Map<String, TierObject> copies = new HashMap<>();
+        for (StoredFile file : tier == null ? List.<StoredFile>of() : tier.copies()) {
+            String key = file.name().substring(file.name().indexOf('/') + 1);
+            ObjectNames.parse(new ObjectStore.Entry(key, file.bytes()))
+                    .ifPresent(row -> copies.put(ObjectNames.baseKey(row), new TierObject(file, row)));
         }
         return copies;
     }

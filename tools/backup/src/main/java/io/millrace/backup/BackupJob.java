@@ -17,7 +17,6 @@ import io.millrace.common.metadata.TierInfo;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.repair.ShardDigest;
-import io.millrace.objectstore.Place;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.raft.checkpoint.CheckpointCopy.Copied;
 import io.millrace.raft.checkpoint.CheckpointCopy.CopiedFile;
@@ -57,7 +56,7 @@ public final class BackupJob {
     private final Narrator narrator;
     private final BackupPlace place;
     private final Instant began;
-    private final Optional<Place> tierToCopy;
+    private final Optional<TierSource> tierToCopy;
 
     /** Both groups of a moving shard may name an object. */
     private final Set<ObjectRow> objects = new LinkedHashSet<>();
@@ -85,7 +84,7 @@ public final class BackupJob {
             String clusterName,
             BackupSource cluster,
             BackupPlace place,
-            Optional<Place> tierToCopy,
+            Optional<TierSource> tierToCopy,
             Narrator narrator) {
         this.clusterName = clusterName;
         this.cluster = cluster;

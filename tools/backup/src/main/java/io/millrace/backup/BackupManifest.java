@@ -116,13 +116,18 @@ public record BackupManifest(
      * @param marker the key of the object that identifies the place
      * @param keptUntil the time until which the cluster keeps the objects or their substitutes, ISO 8601 in UTC
      * @param rows the file that lists the objects
-     * @param copied whether the backup has copies of the objects
-     * @param copies those copies
+     * @param copied whether the backup has copies of all objects
+     * @param copies the copies that it has
      */
     public record Tier(
             String place, String marker, String keptUntil, StoredFile rows, boolean copied, List<StoredFile> copies) {
         public Tier {
             copies = List.copyOf(copies);
+        }
+
+        /** Returns whether some records are only in the tier. */
+        public boolean lacksCopies() {
+            return !copied && rows.bytes() > 0;
         }
     }
 

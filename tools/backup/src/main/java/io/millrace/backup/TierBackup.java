@@ -4,7 +4,6 @@ import io.millrace.backup.place.BackupDraft;
 import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
-import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.id.GroupId;
@@ -14,11 +13,8 @@ import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.metadata.TierInfo;
 import io.millrace.node.tier.Catalog;
 import io.millrace.node.tier.ObjectNames;
-import io.millrace.node.tier.ObjectReader;
-import io.millrace.node.tier.Substitutes;
 import io.millrace.node.tier.TierOwners;
 import io.millrace.objectstore.Content;
-import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.FileContent;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
@@ -26,7 +22,6 @@ import io.millrace.objectstore.RetryingStore;
 import io.millrace.proto.storage.v1.CatalogMetadata;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.server.config.ServerConfig;
-import io.millrace.server.tier.GuardedStore;
 import io.millrace.server.tier.PlaceProbe;
 import io.millrace.server.tier.TierConnection;
 import java.io.ByteArrayInputStream;
@@ -35,15 +30,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -56,7 +48,6 @@ public final class TierBackup {
     static final String SCRATCH_FILE = "tier-object";
 
     private static final String ROWS = "tier-objects";
-    private static final String COPIES = "tier";
 
     private final Narrator narrator;
 
@@ -89,7 +80,7 @@ public final class TierBackup {
             TierInfo tier,
             Instant began,
             List<ObjectRow> rows,
-            Optional<Place> source,
+            Optional<TierSource> source,
             BackupLease lease)
             throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -98,38 +89,15 @@ public final class TierBackup {
         }
         byte[] list = out.toByteArray();
         draft.write(ROWS, list);
-        List<StoredFile> copies = new ArrayList<>();
-        if (source.isPresent()) {
-            try (TierConnection connection = connect(source.get());
-                    ProgressDisplay progress = narrator.bytes("tier")) {
-                ObjectStore store = patient(connection);
-                GuardedStore.requireMarker(store, tier.marker());
-                Substitutes substitutes = new Substitutes(store, TierOwners.read(store, tier.marker()));
-                long all = bytes(rows);
-                long done = 0;
-                List<StoredFile> batch = new ArrayList<>();
-                for (ObjectRow row : rows) {
-                    lease.check();
-                    Optional<ObjectRow> found =
-                            store.exists(ObjectNames.key(row)) ? Optional.of(row) : substitutes.of(row);
-                    if (TierComparison.mustExist(row) || found.isPresent()) {
-                        copies.add(copy(draft, journal, store, row, found.orElse(row), batch));
-                    }
-                    if (batch.stream().mapToLong(StoredFile::bytes).sum() >= Journal.batchBytes(all)) {
-                        journal.fetched(JournalEntry.TIER, BackupManifest.Origin.NONE, batch);
-                        batch.clear();
-                    }
-                    done += row.getBytes();
-                    progress.update(done, all, "");
-                }
-                journal.fetched(JournalEntry.TIER, BackupManifest.Origin.NONE, batch);
-            }
-        }
+        TierCopy.Result copy = source.isPresent()
+                ? new TierCopy(draft, journal, source.get(), narrator).run(tier, rows, lease)
+                : TierCopy.Result.NOTHING;
         Instant keptUntil = began.plus(tier.deleteAfter());
         narrator.say("tier: " + Human.count(rows.size(), "object") + ", " + Human.bytes(bytes(rows))
-                + (source.isPresent()
+                + (copy.isWhole()
                         ? ", copied"
-                        : ", not copied; the cluster keeps them at least until " + keptUntil));
+                        : ", of which " + copy.copies().size() + " were copied; the cluster keeps them at least until "
+                                + keptUntil));
         return new BackupManifest.Tier(
                 tier.place(),
                 tier.marker(),
@@ -138,52 +106,8 @@ public final class TierBackup {
                         ROWS,
                         list.length,
                         HexFormat.of().formatHex(MessageDigests.sha256().digest(list))),
-                source.isPresent(),
-                copies);
-    }
-
-    /** The copy of a substitute is named as a revision, so that it is found in a place that has no other objects. */
-    private static StoredFile copy(
-            BackupDraft draft,
-            Journal journal,
-            ObjectStore store,
-            ObjectRow named,
-            ObjectRow source,
-            List<StoredFile> fetched)
-            throws IOException {
-        ObjectRow row = source.equals(named)
-                ? named
-                : named.toBuilder()
-                        .setBytes(source.getBytes())
-                        .setIndexPosition(source.getIndexPosition())
-                        .setIndexSha256(source.getIndexSha256())
-                        .setRevision(ObjectNames.nextRevision(
-                                named,
-                                source.getIndexSha256().asReadOnlyByteBuffer().getLong()))
-                        .build();
-        String key = ObjectNames.key(row);
-        // An object never changes, because an erasure writes another revision.
-        Optional<StoredFile> reused = journal.reuse(COPIES + "/" + key, row.getBytes());
-        if (reused.isPresent()) {
-            return reused.get();
-        }
-        Path directory = draft.gather(COPIES);
-        Path file = directory.resolve(key);
-        Path parent = Files.createDirectories(Objects.requireNonNull(file.getParent()));
-        draft.checkRoom(row.getBytes());
-        MessageDigest digest = MessageDigests.sha256();
-        DurableFiles.write(file, out -> store.readTo(ObjectNames.key(source), new DigestOutputStream(out, digest)));
-        if (TierComparison.mustBeIntact(row)) {
-            ObjectReader.verify(new DirectoryObjectStore(directory, "", () -> 0, problem -> ""), row);
-        }
-        for (Path at = parent; at != null && at.startsWith(directory); at = at.getParent()) {
-            DurableFiles.sync(at);
-        }
-        StoredFile stored = new StoredFile(
-                COPIES + "/" + key, Files.size(file), HexFormat.of().formatHex(digest.digest()));
-        draft.keepReusable(COPIES, List.of(stored), bytes -> {});
-        fetched.add(stored);
-        return stored;
+                copy.isWhole(),
+                copy.copies());
     }
 
     /** Compares the objects that a backup names with those in a place. */
@@ -225,7 +149,7 @@ public final class TierBackup {
         try (TierConnection connection = connect(place)) {
             ObjectStore store = patient(connection);
             TierComparison found = compare(backup, tier, place, false);
-            if (tier.copied()) {
+            if (!tier.copies().isEmpty()) {
                 requireUnused(store, tier, found, place);
                 fill(backup, tier, found, store, config.data().dir());
                 found = compare(backup, tier, place, false);
@@ -331,7 +255,7 @@ public final class TierBackup {
                 .collect(Collectors.toSet());
 
         for (StoredFile copy : tier.copies()) {
-            String key = copy.name().substring(COPIES.length() + 1);
+            String key = copy.name().substring(TierCopy.FOLDER.length() + 1);
             ObjectRow object = ObjectNames.parse(new ObjectStore.Entry(key, copy.bytes()))
                     .orElseThrow(() -> CommandFailure.refused(
                             "the backup is corrupt: '" + copy.name() + "' is not the name of an object"));
@@ -358,7 +282,7 @@ public final class TierBackup {
         return new TierConnection(place, narrator.environment().random("tier"));
     }
 
-    private static long bytes(List<ObjectRow> rows) {
+    static long bytes(List<ObjectRow> rows) {
         return rows.stream().mapToLong(ObjectRow::getBytes).sum();
     }
 }

@@ -73,7 +73,7 @@ public record VerifyJob(Optional<Place> tierPlace, boolean readTier, boolean mar
             }
         }
         BackupManifest.Tier tier = backup.manifest().tier();
-        if (tier != null && !tier.copied() && tier.rows().bytes() > 0) {
+        if (tier != null && tier.lacksCopies()) {
             verifyTier(backup, tier);
         }
         int others = backup.files().size() - files.size();
@@ -91,7 +91,8 @@ public record VerifyJob(Optional<Place> tierPlace, boolean readTier, boolean mar
                     + ". " + found.faults().get(0));
         }
         narrator.result(Human.count(found.objects(), "tiered object") + " found in " + place
-                + ", where they are kept at least until " + tier.keptUntil());
+                + ", where they are kept at least until " + tier.keptUntil()
+                + "; the backup cannot be restored without them");
     }
 
     private static Place named(BackupManifest.Tier tier) {

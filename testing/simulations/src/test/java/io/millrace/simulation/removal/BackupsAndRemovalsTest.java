@@ -214,6 +214,19 @@ class BackupsAndRemovalsTest {
     }
 
     @Test
+    void aBackupTakesALostObjectFromThePreviousOneOrFails() throws IOException {
+        backups.take(true);
+        String lost = cluster.objectsWith(KEY).get(0);
+        cluster.bucket.delete(lost);
+        pass(1);
+        backups.rehearse(backups.take(true), Files.createDirectory(directory.resolve("empty")));
+
+        FileTree.delete(directory.resolve("backups"));
+        assertThatThrownBy(() -> backups.take(true))
+                .hasMessageContainingAll(lost, "skip-lost-records", "--without-tier");
+    }
+
+    @Test
     void theReplacementOfASkippedObjectDoesNotPassForItsRecords() throws IOException {
         SimulatedBackups.Taken named = backups.take(false);
         pass(1);

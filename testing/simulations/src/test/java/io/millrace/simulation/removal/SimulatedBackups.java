@@ -6,6 +6,7 @@ import io.millrace.backup.BackupManifest;
 import io.millrace.backup.BackupSource;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.RestoreJob;
+import io.millrace.backup.TierSource;
 import io.millrace.backup.place.PlaceOptions;
 import io.millrace.backup.salvage.Salvage;
 import io.millrace.cli.terminal.ProgressDisplay;
@@ -88,7 +89,8 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
     }
 
     Taken take(boolean withTier) throws IOException {
-        Optional<Place> tier = Optional.of(Place.parse(cluster.tier.toString())).filter(place -> withTier);
+        Optional<TierSource> tier = Optional.of(TierSource.of(Optional.of(Place.parse(cluster.tier.toString()))))
+                .filter(source -> withTier);
         Backup backup = new BackupJob(
                         "test",
                         this,

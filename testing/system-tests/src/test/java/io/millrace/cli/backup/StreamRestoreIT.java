@@ -546,7 +546,7 @@ class StreamRestoreIT {
         awaitEviction("events");
         client.topics().configure("events", Map.of("remote.log.copy.disable", "true"), List.of());
         cluster.streams().put("events", "key", "local event");
-        String place = backUp(directory.resolve("events").toString());
+        String place = backUp(directory.resolve("events").toString(), "--without-tier");
         client.erasure().erase("events", List.of("erased".getBytes(UTF_8)), Set.of(), progress -> {});
         List<Path> objects = FileSearch.filesWith(tier, "tiered event");
         String empty = Files.createDirectory(directory.resolve("empty")).toString();

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.backup.Backup;
 import io.millrace.backup.TierComparison;
 import io.millrace.backup.place.PlaceOptions;
+import io.millrace.cli.Commands;
 import io.millrace.cli.MillraceCommand;
 import io.millrace.client.MillraceClient;
+import io.millrace.common.file.FileTree;
 import io.millrace.node.tier.TierOwners;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Place;
@@ -35,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -56,6 +59,7 @@ class TierRestoreIT {
 
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private ObjectStore store;
+    private boolean encrypts = true;
 
     private record Running(TestCluster cluster, MillraceClient client, String settings) {}
 
@@ -82,6 +86,73 @@ class TierRestoreIT {
         rehearse(azurite.place("tier"), azurite.place("empty"));
     }
 
+    @Test
+    void defaultBackupsAreRestoredAfterTheTierIsGone() throws Exception {
+        Path tier = Files.createDirectory(directory.resolve("tier"));
+        String backups = directory.resolve("backups").toString();
+        encrypts = false;
+        Running lost = start("lost", tier.toString(), "");
+        lost.cluster().streams().create(STREAM, 1);
+        RECORDS.forEach(record -> lost.client().put(STREAM, "key", record.getBytes(StandardCharsets.UTF_8)));
+        awaitEviction(lost.client());
+        // These settings have no tier.place, like those of a dedicated controller.
+        String controller = lost.cluster().serverSettings(directory.resolve("controller.yaml"), 1, directory);
+        assertThat(run("cluster", "backup", "--config", controller, "--to", backups))
+                .isZero();
+        stop();
+        String[] salvage = {
+            "cluster",
+            "backup",
+            "--config",
+            lost.settings(),
+            "--from-data-dir=" + lost.cluster().config(0).data().dir()
+        };
+        String fromDisk = directory.resolve("from-disk").toString();
+        assertThat(attempt(salvage, "--to", fromDisk)).startsWith("0: ");
+
+        FileTree.delete(tier);
+
+        String withBase = directory.resolve("with-base").toString();
+        String partial = directory.resolve("partial").toString();
+        assertThat(attempt(salvage, "--to", withBase))
+                .startsWith("1: ")
+                .contains("cannot be copied", tier + " does not exist", "--without-tier");
+        assertThat(attempt(salvage, "--to", withBase, "--base", backups)).startsWith("0: ");
+        assertThat(attempt(salvage, "--to", partial, "--accept-missing-records"))
+                .startsWith("0: ")
+                .contains("lacks tiered records");
+        assertThat(run("cluster", "verify-backup", "--from", partial)).isOne();
+        assertThat(run("cluster", "verify-backup", "--from", fromDisk)).isZero();
+        for (String backup : List.of(backups, withBase)) {
+            assertThat(run("cluster", "verify-backup", "--from", backup)).isZero();
+            String name = "restored-" + Path.of(backup).getFileName();
+            Running restored = start(
+                    name,
+                    Files.createDirectory(directory.resolve(name + "-tier")).toString(),
+                    backup);
+            assertThat(read(restored)).isEqualTo(RECORDS);
+            assertThat(Commands.millrace(
+                            restored.cluster(), "stream", "restore", STREAM, "--from", backup, "--as", "again"))
+                    .startsWith("0: ");
+            assertThat(restored.cluster().streams().texts("again")).isEqualTo(RECORDS);
+            stop();
+        }
+    }
+
+    private static String attempt(String[] command, String... options) {
+        return Commands.run(
+                Stream.concat(Stream.of(command), Stream.of(options)).toArray(String[]::new));
+    }
+
+    private static void awaitEviction(MillraceClient client) {
+        Await.until(
+                "all records have left the disk",
+                Duration.ofMinutes(4),
+                () -> client.operations().tier().streams().stream()
+                        .anyMatch(it -> it.tieredBytes() > 0 && it.localBytes() == 0),
+                () -> client.operations().tier().toString());
+    }
+
     private void rehearse(String tier, String empty) throws Exception {
         TierConnection connection = new TierConnection(Place.parse(tier), new SimulatedEnvironment(1).random("tier"));
         open.push(connection);
@@ -94,20 +165,21 @@ class TierRestoreIT {
         client.admin().awaitActive(STREAM, Await.LIMIT);
         client.put(STREAM, "erased", new byte[1]);
         RECORDS.forEach(record -> client.put(STREAM, "key", record.getBytes(StandardCharsets.UTF_8)));
-        Await.until(
-                "all records have left the disk",
-                Duration.ofMinutes(4),
-                () -> client.operations().tier().streams().stream()
-                        .anyMatch(it -> it.tieredBytes() > 0 && it.localBytes() == 0),
-                () -> client.operations().tier().toString());
+        awaitEviction(client);
         String own = client.admin().clusterStatus().clusterId();
         assertThat(objects(own))
                 .isNotEmpty()
                 .allSatisfy((file, text) -> assertThat(text).doesNotContain("confidential"));
-        assertThat(run("cluster", "backup", "--config", production.settings(), "--to", named))
+        assertThat(run("cluster", "backup", "--config", production.settings(), "--to", named, "--without-tier"))
                 .isZero();
         assertThat(run("cluster", "backup", "--config", production.settings(), "--to", copied, "--with-tier"))
                 .isZero();
+        assertThat(Commands.run("cluster", "verify-backup", "--from", named))
+                .startsWith("1: ")
+                .contains("not whole", tier, "--without-tier");
+        assertThat(Commands.run("cluster", "verify-backup", "--from", named, "--without-tier"))
+                .startsWith("0: ")
+                .contains("cannot be restored without them");
         client.erasure().erase(STREAM, List.of("erased".getBytes(StandardCharsets.UTF_8)), Set.of(), progress -> {});
         Map<String, String> before = objects(own);
         assertThat(run("cluster", "verify-backup", "--from", named, "--read-tier"))
@@ -119,7 +191,7 @@ class TierRestoreIT {
         open.pop().close();
 
         named = directory.resolve("later").toString();
-        assertThat(run("cluster", "backup", "--config", production.settings(), "--to", named))
+        assertThat(run("cluster", "backup", "--config", production.settings(), "--to", named, "--without-tier"))
                 .isZero();
         Running rehearsal = start("rehearsal", tier, named);
         assertThat(read(rehearsal)).isEqualTo(RECORDS);
@@ -148,7 +220,8 @@ class TierRestoreIT {
                 () -> client.admin().clusterStatus().problems().toString().contains("has adopted the tier"));
         assertThatThrownBy(() -> client.operations().adoptTier(false)).hasMessageContaining("--force");
         assertThat(run("tier", "check", "--config", production.settings())).isOne();
-        assertThat(run("cluster", "verify-backup", "--from", named)).isOne();
+        assertThat(run("cluster", "verify-backup", "--from", named, "--without-tier"))
+                .isOne();
         assertThat(run("cluster", "verify-backup", "--from", copied)).isZero();
     }
 
@@ -176,7 +249,7 @@ class TierRestoreIT {
                 .setting("tier.delete-after", "0s")
                 .setting("retention.interval", "1s")
                 .setting("encryption.keyring", "a passphrase for this test")
-                .setting("encryption.encrypt-new-streams", "true")
+                .setting("encryption.encrypt-new-streams", String.valueOf(encrypts))
                 .prepare();
         String settings = Files.writeString(
                         directory.resolve(name + ".yaml"),

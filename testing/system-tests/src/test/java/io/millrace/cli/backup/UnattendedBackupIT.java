@@ -108,7 +108,7 @@ class UnattendedBackupIT {
     @Test
     void sixRunsOfWhichTwoFailLeaveTwoBackupsThatRestore() throws IOException {
         String to = "s3://backups/six";
-        String[] options = {"--incremental", "--with-tier", "--keep", "2"};
+        String[] options = {"--incremental", "--keep", "2"};
         assertThat(backUp(to, options)).startsWith("0: ").contains(" verified");
         assertThat(store.requests("PUT", "/tier/"))
                 .as("uploads of tiered objects")
@@ -116,7 +116,7 @@ class UnattendedBackupIT {
         Optional<ClusterDescription.Backup> first = lastBackup();
         assertThat(first.orElseThrow().place()).startsWith(to);
 
-        try (Program killed = backUpUntil("/metadata-later/", to, "--incremental", "--with-tier", "--full")) {
+        try (Program killed = backUpUntil("/metadata-later/", to, "--incremental", "--full")) {
             killed.kill();
         }
         store.release();
@@ -197,7 +197,7 @@ class UnattendedBackupIT {
         Duration retention = Duration.ofDays(30);
         store.retain("backups", retention);
         store.letCopiesKeepLocks();
-        assertThat(backUp(to, "--incremental", "--with-tier")).startsWith("0: ");
+        assertThat(backUp(to, "--incremental")).startsWith("0: ");
         try (BackupPlace place = open(to)) {
             for (boolean isDenied : List.of(false, true)) {
                 Backup before = Backup.open(place);
@@ -205,7 +205,7 @@ class UnattendedBackupIT {
                 Instant until = store.now().plus(retention);
                 store.deny(line -> isDenied && line.startsWith("PUT") && line.contains("?retention"));
 
-                String output = backUp(to, "--incremental", "--with-tier");
+                String output = backUp(to, "--incremental");
 
                 Backup made = Backup.open(place);
                 assertThat(output).startsWith("0: ");
@@ -229,31 +229,29 @@ class UnattendedBackupIT {
         Path to = directory.resolve("backups");
         Path draft = Files.createDirectories(to.resolve("20200101T000000Z.partial/group-1"))
                 .getParent();
-        assertThat(backUp(to.toString(), "--with-tier")).startsWith("0: ");
+        assertThat(backUp(to.toString())).startsWith("0: ");
         assertThat(run("prune-backups", "--from", to.toString(), "--keep", "1"))
                 .startsWith("0: ")
                 .contains(draft.getFileName().toString());
-        assertThat(backUp(to.toString(), "--with-tier", "--keep", "1")).startsWith("0: ");
+        assertThat(backUp(to.toString(), "--keep", "1")).startsWith("0: ");
         assertThat(to.toFile().list()).hasSize(1);
 
         Path intact = Path.of(Backup.open(open(to.toString())).location());
-        assertThat(backUp(to.toString(), "--with-tier", "--full")).startsWith("0: ");
+        assertThat(backUp(to.toString(), "--full")).startsWith("0: ");
         Optional<ClusterDescription.Backup> good = lastBackup();
         Backup kept = Backup.open(open(to.toString()));
         StoredFile copy = kept.manifest().tier().copies().get(0);
         Files.write(Path.of(kept.location(), copy.name()), new byte[(int) copy.bytes()]);
-        assertThat(backUp(to.toString(), "--with-tier", "--keep", "1"))
+        assertThat(backUp(to.toString(), "--keep", "1"))
                 .startsWith("1: ")
                 .contains("no backup was deleted", copy.name());
         assertThat(Path.of(kept.location())).exists();
         assertThat(lastBackup()).isEqualTo(good);
 
-        assertThat(backUp(to.toString(), "--with-tier", "--keep", "2"))
-                .startsWith("0: ")
-                .contains("is corrupt");
+        assertThat(backUp(to.toString(), "--keep", "2")).startsWith("0: ").contains("is corrupt");
         assertThat(intact).as("the only other good backup").exists();
-        assertThat(backUp(to.toString(), "--with-tier", "--keep", "2")).startsWith("0: ");
-        assertThat(backUp(to.toString(), "--with-tier", "--keep", "1")).startsWith("0: ");
+        assertThat(backUp(to.toString(), "--keep", "2")).startsWith("0: ");
+        assertThat(backUp(to.toString(), "--keep", "1")).startsWith("0: ");
         assertThat(to.toFile().list()).hasSize(1);
         assertThat(backUp(to.toString(), "--keep", "0")).startsWith("2: ");
         assertThat(backUp(to.toString(), "--keep", "1", "--from-tier")).startsWith("2: ");

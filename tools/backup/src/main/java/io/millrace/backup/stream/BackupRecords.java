@@ -108,7 +108,7 @@ final class BackupRecords {
                             + Human.count(missing.size(), "object") + " of the stream, including "
                             + ObjectNames.key(missing.get(0)) + ". The cluster was to keep them until "
                             + objects.tier().keptUntil()
-                            + ". Correct --tier-place, put the objects back, or restore a backup that was made with --with-tier. To go on without their records, add --accept-missing-records.");
+                            + ". Correct --tier-place, put the objects back, or restore a backup that has copies of them. To go on without their records, add --accept-missing-records.");
         }
     }
 

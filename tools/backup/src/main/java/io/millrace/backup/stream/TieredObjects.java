@@ -2,7 +2,6 @@ package io.millrace.backup.stream;
 
 import io.millrace.backup.Backup;
 import io.millrace.backup.BackupManifest;
-import io.millrace.backup.place.StoredFile;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
@@ -24,7 +23,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,12 +41,10 @@ final class TieredObjects implements AutoCloseable {
     private final Path scratch;
     private final Environment environment;
     /** The copies by the base key of their object. */
-    private final Map<String, Copy> copies = new HashMap<>();
+    private final Map<String, Backup.TierObject> copies;
 
     private final AtomicLong fetchedBytes = new AtomicLong();
     private @Nullable TierConnection connection;
-
-    private record Copy(StoredFile file, ObjectRow listed) {}
 
     /** @param chosen replaces the place that the backup names */
     TieredObjects(Backup backup, Optional<Place> chosen, Path scratch, Environment environment) {
@@ -56,9 +52,7 @@ final class TieredObjects implements AutoCloseable {
         this.chosen = chosen;
         this.scratch = scratch;
         this.environment = environment;
-        backup.tierCopies()
-                .forEach((key, file) -> ObjectNames.parse(new ObjectStore.Entry(key, file.bytes()))
-                        .ifPresent(row -> copies.put(ObjectNames.baseKey(row), new Copy(file, row))));
+        copies = backup.tierCopies();
     }
 
     /** Returns whether an object that has records is neither in the backup nor in the tier. It downloads no records. */
@@ -75,7 +69,7 @@ final class TieredObjects implements AutoCloseable {
      * @throws MillraceException CORRUPT if the object is missing from the tier, or differs from its row
      */
     void read(ObjectRow object, long offset, Consumer<List<StoredBlock>> receiver) throws IOException {
-        Copy copy = copies.get(ObjectNames.baseKey(object));
+        Backup.TierObject copy = copies.get(ObjectNames.baseKey(object));
         if (TieredBlocks.isWhollySkipped(object)) {
             receiver.accept(placeholders(object, object.getFromOffset(), object.getToOffset()));
         } else if (copy != null) {
@@ -89,7 +83,7 @@ final class TieredObjects implements AutoCloseable {
         }
     }
 
-    private void readCopy(Copy copy, ObjectRow object, long offset, Consumer<List<StoredBlock>> receiver)
+    private void readCopy(Backup.TierObject copy, ObjectRow object, long offset, Consumer<List<StoredBlock>> receiver)
             throws IOException {
         String key = ObjectNames.key(copy.listed());
         Path directory = scratch.resolve("tier");
