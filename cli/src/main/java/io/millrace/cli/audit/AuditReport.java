@@ -29,7 +29,7 @@ final class AuditReport {
     enum Asked {
         /** Nothing: audits have only begun. */
         NOTHING,
-        /** Whether replicas differ, as far as known. */
+        /** Whether replicas differ, or were not compared. */
         WHAT_IS_LEFT
     }
 
@@ -41,11 +41,15 @@ final class AuditReport {
      */
     record Moves(boolean checked, Set<Integer> movedOutTo) {
 
+        boolean isCovered() {
+            return checked && movedOutTo.isEmpty();
+        }
+
         List<String> remarks() {
             if (!checked) {
                 return List.of(
-                        "moves were not checked, because no controller could be reached directly, so a partition"
-                                + " that moved may not have been compared; to check them, specify a controller with --endpoint");
+                        "the audit is incomplete: moves were not checked, because no controller could be reached directly, so a partition"
+                                + " that moved may not have been compared; repeat it on a machine that reaches a controller, or specify one with --endpoint");
             }
             return movedOutTo.stream()
                     .map(group -> "partitions moved to group " + group
@@ -71,7 +75,7 @@ final class AuditReport {
                 null);
     }
 
-    /** Reports a pass that the command has awaited, which must also have compared everything. */
+    /** Reports a pass that the command has awaited, which no moving partition may have escaped. */
     static AuditReport ofPass(Map<Integer, Led> audits, Moves moves) {
         return new AuditReport(audits, List.of(), Asked.WHAT_IS_LEFT, moves);
     }
@@ -79,12 +83,12 @@ final class AuditReport {
     boolean isWell() {
         return switch (asked) {
             case NOTHING -> true;
-            case WHAT_IS_LEFT -> leaderless.isEmpty() && left() == 0 && (moves == null || hasComparedAll(moves));
+            case WHAT_IS_LEFT -> leaderless.isEmpty() && left() == 0 && hasComparedAll();
         };
     }
 
-    private boolean hasComparedAll(Moves duringPass) {
-        return duringPass.movedOutTo().isEmpty()
+    private boolean hasComparedAll() {
+        return (moves == null || moves.isCovered())
                 && audits.values().stream().allMatch(led -> pass(led).getNotComparedCount() == 0);
     }
 

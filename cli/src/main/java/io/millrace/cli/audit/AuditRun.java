@@ -77,7 +77,7 @@ final class AuditRun {
     /** Audits until each partition has stayed in a group throughout one audit of it. The pending partitions only become fewer. */
     private AuditReport auditAll(String stream, Set<Integer> chosen) {
         long deadline = now() + timeout.toNanos();
-        Optional<Placement> atStart = placementIfReachable();
+        Optional<Placement> atStart = firstPlacement();
         Placement pending = atStart.orElse(Placement.NONE).select(stream, chosen);
         Set<Integer> groups = groups(stream, chosen);
         Map<Integer, Led> audits = new TreeMap<>();
@@ -99,7 +99,20 @@ final class AuditRun {
         return AuditReport.ofPass(audits, new AuditReport.Moves(atStart.isPresent(), movedOutTo));
     }
 
-    /** Nodes forward all other calls, so the command also works where dedicated controllers are out of its reach. */
+    /** Waits for an election. Nodes forward all other calls, so the replicas are compared even if the controllers are out of reach. */
+    private Optional<Placement> firstPlacement() {
+        long deadline = now() + LEADERLESS.toNanos();
+        Optional<Placement> placement = placementIfReachable();
+        while (placement.isEmpty() && now() - deadline < 0) {
+            Pause.of(MOVE_PAUSE, environment());
+            placement = placementIfReachable();
+        }
+        if (placement.isEmpty()) {
+            note("no controller can be reached directly, so the audit will be incomplete");
+        }
+        return placement;
+    }
+
     private Optional<Placement> placementIfReachable() {
         try {
             return Optional.of(servers.placement());

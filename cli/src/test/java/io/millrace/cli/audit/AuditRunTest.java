@@ -254,13 +254,22 @@ class AuditRunTest {
                 NotCompared.newBuilder().setNodeId(NEW).setReason("was down").build());
 
         assertThat(audit(1)).contains("node new was only partly compared because it was down");
+        audit(1, "--status");
     }
 
     @Test
-    void withoutAConnectionToAControllerTheReportSaysThatMovesWereNotChecked() throws IOException {
+    void anAuditThatCouldNotCheckMovesFails() throws IOException {
         controllerIsOutOfReach = true;
 
-        assertThat(audit(0)).containsPattern("2 +old +done").contains("moves were not checked");
+        assertThat(audit(1)).containsPattern("2 +old +done").contains("moves were not checked", "--endpoint");
+    }
+
+    @Test
+    void theStartOfTheAuditWaitsForAController() throws IOException {
+        controllerIsOutOfReach = true;
+        changes.add(() -> controllerIsOutOfReach = false);
+
+        assertThat(audit(0)).doesNotContain("incomplete");
     }
 
     @Test
