@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,6 +41,9 @@ import picocli.CommandLine.Option;
             "In every command, --endpoint is the cluster that has or gets the copies, and --from is the other one. Every command may be interrupted and run again."
         })
 public final class MirrorCommand {
+    private static final String UNCHECKED =
+            "any queue, delivery, function or uncopied stream (not checked: a forced promotion does not ask the source)";
+
     @Command(
             name = "run",
             description = "Copy streams, schemas and the positions of consumers, until the command is stopped.",
@@ -123,7 +127,12 @@ public final class MirrorCommand {
                             converter = GapConverter.class,
                             description = "With --force, skip N offsets in each open shard, instead of 68 billion."
                                     + GapConverter.RISK)
-                    @Nullable Long gap)
+                    @Nullable
+                    Long gap,
+            @Option(
+                            names = "--leave-behind",
+                            description = "Promote although queues, deliveries or functions stay at the source.")
+                    boolean leaveBehind)
             throws IOException {
         if (gap != null && !force) {
             throw CommandFailure.usage("--gap applies only to --force, because a planned promotion leaves no gap.");
@@ -133,19 +142,23 @@ public final class MirrorCommand {
                     "Give either --from HOST:PORT for a planned promotion, or --force if the source is lost. Only the former keeps the records that are not copied yet.");
         }
         if (!force) {
-            return options.run(
-                    connection,
-                    mirror -> promoted(new PlannedPromotion(mirror, options.selectsStreams()).run(), options, output));
+            return options.run(connection, mirror -> {
+                PlannedPromotion.Result result =
+                        new PlannedPromotion(mirror, options.selectsStreams(), leaveBehind).run();
+                return promoted(result.streams(), result.leftBehind(), options, output);
+            });
         }
         confirmation.ask(
                 connection.terminal(),
-                "Promote mirror " + options.name() + " without the records that were not copied yet?",
+                "Promote mirror " + options.name()
+                        + " without the records that were not copied yet, and without the source's queues, deliveries and functions?",
                 "nothing was promoted");
         return connection.run(cluster -> {
             try {
                 return promoted(
                         new ForcedPromotion(ClusterCalls.of(cluster.client()), options.name(), connection::remark)
                                 .run(options.streams(), Objects.requireNonNullElse(gap, MirrorStreams.GAP)),
+                        List.of(UNCHECKED),
                         options,
                         output);
             } catch (MirrorException e) {
@@ -189,16 +202,21 @@ public final class MirrorCommand {
         });
     }
 
-    private static int promoted(List<String> streams, MirrorOptions options, OutputOption output) {
+    private static int promoted(
+            List<String> streams, List<String> leftBehind, MirrorOptions options, OutputOption output) {
         if (streams.isEmpty()) {
             throw CommandFailure.refused(
                     "Mirror " + options.name()
                             + " has no such streams in this cluster, or they are promoted already. See 'millrace mirror status'.");
         }
+        Map<String, Object> json = Json.object();
+        json.put("promoted", streams);
+        json.put("leftBehind", leftBehind);
         return output.print(
-                Map.of("promoted", streams),
-                () -> streams.stream()
-                        .map(stream -> "Stream " + stream + " is promoted and accepts writes.")
+                json,
+                () -> Stream.concat(
+                                streams.stream().map(stream -> "Stream " + stream + " is promoted and accepts writes."),
+                                leftBehind.stream().map(left -> "Left at the source: " + left + "."))
                         .toList());
     }
 

@@ -18,6 +18,7 @@ import io.millrace.mirror.ClusterGroupConfigs;
 import io.millrace.mirror.Imports;
 import io.millrace.mirror.cluster.Mirror;
 import io.millrace.mirror.cluster.MirrorRun;
+import io.millrace.mirror.cluster.PlannedPromotion;
 import io.millrace.mirror.cluster.Rejoin;
 import io.millrace.proto.api.v1.AttributeValue;
 import io.millrace.proto.api.v1.Attributes;
@@ -28,6 +29,7 @@ import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
 import io.millrace.proto.api.v1.ItemWriteResult;
+import io.millrace.proto.api.v1.ListQueuesRequest;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.ReportMirrorRequest;
 import io.millrace.proto.api.v1.TableServiceGrpc;
@@ -39,6 +41,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -900,6 +903,62 @@ class MirrorIT {
         put(east, "shop", "still writable");
         assertThat(mirror.apply("run --once")).startsWith("0:");
         assertThat(mirror.apply("promote")).startsWith("0:").contains("shop-new is promoted");
+    }
+
+    @Test
+    void aPromotionLeavesNoQueueDeliveryOrFunctionBehindUnlessThatIsAccepted() throws Exception {
+        Function<String, String> mirror = command -> millrace(
+                west,
+                ("mirror " + command + " mall --streams mall.* --timeout 2m --from " + east.endpoint()).split(" ", -1));
+        east.streams().create("mall");
+        Files.createDirectories(east.delivered().resolve("archive"));
+        assertThat(mirror.apply("run --once")).startsWith("0:");
+        Stream.of(
+                        "queue create mall-mail",
+                        "queue create unselected",
+                        "queue create billing --stream mall",
+                        "queue create in-both --stream mall",
+                        "delivery create archive --stream mall --bucket archive",
+                        "function create notify --stream mall --url " + east.registryUrl(),
+                        "function create send --queue mall-mail --url " + east.registryUrl())
+                .forEach(command ->
+                        assertThat(millrace(east, command.split(" ", -1))).startsWith("0:"));
+        Stream.of("queue create mall-mail", "queue create in-both --stream mall")
+                .forEach(command ->
+                        assertThat(millrace(west, command.split(" ", -1))).startsWith("0:"));
+        String[] left = {"queue mall-mail", "queue billing", "delivery archive", "function notify", "function send"};
+
+        assertThat(mirror.apply("promote"))
+                .startsWith("1:")
+                .contains(left)
+                .contains("Nothing was promoted", "--leave-behind")
+                .doesNotContain("unselected", "in-both");
+        put(east, "mall", "still writable");
+
+        assertThat(mirror.apply("promote --leave-behind"))
+                .startsWith("0:")
+                .contains("mall is promoted")
+                .contains(left);
+        List.of("send", "notify").forEach(east.client().functions()::delete);
+        east.client().deliveries().delete("archive");
+        for (String queue : List.of("mall-mail", "unselected")) {
+            assertThat(millrace(east, "queue", "delete", queue, "--yes")).startsWith("0:");
+        }
+    }
+
+    @Test
+    void aPromotionThatCannotCheckTheSourceSaysSo() {
+        east.streams().create("blind");
+        assertThat(toWest("run", "blind", "--once")).startsWith("0:");
+        Mirror denied = mirror("blind", new AtomicLong(), request -> {
+            if (request instanceof ListQueuesRequest) {
+                throw new MillraceException(ErrorCode.ACCESS_DENIED, "Listing is denied.");
+            }
+        });
+
+        assertThatThrownBy(() -> new PlannedPromotion(denied, true, false).run())
+                .hasMessageContaining("any queue (not checked: Listing is denied.)");
+        assertThat(force(west, "blind")).startsWith("0:").contains("blind is promoted", "any queue", "not checked");
     }
 
     @Test

@@ -178,7 +178,7 @@ class MirrorSimTest {
 
         private void promote(SimulatedSite from, SimulatedSite to) {
             live();
-            killAndRepeat(() -> new PlannedPromotion(mirror(from, to), true).run());
+            killAndRepeat(() -> new PlannedPromotion(mirror(from, to), true, false).run());
             to.settle();
             assertThat(to.writable(STREAM)).as("writable shards").isNotEmpty();
             live();

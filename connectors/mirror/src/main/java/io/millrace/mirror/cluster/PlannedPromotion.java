@@ -5,6 +5,7 @@ import io.millrace.proto.api.v1.StreamLayout;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -17,29 +18,41 @@ public final class PlannedPromotion {
     private final Mirror mirror;
     private final Waits waits;
     private final boolean selected;
+    private final boolean leavesBehind;
+
+    /**
+     * What a promotion has done.
+     *
+     * @param streams the names of the streams that it has promoted
+     * @param leftBehind the queues, deliveries and functions that stay at the source, such as "queue mail"
+     */
+    public record Result(List<String> streams, List<String> leftBehind) {}
 
     /**
      * Prepares a promotion.
      *
      * @param selected whether the operator has selected the streams, which must then all have a copy. Otherwise the mirror may
      *     be meant to cover only a part of the source, and the streams that stay behind are only named.
+     * @param leavesBehind whether the operator accepts that queues, deliveries and functions stay at the source
      */
-    public PlannedPromotion(Mirror mirror, boolean selected) {
+    public PlannedPromotion(Mirror mirror, boolean selected, boolean leavesBehind) {
+        this.leavesBehind = leavesBehind;
         this.selected = selected;
         this.mirror = mirror;
         waits = new Waits(mirror.destination.calls(), mirror.context.notices());
     }
 
     /**
-     * Returns the names of the streams that it has promoted.
+     * Promotes the streams.
      *
      * @throws MirrorException if a stream cannot be promoted
      */
-    public List<String> run() {
+    public Result run() {
         List<String> streams = mirror.destination.streamsOf(mirror.settings.name(), mirror.settings.streams());
         if (selected) {
             reportUncopied("Nothing was promoted.");
         }
+        List<String> leftBehind = leftBehind(streams, "Nothing was promoted.");
         // Whatever can fail is tried while the source still accepts records.
         streams.forEach(stream -> check(mirror.original(stream), mirror.destination.find(stream)));
         List<StreamState> copies = copies(copy(streams, "has caught up", StreamCopy.Step::isCaughtUp));
@@ -65,7 +78,22 @@ public final class PlannedPromotion {
         complete.forEach(copy -> mirror.destination.promote(copy.layout(), copy.ends(), 0));
         streams.forEach(stream -> waits.untilReady(mirror.destination, stream));
         reportUncopied("They are not promoted, and stay writable at the source.");
-        return streams;
+        if (!leavesBehind) {
+            leftBehind = leftBehind(streams, "They were created during the promotion, which is complete.");
+        }
+        return new Result(streams, leftBehind);
+    }
+
+    /** Returns what stays at the source, and throws unless the operator accepts that. */
+    private List<String> leftBehind(List<String> streams, String outcome) {
+        List<String> left = streams.isEmpty() ? List.of() : LeftBehind.of(mirror, Set.copyOf(streams));
+        if (!left.isEmpty() && !leavesBehind) {
+            throw new MirrorException("A mirror does not copy these, so they stay at the source: "
+                    + String.join(", ", left) + ". " + outcome
+                    + " Create the readers of the streams in this cluster, and drain and delete the standalone queues,"
+                    + " or accept this with --leave-behind.");
+        }
+        return left;
     }
 
     /** The promotion does not take such streams along, because they may have been left out of the mirror on purpose. */

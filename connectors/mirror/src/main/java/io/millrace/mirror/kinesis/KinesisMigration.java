@@ -133,6 +133,9 @@ public final class KinesisMigration implements Migration {
                 "The stream " + settings.stream() + " has " + listShards().size() + " shards, including closed ones."));
         findings.add(Finding.warning(
                 "Sequence numbers change. Tags, the capacity mode, policies and registered consumers are not copied."));
+        findings.add(Finding.warning(
+                "Kinesis does not list the readers of a stream, so they were not checked. Firehose streams, Lambda functions,"
+                        + " and KCL applications that --kcl-table does not name, stay with the source."));
         String key = keyId(summary());
         if (!key.isEmpty()) {
             findings.add(Finding.note("A new copy is encrypted with this cluster's master key " + key
