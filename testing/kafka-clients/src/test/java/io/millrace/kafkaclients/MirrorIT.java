@@ -25,9 +25,12 @@ import io.millrace.proto.api.v1.Attributes;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.CreateTableRequest;
 import io.millrace.proto.api.v1.DeleteOffsetsRequest;
+import io.millrace.proto.api.v1.DescribeImportsRequest;
 import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
+import io.millrace.proto.api.v1.ImportServiceGrpc;
+import io.millrace.proto.api.v1.ImportState;
 import io.millrace.proto.api.v1.ItemWriteResult;
 import io.millrace.proto.api.v1.ListQueuesRequest;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
@@ -98,6 +101,7 @@ class MirrorIT {
         east = TestCluster.builder(directory.resolve("east"))
                 .unlimited()
                 .setting("retention.deleted-streams", "1h")
+                .setting("retention.interval", "1s")
                 .settings(settings)
                 .start();
         west = TestCluster.builder(directory.resolve("west"))
@@ -720,6 +724,85 @@ class MirrorIT {
                 .contains("created again", "Keep the copy")
                 .doesNotContain("Delete");
         assertThat(west.streams().texts("trimmed", ReaderOptions.polling())).containsExactly("kept", "still writable");
+    }
+
+    @Test
+    void continuesAfterRecordsThatTheCopyWouldHaveExpiredToo() {
+        east.client().topics().create("brief", 1, Map.of("retention.ms", "3000"));
+        east.client().admin().awaitActive("brief", LIMIT);
+        assertThat(toWest("run", "brief", "--once")).startsWith("0:");
+
+        putAndAwaitExpiry("brief");
+        assertThat(toWest("run", "brief", "--once")).startsWith("0:").contains("between the offsets 0 and 1");
+        putAndAwaitExpiry("brief");
+        put(east, "brief", "later");
+        assertThat(toWest("run", "brief", "--once")).startsWith("0:").contains("between the offsets 1 and ");
+
+        assertThat(firstShard(west, "brief").getEndOffset()).isEqualTo(3);
+    }
+
+    /** The copy was made two days ago, which is beyond the retention period. Only the mirror of the idle stream has run since. */
+    @ParameterizedTest
+    @CsvSource({"idle, 1", "last, 2"})
+    void stopsIfYoungRecordsWereDeletedFromAStreamWithAnOldCopy(String stream, long deletedBelow) throws Exception {
+        east.streams().create(stream);
+        long twoDays = Duration.ofDays(2).toNanos();
+        AtomicLong nanos = new AtomicLong(-twoDays);
+        MirrorRun run = new MirrorRun(mirror(stream, nanos, request -> {}));
+        assertThat(run.catchUp().problems()).isEmpty();
+        nanos.set(0);
+        if (stream.equals("idle")) {
+            assertThat(run.catchUp().problems()).isEmpty();
+        }
+        putTwoAndDelete(stream, deletedBelow);
+
+        assertThat(run.catchUp().problems().get(stream)).contains("between the offsets 0 and " + deletedBelow);
+    }
+
+    @Test
+    void stopsIfTheSourceHasDeletedRecordsUnderAShorterRetentionThanTheCopyHas() throws Exception {
+        east.streams().create("shortened");
+        AtomicLong twoDaysAgo = new AtomicLong(-Duration.ofDays(2).toNanos());
+        assertThat(new MirrorRun(mirror("shortened", twoDaysAgo, request -> {}))
+                        .catchUp()
+                        .problems())
+                .isEmpty();
+        east.client().topics().configure("shortened", Map.of("retention.ms", "3600000"), List.of());
+        putTwoAndDelete("shortened", 1);
+
+        assertThat(toWest("run", "shortened", "--once")).startsWith("1:").contains("between the offsets 0 and 1");
+    }
+
+    private void putTwoAndDelete(String stream, long deletedBelow) throws Exception {
+        put(east, stream, "first");
+        put(east, stream, "second");
+        try (Admin admin = east.kafka().admin(Map.of())) {
+            admin.deleteRecords(Map.of(new TopicPartition(stream, 0), RecordsToDelete.beforeOffset(deletedBelow)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private void putAndAwaitExpiry(String stream) {
+        put(east, stream, "expired");
+        Await.until(
+                "the record has expired",
+                LIMIT,
+                () -> {
+                    ImportState shard = firstShard(east, stream);
+                    return shard.getFirstOffset() == shard.getEndOffset();
+                },
+                () -> firstShard(east, stream).toString());
+    }
+
+    private static ImportState firstShard(TestCluster cluster, String stream) {
+        return ClusterCalls.of(cluster.client())
+                .call(
+                        ImportServiceGrpc.getDescribeImportsMethod(),
+                        DescribeImportsRequest.newBuilder()
+                                .setStreamName(stream)
+                                .build())
+                .getShards(0);
     }
 
     @Test

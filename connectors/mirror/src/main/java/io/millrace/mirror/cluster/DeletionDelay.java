@@ -53,6 +53,13 @@ final class DeletionDelay {
         return known == null ? "" : known.changes();
     }
 
+    /** Returns whether the source deletes records that the copy would keep. */
+    static boolean isStricter(MirroredSettings source, MirroredSettings copy) {
+        List<String> changes = new ArrayList<>();
+        hold(source, copy, changes);
+        return !changes.isEmpty();
+    }
+
     private static MirroredSettings hold(MirroredSettings source, MirroredSettings copy, List<String> changes) {
         TopicInfo theirs = TopicInfo.NONE.withConfigs(source.getConfigsMap());
         TopicInfo ours = TopicInfo.NONE.withConfigs(copy.getConfigsMap());

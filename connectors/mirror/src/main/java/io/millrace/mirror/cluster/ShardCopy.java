@@ -13,6 +13,7 @@ import io.millrace.proto.api.v1.GetShardIteratorRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportState;
 import io.millrace.proto.api.v1.Lineage;
+import io.millrace.proto.api.v1.MirroredSettings;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import io.millrace.proto.api.v1.StreamLayout;
@@ -25,8 +26,8 @@ import java.util.stream.Stream;
  * Copies some records of one shard. An instance serves one step, on one thread.
  *
  * <p>The source position of the copy holds a recent time at which it was complete, or at which it began. It tells a new copy,
- * which may begin at any offset, from one that has missed records, and it shows whether tombstones may have expired since.
- * If they may have, the position begins with the time of that doubt, until a {@link TombstoneAudit} has settled it.
+ * which may begin at any offset, from one that has missed records, and it shows whether records or tombstones may have
+ * expired since. If tombstones may have, the position begins with the time of that doubt, until a {@link TombstoneAudit} has settled it.
  */
 final class ShardCopy {
     private static final int PAGE_BYTES = 1 << 20;
@@ -40,6 +41,9 @@ final class ShardCopy {
 
     /** For this long, a copy that keeps up relies on the step's state of the source, which spares a call for each shard. */
     private static final long FRESH_MILLIS = 1000;
+
+    /** Keeps an idle copy with a very short retention period from writing its position in every step. */
+    private static final long MIN_MARK_MILLIS = 1000;
 
     private static final String SINCE = "since ";
     private static final String DOUBT = "doubt ";
@@ -195,6 +199,10 @@ final class ShardCopy {
         String missing = "The source no longer has some records of " + this + " between the offsets " + from + " and "
                 + page.missingBelow() + ".";
         if (!route.followsDeletions() && !(leading && from == 0 && isNew())) {
+            if (leading && haveExpired(page.missingBelow())) {
+                route.notices().accept(missing + " The copy would have expired them too, and continues.");
+                return 0;
+            }
             throw new MirrorException(
                     missing + " " + MirrorStreams.KEEP_THE_COPY
                             + " With --follow-deletions, the mirror continues, but deletes from the copy all that the source has deleted.");
@@ -221,12 +229,30 @@ final class ShardCopy {
                 return source.isCleaned(number, from);
             }
         }
+        return sourceNow().isCleaned(number, from);
+    }
+
+    /**
+     * Returns whether the copy's own retention explains why the source lacks the records below an offset. The source remembers the time of
+     * its last record only. For the others, it counts that the copy has been behind for a whole retention period.
+     */
+    private boolean haveExpired(long missingBelow) {
+        MirroredSettings own = copy.layout().getSettings();
+        if (!topic.expiresRecords() || DeletionDelay.isStricter(source.layout().getSettings(), own)) {
+            return false;
+        }
+        ImportState now = sourceNow().state(number);
+        long arrivalMillis = missingBelow == now.getEndOffset() ? now.getLastArrivalMillis() : sinceMillis();
+        return missingBelow <= now.getFirstOffset()
+                && route.time().wallMillis() - arrivalMillis >= own.getRetentionMillis();
+    }
+
+    private StreamState sourceNow() {
         return route.from()
                 .state(source.layout())
                 .orElseThrow(() -> new MillraceException(
                         ErrorCode.UNAVAILABLE,
-                        "The source of stream " + source.name() + " has changed while it was read."))
-                .isCleaned(number, from);
+                        "The source of stream " + source.name() + " has changed while it was read."));
     }
 
     private boolean store(ImportState.Builder state, Page page, long first) {
@@ -261,10 +287,12 @@ final class ShardCopy {
     }
 
     private boolean needsMark() {
+        long age = observedMillis - sinceMillis();
+        boolean retentionIsDue = topic.expiresRecords()
+                && before.getEndOffset() == original.getEndOffset()
+                && age > Math.max(MIN_MARK_MILLIS, copy.layout().getSettings().getRetentionMillis() / 10);
         return before.getSourcePosition().isEmpty()
-                || (topic.isCompacted()
-                        && !original.getClosed()
-                        && observedMillis - sinceMillis() > tombstoneMillis / 10);
+                || (!original.getClosed() && (retentionIsDue || (topic.isCompacted() && age > tombstoneMillis / 10)));
     }
 
     private boolean isNew() {
