@@ -225,10 +225,10 @@ class CorruptFilesIT {
                 .collect(Collectors.toMap(file -> file, file -> file.toFile().length()));
     }
 
-    /** Keeps hard links. */
+    /** Keeps hard links. It leaves out the identities, because the copy stands for the same disks. */
     private static Path copy(Path from, Path to) throws IOException {
         Map<Object, Path> copied = new HashMap<>();
-        for (Path path : SmallCluster.files(from, ".*")) {
+        for (Path path : SmallCluster.files(from, "(?!.*raft/identity/).*")) {
             Path target = to.resolve(from.relativize(path));
             Path first = copied.putIfAbsent(
                     Files.readAttributes(path, BasicFileAttributes.class).fileKey(), target);

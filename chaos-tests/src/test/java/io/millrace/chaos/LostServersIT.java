@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.file.FileTree;
 import io.millrace.local.LocalCluster;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +65,8 @@ class LostServersIT {
             cluster.server(0).stop();
             FileTree.delete(cluster.server(1).dataDir());
             DataFiles.copy(directory.resolve("snapshot"), cluster.server(1).dataDir());
+            // A snapshot of a block device keeps the inodes, so its server cannot tell.
+            FileTree.delete(cluster.server(1).dataDir().resolve("raft/identity"));
             cluster.start(1, 2);
             passTermsOfTheFirstServer(cluster);
 
@@ -73,6 +77,36 @@ class LostServersIT {
             cluster.replaceDisk(0);
             cluster.start(0);
             cluster.awaitHealthy();
+        }
+    }
+
+    @Test
+    void aCopiedDirectoryWaitsForTheServerThatHasTheRecords() throws IOException {
+        try (SmallCluster cluster = new SmallCluster(directory.resolve("cluster"), 3, "1m")) {
+            TestCluster servers = cluster.servers();
+            servers.start();
+            cluster.createStream();
+            cluster.put(0, 5);
+            servers.stop(1);
+            DataFiles.copy(cluster.dataDir(1), directory.resolve("copy"));
+            servers.restart(1);
+            servers.awaitReady();
+            servers.stop(2);
+            cluster.put(5, 10);
+            servers.stop(0);
+            servers.stop(1);
+            FileTree.delete(cluster.dataDir(1));
+            Files.move(directory.resolve("copy"), cluster.dataDir(1));
+
+            servers.restart(1);
+            servers.restart(2);
+            assertThat(SmallCluster.files(cluster.dataDir(1), "raft/log/.*/log-doubtful"))
+                    .hasSize(2);
+            servers.restart(0);
+
+            servers.awaitReady();
+            Await.until("the cluster is healthy", () -> cluster.problems().isEmpty());
+            assertThat(cluster.read(cluster.leader())).containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
         }
     }
 

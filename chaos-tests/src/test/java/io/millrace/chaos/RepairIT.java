@@ -138,13 +138,14 @@ class RepairIT {
     }
 
     @Test
-    void aClusterKeepsItsRecordsWhenItStartsOnOtherPorts() {
-        try (SmallCluster cluster = new SmallCluster(directory, 3, "1s")) {
+    void aClusterKeepsItsRecordsWhenItIsCopiedAndStartsOnOtherPorts() throws IOException {
+        try (SmallCluster cluster = new SmallCluster(directory.resolve("old"), 3, "1s")) {
             cluster.servers().start();
             cluster.createStream();
             cluster.put(0, 2);
         }
-        try (SmallCluster moved = new SmallCluster(directory, 3, "1s")) {
+        DataFiles.copy(directory.resolve("old"), directory.resolve("new"));
+        try (SmallCluster moved = new SmallCluster(directory.resolve("new"), 3, "1s")) {
             moved.servers().start();
             moved.put(2, 3);
             assertThat(moved.read(moved.leader())).containsExactly(0, 1, 2);

@@ -54,6 +54,7 @@ final class FollowerScenario implements Scenario {
 
     @Override
     public boolean check(Site site, Path state, Promises promises) throws IOException {
+        passForTheOriginal(state.resolve(DATA));
         Path followerSettings = site.member(
                 Integer.parseInt(promises.facts().get(FOLLOWER)), state.resolve(DATA), Site.SHORTEST_FLUSH_INTERVAL);
         Path witnessSettings =
@@ -76,6 +77,11 @@ final class FollowerScenario implements Scenario {
             witness.assertSound();
         }
         return true;
+    }
+
+    /** An image stands for the same disk, but its files have other inodes. */
+    private static void passForTheOriginal(Path data) throws IOException {
+        FileTree.delete(data.resolve("raft/identity"));
     }
 
     private static RunningServer startWithoutDoubt(Path settings) throws IOException {
@@ -135,6 +141,7 @@ final class FollowerScenario implements Scenario {
             servers[third].await("the third server has a log", () -> applied(third) > 0);
             stop(third);
             Image.read(data[third]).write(site.directory().resolve(WITNESS));
+            passForTheOriginal(site.directory().resolve(WITNESS));
         }
 
         /** Leaves the leader with an entry that no other server has. */
@@ -169,6 +176,7 @@ final class FollowerScenario implements Scenario {
         TraceRecorder beginTrace() throws IOException {
             Path home = site.directory().resolve(FOLLOWER);
             Image.read(data[follower]).write(home.resolve(DATA));
+            passForTheOriginal(home.resolve(DATA));
             TraceRecorder recorder = new TraceRecorder(Trace.of(Image.read(home)));
             data[follower] = recorder.root().resolve(DATA);
             Promises promises = ledger.latest();

@@ -3,6 +3,7 @@ package io.millrace.raft;
 import io.millrace.common.env.Environment;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.raft.checkpoint.CheckpointFetcher;
 import io.millrace.raft.log.CommitMark;
@@ -21,6 +22,7 @@ import io.millrace.raft.transport.RatisServer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -65,25 +67,19 @@ final class GroupFactory {
         MemberList membership = new MemberList(members);
         CheckpointSource source = (id, from, minIndex) ->
                 fetcher.fetch(id, new Senders(from, membership), minIndex, state.reuse(), progress::copying);
+        CommitMark committed = new CommitMark(progress.directory());
+        // With relaxed durability, the operator has accepted that a power failure takes committed entries back.
+        Consumer<LogPosition> marking =
+                config.tuning().durability() == RaftTuning.Durability.FSYNC ? committed::advance : position -> {};
         RatisStateMachine<R> machine =
-                new RatisStateMachine<>(group, state, leadership, progress, source, fatal, membership);
+                new RatisStateMachine<>(group, state, leadership, progress, source, fatal, membership, marking);
         LeadershipCheck check = new LeadershipCheck(
                 group, self, handle::quorums, config.tuning().timeouts(), env.time(), threads.reading());
         machine.onMembersChanged(check::membersChanged);
         RatisErrors errors = new RatisErrors(group, node -> endpoint(node, membership.current()));
         RatisCommandLog<R> log = new RatisCommandLog<>(
                 group, handle, leadership, check, lag, errors, config.tuning().sizes());
-        return new HostedGroup<>(
-                group,
-                membership,
-                machine,
-                log,
-                leadership,
-                check,
-                progress,
-                handle,
-                lag,
-                new CommitMark(progress.directory()));
+        return new HostedGroup<>(group, membership, machine, log, leadership, check, progress, handle, lag, committed);
     }
 
     /** The members that a transfer asks in turn, beginning with the leader. Only the transfer's thread uses it. */

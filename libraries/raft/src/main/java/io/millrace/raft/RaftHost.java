@@ -404,6 +404,7 @@ public final class RaftHost implements AutoCloseable {
         DurableFiles.createDirectories(config.storageDir());
         fetcher.recover(groups.keySet());
         starter.makeNamesDurable();
+        starter.doubtCopiedLogs(groups.values());
         server.start(deadLeaders::suspect, new PeersOnly(this::peerAddresses), forks);
         started = true;
         server.useAddresses(configured);
@@ -421,16 +422,13 @@ public final class RaftHost implements AutoCloseable {
             threads.everySecondSlowly(new ConfiguredVoters(
                     config.self(), metadata, configured, probe, memberChange, gracefulStop, memberFiles)::run);
         }
-        // With relaxed durability, the operator has accepted that a power failure takes committed entries back.
-        if (config.tuning().durability() == RaftTuning.Durability.FSYNC) {
-            threads.everySecondSlowly(this::markCommits);
-        }
         threads.everySecond(health::run);
         threads.everySecond(watchdog::run);
         threads.everySecond(nudge::run);
         threads.everySecond(unheard::run);
         threads.everySecond(() -> server.replaceDeadConnections(threads.disconnecting()));
-        threads.everySecondSlowly(new DoubtResolver(config.self(), groups::values, probe, factory::endpoint)::run);
+        threads.everySecondSlowly(
+                new DoubtResolver(config.self(), groups::values, probe, this::endpointWithoutLeader)::run);
         threads.everySecondSlowly(this::dropUnneededCopies);
         threads.everySecondSlowly(keeper::run);
         threads.everySecondSlowly(this::retryWaiting);
@@ -494,6 +492,7 @@ public final class RaftHost implements AutoCloseable {
             threads.stopRounds();
             handOver();
             groups.values().forEach(this::flushQuietly);
+            starter.stopping();
         }
         close(RaftHost::giveLogQuietly);
     }
@@ -513,6 +512,7 @@ public final class RaftHost implements AutoCloseable {
                 groups.values().forEach(lastly);
             }
         }
+        groups.values().forEach(hosted -> hosted.committed().close());
         groups.values().forEach(hosted -> hosted.machine().closeState());
         checkpointServer.close();
         fetcher.close();
@@ -571,14 +571,6 @@ public final class RaftHost implements AutoCloseable {
         stop();
     }
 
-    private void markCommits() {
-        for (HostedGroup<?> hosted : groups.values()) {
-            if (hosted.handle().division() != null) {
-                hosted.committed().advance(hosted.machine().applied());
-            }
-        }
-    }
-
     /** The files of an unfinished copy take space, and may hold records that have been deleted since. */
     private void dropUnneededCopies() {
         for (HostedGroup<?> hosted : groups.values()) {
@@ -599,6 +591,15 @@ public final class RaftHost implements AutoCloseable {
     @Nullable Division division(GroupId group) {
         HostedGroup<?> hosted = groups.get(group);
         return hosted == null ? null : hosted.handle().division();
+    }
+
+    /** After a move, the metadata has the controllers' old endpoints until they have elected a leader. */
+    private Optional<String> endpointWithoutLeader(NodeId node, List<RaftMember> members) {
+        return configured.stream()
+                .filter(member -> member.id().equals(node))
+                .findFirst()
+                .map(RaftMember::grpcEndpoint)
+                .or(() -> factory.endpoint(node, members));
     }
 
     private RaftMember asConfigured(RaftMember stored) {

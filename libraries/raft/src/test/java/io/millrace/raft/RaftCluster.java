@@ -145,6 +145,10 @@ final class RaftCluster implements LogCluster {
         node(node).server.shutdownNow();
     }
 
+    void serveAgain(NodeId node) throws IOException {
+        node(node).serve();
+    }
+
     static RaftCluster start(Path dir) {
         return new RaftCluster(dir, TUNING, List.of(GROUP));
     }
@@ -346,10 +350,7 @@ final class RaftCluster implements LogCluster {
                     SpaceBudget.UNLIMITED,
                     BackgroundFailures::report);
             try {
-                server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port(member.grpcEndpoint())))
-                        .addService(host.checkpointService())
-                        .build()
-                        .start();
+                serve();
                 for (GroupId group : host.storedGroups()) {
                     logs.put(group, host.register(group, machine(group)));
                 }
@@ -362,6 +363,13 @@ final class RaftCluster implements LogCluster {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+        }
+
+        void serve() throws IOException {
+            server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port(member.grpcEndpoint())))
+                    .addService(host.checkpointService())
+                    .build()
+                    .start();
         }
 
         private CommandLog<String> begin(GroupId group) {

@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Remembers across a crash how far a group was committed. Raft forgets this, and the state is flushed only about once a
- * minute. The mark is never synced, so it is a lower bound. Thread-safe.
+ * minute. The mark is written before each entry is applied, and so before it is acknowledged. It is never synced, so it is
+ * exact after a process crash and a lower bound after a power failure. Thread-safe.
  *
  * <p>The file is {@code log-committed} in the group's directory. It holds a term (8 bytes), an index (8 bytes) and the
  * CRC-32C of both. Earlier versions ignore it.
@@ -21,6 +23,7 @@ public final class CommitMark {
 
     private final Path file;
     private volatile LogPosition position = LogPosition.NONE;
+    private @Nullable FileChannel channel;
     private boolean closed;
 
     public CommitMark(Path groupDir) {
@@ -41,7 +44,10 @@ public final class CommitMark {
             return;
         }
         position = committed;
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try {
+            if (channel == null || !channel.isOpen()) {
+                channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            }
             CheckedPair.write(channel, committed.term(), committed.index());
         } catch (IOException e) {
             // The log reports a disk that fails.
@@ -52,5 +58,12 @@ public final class CommitMark {
     /** Stops writing, so that the directory can be deleted. */
     public synchronized void close() {
         closed = true;
+        try {
+            if (channel != null) {
+                channel.close();
+            }
+        } catch (IOException e) {
+            LOG.debug("{} was not closed", file, e);
+        }
     }
 }

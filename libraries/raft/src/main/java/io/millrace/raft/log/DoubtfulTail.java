@@ -3,19 +3,21 @@ package io.millrace.raft.log;
 import io.millrace.common.log.LogPosition;
 import io.millrace.raft.ratis.LogDisk;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Remembers that a replica has truncated a tail that may have held acknowledged entries (ADR 0015). Thread-safe.
+ * Remembers that a replica may have lost acknowledged entries, because it has truncated a tail or because its directory is a copy
+ * (ADR 0015). Thread-safe.
  *
  * <p>Zeros at the end of a log are either a write that a power failure interrupted, or corruption of synced entries. The replica cannot
  * tell which, so it has a <em>floor</em>: it follows any leader, but votes only for logs that reach the floor. The floor begins above
  * every log, and falls as the other members show what can have been committed. The doubt ends when the replica has applied that much.
  *
- * <p>Only the doubt is stored, as the empty file {@code log-doubtful} in the group's directory. Earlier versions ignore it.
+ * <p>Only the doubt is stored, as the file {@code log-doubtful} in the group's directory, which is empty unless the log is a copy.
  */
 public final class DoubtfulTail {
 
@@ -25,6 +27,7 @@ public final class DoubtfulTail {
 
     private final Path marker;
     private volatile Optional<LogPosition> floor = Optional.empty();
+    private volatile boolean copied;
     private long startTerm = Long.MAX_VALUE;
 
     public DoubtfulTail(Path groupDir) {
@@ -33,14 +36,22 @@ public final class DoubtfulTail {
 
     /** Durably notes the doubt. Call this before the tail is truncated. */
     public void mark() throws IOException {
-        LogDisk.replace(marker, new byte[0]);
+        if (Files.notExists(marker)) {
+            LogDisk.replace(marker, new byte[0]);
+        }
+    }
+
+    /** Durably notes that the whole log is a copy of unknown age. */
+    public void markCopied() throws IOException {
+        LogDisk.replace(marker, "copied\n".getBytes(StandardCharsets.UTF_8));
     }
 
     /** Reads the marker, before the replica starts. */
-    public synchronized void load() {
+    public synchronized void load() throws IOException {
         floor = Files.notExists(marker)
                 ? Optional.empty()
                 : Optional.of(new LogPosition(Long.MAX_VALUE, Long.MAX_VALUE));
+        copied = exists() && Files.size(marker) > 0;
     }
 
     public Path marker() {
@@ -51,7 +62,12 @@ public final class DoubtfulTail {
         return floor.isPresent();
     }
 
-    /** Returns the earliest term that the replica is known to have had since it started. No lost entry has a later one. */
+    /** Returns whether the doubt is about a copy, which has also forgotten the terms that it has seen. */
+    public boolean isCopied() {
+        return copied;
+    }
+
+    /** Returns the earliest term that the replica is known to have had since it started. Only a copy can have lost entries of later ones. */
     public synchronized long term(long currentTerm) {
         startTerm = Math.min(startTerm, currentTerm);
         return startTerm;

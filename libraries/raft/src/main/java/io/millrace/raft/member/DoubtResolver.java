@@ -87,7 +87,10 @@ public final class DoubtResolver {
                 .thenAccept(answers -> {
                     Set<String> others = Floors.witnesses(own, ownEnd, answers);
                     others.remove(self.value());
-                    doubt.lowerTo(Floors.lowest(term, others, answers));
+                    doubt.lowerTo(
+                            doubt.isCopied()
+                                    ? Floors.lowestForCopy(term, others, answers)
+                                    : Floors.lowest(term, others, answers));
                 })
                 .whenComplete((done, failure) -> asking.remove(group.group()));
     }

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Derives the floor of a replica with a {@link DoubtfulTail} from what the other members have said since it started. Pure. */
 final class Floors {
@@ -46,12 +47,36 @@ final class Floors {
      * @param answers the responses, by the IDs of the members
      */
     static LogPosition lowest(long term, Set<String> others, Map<String, DescribeReplicaResponse> answers) {
+        return lowest(
+                new LogPosition(term, Long.MAX_VALUE),
+                other -> Math.max(other.getLastLedTerm(), other.getLeads() ? other.getTerm() : 0) >= Math.max(1, term),
+                others,
+                answers);
+    }
+
+    /**
+     * Like {@link #lowest}, for a copy of a log. The original may have acknowledged entries in any later term, so neither a later term
+     * nor a former leader proves anything. That leaves all witnesses together, or a member that leads now.
+     */
+    static LogPosition lowestForCopy(long term, Set<String> others, Map<String, DescribeReplicaResponse> answers) {
+        return lowest(
+                new LogPosition(Long.MAX_VALUE, Long.MAX_VALUE),
+                other -> other.getLeads() && other.getTerm() >= term,
+                others,
+                answers);
+    }
+
+    private static LogPosition lowest(
+            LogPosition withoutAnswers,
+            Predicate<DescribeReplicaResponse> hasEverything,
+            Set<String> others,
+            Map<String, DescribeReplicaResponse> answers) {
         Map<String, LogPosition> ends = new HashMap<>();
-        List<LogPosition> floors = new ArrayList<>(List.of(new LogPosition(term, Long.MAX_VALUE)));
+        List<LogPosition> floors = new ArrayList<>(List.of(withoutAnswers));
         answers.forEach((member, other) -> {
             if (other.getRunning() && tellsItsEnd(other)) {
                 ends.put(member, end(other));
-                if (Math.max(other.getLastLedTerm(), other.getLeads() ? other.getTerm() : 0) >= Math.max(1, term)) {
+                if (hasEverything.test(other)) {
                     floors.add(end(other));
                 }
             }

@@ -13,6 +13,7 @@ import io.millrace.raft.RaftHostConfig;
 import io.millrace.raft.RaftMember;
 import io.millrace.raft.RaftTuning;
 import io.millrace.raft.log.CoveredEntries;
+import io.millrace.raft.log.DirectoryIdentity;
 import io.millrace.raft.log.DoubtfulTail;
 import io.millrace.raft.log.ForgottenLogs;
 import io.millrace.raft.log.FoundFiles;
@@ -27,11 +28,15 @@ import io.millrace.raft.transport.RatisServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -63,6 +68,7 @@ public final class GroupStarter {
     private final MemberFiles memberFiles;
     private final RestoredGroups restored;
     private final ForgottenLogs forgotten;
+    private final DirectoryIdentity identity;
     private final FoundFiles found = new FoundFiles(DurableFiles::sync, DurableFiles::rewrite);
 
     public GroupStarter(
@@ -78,6 +84,7 @@ public final class GroupStarter {
         this.quarantine = new Quarantine(storageDir);
         this.restored = new RestoredGroups(storageDir);
         this.forgotten = new ForgottenLogs(storageDir);
+        this.identity = new DirectoryIdentity(storageDir);
         this.self = config.self();
         this.maxCommandBytes = config.tuning().sizes().maxCommandBytes();
         this.env = env;
@@ -88,6 +95,36 @@ public final class GroupStarter {
     /** What a start decides by a file's being there must be so after a loss of power too. Before the first start. */
     public void makeNamesDurable() throws IOException {
         found.makeNamesDurable(storageDir);
+    }
+
+    /**
+     * Marks all logs of a directory that is a copy, including those whose member file is corrupt. The identity is renewed last, so
+     * a crash cannot lose the doubt. Call this before the first start.
+     */
+    public void doubtCopiedLogs(Collection<HostedGroup<?>> registered) throws IOException {
+        if (identity.isCopy() && Files.isDirectory(server.logs())) {
+            LOG.warn("{} is a copy, and lacks whatever its original has acknowledged since it was made", storageDir);
+            Set<Path> sole = registered.stream()
+                    .filter(group -> !hasOthers(group))
+                    .map(group -> group.progress().directory())
+                    .collect(Collectors.toSet());
+            try (Stream<Path> logs = Files.list(server.logs())) {
+                for (Path log : logs.filter(it -> Files.isDirectory(it) && !sole.contains(it))
+                        .toList()) {
+                    new DoubtfulTail(log).markCopied();
+                }
+            }
+        }
+        identity.renew();
+    }
+
+    /** Makes the copies that were taken while the host ran recognizable, even if they are restored over this directory. */
+    public void stopping() {
+        try {
+            identity.renew();
+        } catch (IOException e) {
+            LOG.warn("The identity of {} was not renewed", storageDir, e);
+        }
     }
 
     /**

@@ -144,8 +144,10 @@ public final class LagMonitor {
             return copy.map(CopyStatus::activity);
         }
         if (progress.doubt().exists()) {
-            return Optional.of("may have lost the end of its log, and votes only for a member that is known to have it;"
-                    + " start all other members, or see docs/operate/recovery.md#a-replica-doubts-its-log");
+            return Optional.of(
+                    (progress.doubt().isCopied() ? "was started from a copy of its data directory, so it " : "")
+                            + "may have lost the end of its log, and votes only for a member that is known to have it;"
+                            + " start all other members, or see docs/operate/recovery.md#a-replica-doubts-its-log");
         }
         // Such a replica may be empty, and cannot tell how much it lacks.
         if (firstCommit.get() < 0 && !division.getInfo().isLeader()) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
@@ -63,6 +64,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
     private final MemberList membership;
     private final GroupProgress progress;
     private final Installation installation;
+    private final Consumer<LogPosition> committed;
 
     /** A checkpoint must not be taken from a new state beside the old log. */
     private final Object installing = new Object();
@@ -75,6 +77,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
     private volatile @Nullable RaftStorage storage;
     private volatile Runnable membersChanged = () -> {};
 
+    /** @param committed hears of each entry before it is applied */
     public RatisStateMachine(
             GroupId group,
             ReplicatedStateMachine<R> state,
@@ -82,7 +85,8 @@ public final class RatisStateMachine<R> extends BaseStateMachine
             GroupProgress progress,
             CheckpointSource checkpoints,
             FatalHandler fatal,
-            MemberList membership) {
+            MemberList membership,
+            Consumer<LogPosition> committed) {
         this.installation = new Installation(progress.directory());
         this.logStart = new LogStart(progress.directory());
         this.keptFiles = new KeptFiles(state, progress.directory());
@@ -93,6 +97,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
         this.installer = new CheckpointInstaller(group, this::applied, this::isJoining, progress, checkpoints);
         this.fatal = fatal;
         this.membership = membership;
+        this.committed = committed;
     }
 
     /** Sets what is called when the group has other members, on the updater thread. */
@@ -235,6 +240,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
         LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
         ByteBuffer command = Commands.of(entry);
         if (position.index() > applied.index()) {
+            committed.accept(position);
             int size = command.remaining();
             R result = size == 0 ? advanced(position) : apply(position, command);
             applied = position;
@@ -290,6 +296,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
     public void notifyTermIndexUpdated(long term, long index) {
         LogPosition position = new LogPosition(term, index);
         if (index > applied.index()) {
+            committed.accept(position);
             advanced(position);
             applied = position;
             progress.applied(position, 0);

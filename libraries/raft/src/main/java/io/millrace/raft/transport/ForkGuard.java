@@ -14,11 +14,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -40,7 +42,9 @@ import org.slf4j.LoggerFactory;
  * <p>Terms never decrease along a log. So if the entry (t, i) is committed, no later leader has a higher term at or
  * before i, or a lower term at or after i. Every message is checked for that. But both histories may also use the same
  * term, and then Raft's messages cannot tell them apart. So a replica that has been out of touch first asks the leader
- * who proposed its last committed entry.
+ * who proposed its last committed entry, and its last entry of all, whose commit it may have missed. A leader that does not
+ * respond must not stop the group, so the replica follows it and keeps asking. Ratis removes no entry of the leader's own term
+ * meanwhile.
  *
  * <p>A replica that sees a contradiction rejects the message, leaves a marker, and ends the process, which does not
  * start again while the marker exists. Thread-safe.
@@ -61,6 +65,28 @@ public final class ForkGuard {
     private final Path storageDir;
     private final FatalHandler fatal;
     private final Set<GroupId> forked = ConcurrentHashMap.newKeySet();
+    private final Map<GroupId, List<Question>> unanswered = new ConcurrentHashMap<>();
+    private final Set<GroupId> askingAgain = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Asks whether the leader's log contains the replica's up to a position.
+     *
+     * @param index the index of the last proposal up to there, or 0 if the log no longer has one
+     */
+    private record Question(LogPosition end, boolean isCommitted, long index, String origin) {
+
+        /** An uncommitted entry may be replaced, but only by a leader and an entry of another term. */
+        boolean isDeniedBy(DescribeReplicaResponse leader) {
+            String theirs = leader.getEntryOrigin();
+            boolean endsEarlier =
+                    leader.getLeads() && leader.getLastLogTerm() > 0 && leader.getLastLogIndex() < end.index();
+            boolean differs = !theirs.isEmpty() && !theirs.equals(origin);
+            return isCommitted
+                    ? endsEarlier || differs
+                    : (endsEarlier && leader.getTerm() == end.term() && leader.getLastLogTerm() == end.term())
+                            || (differs && theirs.startsWith(end.term() + "/"));
+        }
+    }
 
     public ForkGuard(
             Path storageDir,
@@ -114,35 +140,66 @@ public final class ForkGuard {
         }
         Long last = checkedNanos.get(group.group());
         boolean outOfTouch = last == null || time.monotonicNanos() - last > OUT_OF_TOUCH.toNanos();
-        if (committed.index() > 0
-                && (contradicted.test(committed) || (outOfTouch && leaderLacks(group, header, committed)))
-                && forked.add(group.group())) {
+        if (committed.index() > 0 && contradicted.test(committed)) {
             raise(group.group(), committed, leaderTerm);
+        } else if (outOfTouch) {
+            List<Question> questions = unanswered.computeIfAbsent(group.group(), id -> questions(group, committed));
+            ask(group, header, leaderTerm, questions).join();
+        } else {
+            List<Question> questions = unanswered.get(group.group());
+            if (questions != null && askingAgain.add(group.group())) {
+                var unused = ask(group, header, leaderTerm, questions)
+                        .whenComplete((done, failure) -> askingAgain.remove(group.group()));
+            }
         }
         checkedNanos.put(group.group(), time.monotonicNanos());
     }
 
-    /** Returns false if the leader cannot tell, because an earlier version or a shorter log must not stop the group. */
-    private boolean leaderLacks(HostedGroup<?> group, RaftRpcRequestProto header, LogPosition committed) {
-        Optional<LogEntryProto> own = LongStream.iterate(committed.index(), index -> index > 0, index -> index - 1)
+    private static List<Question> questions(HostedGroup<?> group, LogPosition committed) {
+        List<Question> questions = new ArrayList<>();
+        if (committed.index() > 0) {
+            questions.add(lastProposal(group, committed.index(), 0)
+                    .map(entry -> new Question(committed, true, entry.getIndex(), origin(entry)))
+                    .orElse(new Question(committed, true, 0, "")));
+        }
+        lastProposal(group, group.handle().lastEntry().getIndex(), Math.max(0, committed.index()))
+                .map(entry -> new Question(
+                        new LogPosition(entry.getTerm(), entry.getIndex()), false, entry.getIndex(), origin(entry)))
+                .ifPresent(questions::add);
+        return questions;
+    }
+
+    private static Optional<LogEntryProto> lastProposal(HostedGroup<?> group, long upTo, long after) {
+        return LongStream.iterate(upTo, index -> index > after, index -> index - 1)
                 .limit(MAX_SKIPPED_ENTRIES)
                 .mapToObj(group.handle()::entry)
                 .takeWhile(Optional::isPresent)
                 .flatMap(Optional::stream)
                 .filter(LogEntryProto::hasStateMachineLogEntry)
                 .findFirst();
+    }
+
+    /** Any response of a ready leader settles a question, because one whose log no longer has the entry can never tell. */
+    private CompletableFuture<Void> ask(
+            HostedGroup<?> group, RaftRpcRequestProto header, long leaderTerm, List<Question> questions) {
         Optional<String> endpoint =
                 endpoints.apply(new NodeId(header.getRequestorId().toStringUtf8()), group.members());
-        DescribeReplicaResponse leader = probe.askForOrigin(
-                        endpoint,
-                        group.group(),
-                        own.map(LogEntryProto::getIndex).orElse(0L))
-                .exceptionally(silent -> DescribeReplicaResponse.getDefaultInstance())
-                .join();
-        return (leader.getLeads() && leader.getLastLogTerm() > 0 && leader.getLastLogIndex() < committed.index())
-                || (own.isPresent()
-                        && !leader.getEntryOrigin().isEmpty()
-                        && !leader.getEntryOrigin().equals(origin(own.get())));
+        CompletableFuture<Boolean> settled = CompletableFuture.completedFuture(true);
+        for (Question question : questions) {
+            settled = probe.askForOrigin(endpoint, group.group(), question.index())
+                    .exceptionally(silent -> DescribeReplicaResponse.getDefaultInstance())
+                    .thenCombine(settled, (leader, others) -> {
+                        if (question.isDeniedBy(leader)) {
+                            raise(group.group(), question.end(), leaderTerm);
+                        }
+                        return others && leader.getLeads();
+                    });
+        }
+        return settled.thenAccept(all -> {
+            if (all) {
+                unanswered.remove(group.group(), questions);
+            }
+        });
     }
 
     /** Each process proposes under a random ID, so two histories never have the same origin. */
@@ -178,9 +235,12 @@ public final class ForkGuard {
                         || (index >= committed.index() && term < committed.term()));
     }
 
-    private void raise(GroupId group, LogPosition committed, long leaderTerm) {
-        String evidence = "The leader of term " + leaderTerm + " contradicts the entry " + committed.index()
-                + " of term " + committed.term() + ".";
+    private void raise(GroupId group, LogPosition entry, long leaderTerm) {
+        if (!forked.add(group)) {
+            return;
+        }
+        String evidence = "The leader of term " + leaderTerm + " contradicts the entry " + entry.index() + " of term "
+                + entry.term() + ".";
         try {
             DurableFiles.replace(marker(storageDir, group), evidence.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {

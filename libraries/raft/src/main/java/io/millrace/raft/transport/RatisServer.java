@@ -78,7 +78,8 @@ public final class RatisServer {
         return logs().resolve(uuids.of(group).getUuid().toString());
     }
 
-    private Path logs() {
+    /** Returns the parent of all groups' directories. */
+    public Path logs() {
         return config.storageDir().resolve("log");
     }
 

@@ -65,6 +65,22 @@ class FloorsTest {
     }
 
     @Test
+    void aCopyBelievesOnlyAllMembersOrThePresentLeader() {
+        Set<String> others = Set.of("a", "c");
+        LogPosition unknown = new LogPosition(Long.MAX_VALUE, Long.MAX_VALUE);
+        DescribeReplicaResponse formerLeader = endsAt(7, 10).setLastLedTerm(7).build();
+        assertThat(Floors.lowestForCopy(5, others, Map.of("c", formerLeader))).isEqualTo(unknown);
+        assertThat(Floors.lowestForCopy(
+                        5, others, Map.of("c", endsAt(4, 10).setLeads(true).build())))
+                .isEqualTo(unknown);
+        assertThat(Floors.lowestForCopy(
+                        5, others, Map.of("c", endsAt(7, 10).setLeads(true).build())))
+                .isEqualTo(new LogPosition(7, 10));
+        assertThat(Floors.lowestForCopy(5, others, Map.of("a", endsAt(8, 20).build(), "c", formerLeader)))
+                .isEqualTo(new LogPosition(8, 20));
+    }
+
+    @Test
     void onlyAMoreRecentLogNamesFurtherWitnesses() {
         Map<String, DescribeReplicaResponse> answers = Map.of(
                 "a", endsAt(5, 10).addMembers("added").build(),
