@@ -290,6 +290,7 @@ class ShareGroupsIT {
         write("outage", 0, 0, 100);
         Set<Long> processed = new TreeSet<>();
         try (var consumer = consumer("outage", EXPLICIT)) {
+            poll(consumer, 1).forEach(record -> consumer.acknowledge(record, AcknowledgeType.RELEASE));
             Await.until("all records are finished", () -> {
                 for (var record : consumer.poll(Duration.ofMillis(100))) {
                     boolean works = record.deliveryCount().orElseThrow() > 5 && processed.add(record.offset());
