@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Reads what users define. */
-final class DeliveryTargets {
+public final class DeliveryTargets {
 
     /** In whatever order they are written, as at Amazon. What is not here comes first. */
     private static final List<Kind> ORDER =
@@ -31,7 +31,7 @@ final class DeliveryTargets {
      * @param accessKey of a delivery's endpoint; empty: it has none
      * @throws IllegalArgumentException when this version does not know how, or the access key cannot be opened
      */
-    static Target of(Delivery delivery, Function<Delivery, String> arn, Function<Delivery, String> accessKey) {
+    public static Target of(Delivery delivery, Function<Delivery, String> arn, Function<Delivery, String> accessKey) {
         Destination destination = Destinations.find(delivery.getSpec())
                 .filter(Destination.class::isInstance)
                 .map(Destination.class::cast)
@@ -64,7 +64,10 @@ final class DeliveryTargets {
             case DECOMPRESS_GZIP -> new RecordStep(Kind.DECOMPRESS_GZIP, "");
             case EXTRACT_LOG_MESSAGES -> new RecordStep(Kind.EXTRACT_LOG_MESSAGES, "");
             case CALL_FUNCTION ->
-                RecordStep.function(processor.getFunction(), processor.getRetries(), processor.getBatchBytes());
+                processor.hasRetries()
+                        ? RecordStep.function(
+                                processor.getFunction(), processor.getRetries(), processor.getBatchBytes())
+                        : RecordStep.function(processor.getFunction(), processor.getBatchBytes());
             case EXTRACT_KEYS ->
                 firehoseLayout ? RecordStep.keys(processor.getQuery()) : RecordStep.legacyKeys(processor.getQuery());
             case RECORD_STEP_UNSPECIFIED, UNRECOGNIZED ->

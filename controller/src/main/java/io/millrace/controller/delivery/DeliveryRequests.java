@@ -1,5 +1,6 @@
 package io.millrace.controller.delivery;
 
+import io.millrace.common.delivery.RetryLimits;
 import static io.millrace.common.delivery.FieldChecks.between;
 import static io.millrace.common.delivery.FieldChecks.checkLength;
 import static io.millrace.common.delivery.FieldChecks.invalid;
@@ -52,7 +53,6 @@ final class DeliveryRequests {
     private static final int MAX_DELIMITER = 128;
     private static final Pattern FUNCTION = Pattern.compile("[a-zA-Z0-9_:$.-]{1,512}");
     private static final Pattern QUERY = Pattern.compile("(?s)(?!\\s*$).{1,1024}");
-    private static final int DEFAULT_FUNCTION_RETRIES = 3;
     private static final int MAX_FUNCTION_RETRIES = 300;
     private static final int DEFAULT_BATCH = 1 << 20;
     private static final int MIN_BATCH = 200 << 10;
@@ -291,7 +291,7 @@ final class DeliveryRequests {
                     .setBackup(BucketChecks.checked(name, spec.getBackup()))
                     .build();
         }
-        return destination.checked(name, spec, cluster);
+        return RetryLimits.stored(destination.checked(name, spec, cluster), cluster);
     }
 
     private static void checkDecoding(DeliverySpec spec, ClusterInfo cluster) {
@@ -351,7 +351,6 @@ final class DeliveryRequests {
                 .map(it -> it.getStep() != RecordStep.CALL_FUNCTION
                         ? it
                         : it.toBuilder()
-                                .setRetries(it.hasRetries() ? it.getRetries() : DEFAULT_FUNCTION_RETRIES)
                                 .setBatchBytes(it.getBatchBytes() == 0 ? DEFAULT_BATCH : it.getBatchBytes())
                                 .build())
                 .toList();

@@ -570,7 +570,7 @@ class DeliveryApiTest {
                 .returns(ByteString.EMPTY, HttpDestination::getSealedAccessKey)
                 .returns(5, HttpDestination::getSizeMib)
                 .returns(300, HttpDestination::getFreshnessSeconds)
-                .returns(300, HttpDestination::getRetrySeconds);
+                .returns(false, HttpDestination::hasRetrySeconds);
         assertThat(describe("d")).isEqualTo(made);
         ByteString stored = image().definitions().of("delivery").get(0).getSpec();
         assertThat(stored.toString(StandardCharsets.ISO_8859_1)).doesNotContain("the secret");
@@ -901,8 +901,7 @@ class DeliveryApiTest {
         refused(ErrorCode.RESOURCE_IN_USE, "Redshift", () -> create("redshift", redshift));
 
         var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
-        assertThat(create("redshift", redshift).getSpec().getHttp().getRetrySeconds())
-                .isEqualTo(3600);
+        assertThat(create("redshift", redshift).getSpec().getHttp().hasRetrySeconds()).isFalse();
         DeliverySpec.Builder withPassword = redshift.clone();
         withPassword.getHttpBuilder().setUrl("redshift://db.example/shop;UID=u;PWD=secret");
         refused(ErrorCode.VALIDATION, "'redshift://db.example/***'", () -> create("password", withPassword));
@@ -910,5 +909,29 @@ class DeliveryApiTest {
         refused(ErrorCode.VALIDATION, "GZIP for Redshift", () -> create("snappy", redshift));
         orc.getOrcBuilder().setBloomFilterFalsePositiveProbability(Double.NaN);
         refused(ErrorCode.VALIDATION, "false_positive", () -> create("orc", orc));
+    }
+
+    @Test
+    void onlyTheUserLimitsRetries() {
+        cluster.madeAtLevel(FeatureLevels.UNLIMITED_RETRIES - 1);
+        ready();
+        RecordProcessor.Builder handler = RecordProcessor.newBuilder().setStep(RecordStep.CALL_FUNCTION).setFunction("clean");
+        Delivery old = create("old", endpoint(it -> it).addProcessors(handler));
+        // Earlier versions would read missing limits as zero.
+        assertThat(Deliveries.spec(image().definitions().of("delivery").get(0).getSpec()))
+                .returns(false, DeliverySpec::getLimitsAsGiven)
+                .returns(300, it -> it.getHttp().getRetrySeconds())
+                .returns(3, it -> it.getProcessors(0).getRetries());
+        assertThat(create("short", endpoint(it -> it.setRetrySeconds(0))).getSpec().getHttp().hasRetrySeconds()).isTrue();
+
+        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
+        Delivery fresh = create("new", endpoint(it -> it).addProcessors(handler));
+        assertThat(List.of(old, update(old, it -> it.setName("hooks")), fresh))
+                .noneMatch(it -> it.getSpec().getHttp().hasRetrySeconds())
+                .noneMatch(it -> it.getSpec().getProcessors(0).hasRetries());
+        Delivery limited = create("limited", endpoint(it -> it.setRetrySeconds(300)).addProcessors(handler.setRetries(3)));
+        assertThat(update(limited, it -> it.setName("hooks")).getSpec())
+                .returns(300, it -> it.getHttp().getRetrySeconds())
+                .returns(3, it -> it.getProcessors(0).getRetries());
     }
 }

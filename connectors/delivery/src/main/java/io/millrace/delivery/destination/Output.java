@@ -4,6 +4,7 @@ import io.millrace.common.schema.Schema;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.parquet.OrcLayout;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -12,6 +13,9 @@ public sealed interface Output {
 
     /** Limit on the bytes of records in an object, before compression. */
     long MAX_OBJECT_BYTES = 128L << 20;
+
+    /** The retry duration of a delivery whose user has set none. */
+    Duration UNLIMITED = ChronoUnit.FOREVER.getDuration();
 
     /** How payloads are validated and buffered. */
     RecordFormat format();

@@ -30,14 +30,13 @@ public final class Routes {
     public static Route remote(Delivery delivery, Recipient recipient, String errorType) {
         return remote(
                 delivery,
-                recipient,
-                errorType,
-                Duration.ofSeconds(delivery.getSpec().getHttp().getRetrySeconds()));
+                new Output.Remote(recipient, retryDuration(delivery.getSpec().getHttp())),
+                errorType);
     }
 
-    /** Returns the same route with another retry duration than the delivery's. */
-    public static Route remote(Delivery delivery, Recipient recipient, String errorType, Duration retryDuration) {
-        return remote(delivery, new Output.Remote(recipient, retryDuration), errorType);
+    /** Returns the user's limit on retries, or {@link Output#UNLIMITED}. */
+    public static Duration retryDuration(HttpDestination http) {
+        return http.hasRetrySeconds() ? Duration.ofSeconds(http.getRetrySeconds()) : Output.UNLIMITED;
     }
 
     /** Returns the route for any output, with the buffering and error bucket of the delivery's {@code http} message. */

@@ -1,8 +1,10 @@
 package io.millrace.delivery.format;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.millrace.common.delivery.RetryLimits;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +25,7 @@ import java.util.zip.GZIPInputStream;
  * @param retries how often a call of the function is made again
  * @param batch bytes of records in a call of the function
  * @param jqNumbers whether a query prints numbers as jq does; false before feature level 6, whose folders have names such as {@code 12.0}
+ * @param waits whether an unavailable function is called again without a limit; it is not stored, so the present definition decides
  */
 public record RecordStep(
         Kind kind,
@@ -30,7 +33,8 @@ public record RecordStep(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) String text,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int retries,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int batch,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean jqNumbers) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean jqNumbers,
+        @JsonIgnore boolean waits) {
 
     /** Bytes of records that are read at once. */
     public static final long DEFAULT_BATCH = 1 << 20;
@@ -64,17 +68,22 @@ public record RecordStep(
 
     /** One that needs no more than a delimiter. */
     public RecordStep(Kind kind, String delimiter) {
-        this(kind, delimiter, "", 0, 0, false);
+        this(kind, delimiter, "", 0, 0, false, false);
     }
 
     /** Has a function transform records. */
     public static RecordStep function(String name, int retries, int batch) {
-        return new RecordStep(Kind.CALL_FUNCTION, "", name, retries, batch, false);
+        return new RecordStep(Kind.CALL_FUNCTION, "", name, retries, batch, false, false);
+    }
+
+    /** Has a function transform records, and waits for it while it is unavailable. */
+    public static RecordStep function(String name, int batch) {
+        return new RecordStep(Kind.CALL_FUNCTION, "", name, RetryLimits.AFTER_REJECTION, batch, false, true);
     }
 
     /** Decodes records to the version of a subject with this schema ID, or as they were written if it is empty. */
     public static RecordStep decode(String schemaId) {
-        return new RecordStep(Kind.DECODE, "", schemaId, 0, 0, false);
+        return new RecordStep(Kind.DECODE, "", schemaId, 0, 0, false, false);
     }
 
     /** Whether the first of these steps decodes. */
@@ -89,17 +98,24 @@ public record RecordStep(
 
     /** Finds partition keys. */
     public static RecordStep keys(String query) {
-        return new RecordStep(Kind.EXTRACT_KEYS, "", query, 0, 0, true);
+        return new RecordStep(Kind.EXTRACT_KEYS, "", query, 0, 0, true, false);
     }
 
     /** Finds partition keys for a delivery from before feature level 6. */
     public static RecordStep legacyKeys(String query) {
-        return new RecordStep(Kind.EXTRACT_KEYS, "", query, 0, 0, false);
+        return new RecordStep(Kind.EXTRACT_KEYS, "", query, 0, 0, false, false);
     }
 
     /** The same, but a function that fails is not asked again. */
     public RecordStep once() {
-        return new RecordStep(kind, delimiter, text, 0, batch, jqNumbers);
+        return new RecordStep(kind, delimiter, text, 0, batch, jqNumbers, false);
+    }
+
+    /** The names of objects have a hash of this text, so it must be the same in every version. */
+    @Override
+    public String toString() {
+        return "RecordStep[kind=" + kind + ", delimiter=" + delimiter + ", text=" + text + ", retries=" + retries
+                + ", batch=" + batch + ", jqNumbers=" + jqNumbers + "]";
     }
 
     /** Steps that are done when the range of the records has ended: from the first one that needs that. */

@@ -1,6 +1,9 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.common.delivery.RetryLimits;
 import io.millrace.common.env.RandomSource;
+import io.millrace.delivery.destination.Output;
+import io.millrace.workers.http.EndpointException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -8,6 +11,7 @@ import java.util.Optional;
 final class Attempts {
 
     private int made;
+    private int rejections;
     private Duration waited = Duration.ZERO;
 
     int made() {
@@ -17,13 +21,16 @@ final class Attempts {
     /**
      * Notes one that has failed.
      *
-     * @param timeout how long all pauses may be together
+     * @param timeout how long all pauses may be together; even without a limit, rejected records must not stop the later ones
      * @return the pause before the next; empty: there is none
      */
-    Optional<Duration> failed(Duration timeout, RandomSource random) {
+    Optional<Duration> failed(EndpointException failure, Duration timeout, RandomSource random) {
         made++;
+        rejections += failure.isRejection() ? 1 : 0;
         Duration left = timeout.minus(waited);
-        if (left.isZero()) {
+        if (left.isZero()
+                || !failure.kind().canChange()
+                || (timeout.equals(Output.UNLIMITED) && rejections > RetryLimits.AFTER_REJECTION)) {
             return Optional.empty();
         }
         Duration usual = Backoff.beforeRequest(made, random);

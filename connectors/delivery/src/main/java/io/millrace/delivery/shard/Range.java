@@ -160,6 +160,11 @@ final class Range {
         return !sorted && !RecordStep.late(plan.steps()).isEmpty();
     }
 
+    /** Whether the last steps have begun, and have placed records by the present plan. */
+    boolean isBeingSorted() {
+        return sorter != null;
+    }
+
     /** Who does the last steps; the same one until they are done. */
     RangeSorter sorter(Function<Range, RangeSorter> made) {
         if (sorter == null) {

@@ -136,8 +136,8 @@ final class RangeLoader {
         try {
             load(range);
         } catch (EndpointException e) {
-            Optional<Duration> pause = range.attempts().failed(output.retryDuration(), random);
-            if (pause.isPresent() && e.kind().canChange()) {
+            Optional<Duration> pause = range.attempts().failed(e, output.retryDuration(), random);
+            if (pause.isPresent()) {
                 throw new TryAgainException(e, pause.get());
             }
             String manifest = new FailedLoads(parts, output).add(range, plan(range), String.valueOf(e.getMessage()));

@@ -34,6 +34,7 @@ final class RangeSorter {
     private static final String FAILED_CALL = "Lambda.FunctionError";
     private static final String TIMED_OUT = "Lambda.FunctionTimedOut";
     private static final String NO_FUNCTION = "Lambda.ResourceNotFound";
+    private static final int HANDLER_THREW = 500;
     private static final String TOO_LARGE =
             "the records of its file have grown by more than delivery.memory while they were"
                     + " processed; make the files smaller, or raise that setting";
@@ -44,6 +45,7 @@ final class RangeSorter {
     private final Environment environment;
     private final RandomSource random;
     private final Optional<RecordStep> function;
+    private final boolean waits;
     private final LastSteps last;
     private final WaitingRecords waiting;
     private final long batchBytes;
@@ -60,6 +62,9 @@ final class RangeSorter {
     private int doneOfBatch;
 
     private int failures;
+
+    /** Those of the failures that count toward the limit. */
+    private int countedFailures;
 
     /**
      * For a range that gets no more records.
@@ -80,6 +85,7 @@ final class RangeSorter {
         function = steps.stream()
                 .filter(step -> step.kind() == RecordStep.Kind.CALL_FUNCTION)
                 .findFirst();
+        waits = parts.target().steps().stream().anyMatch(RecordStep::waits);
         last = new LastSteps(
                 function.isPresent() ? steps.subList(1, steps.size()) : steps,
                 parts.target().payloads(range.plan()),
@@ -109,15 +115,21 @@ final class RangeSorter {
             waiting.done(batch);
             doneOfBatch = 0;
             failures = 0;
+            countedFailures = 0;
         }
     }
 
     private void failed(RecordStep step, List<Waiting> records, String code, EndpointException failure) {
         failures++;
-        if (failures <= step.retries()) {
+        if ((waits && isUnavailable(failure)) || ++countedFailures <= step.retries()) {
             throw new TryAgainException(failure, Backoff.beforeRequest(failures, random));
         }
         untransformed(step, records, code, String.valueOf(failure.getMessage()));
+    }
+
+    /** Web frameworks respond with status 500 if the handler throws, as it does every time for a record that it does not expect. */
+    private static boolean isUnavailable(EndpointException failure) {
+        return !failure.isRejection() && failure.kind() != Kind.WRONG_ANSWER && failure.status() != HANDLER_THREW;
     }
 
     private void transform(RecordStep step, List<Waiting> records) {
@@ -131,6 +143,9 @@ final class RangeSorter {
             failed(step, records, e.code(), new EndpointException(Kind.WRONG_ANSWER, String.valueOf(e.getMessage())));
             return;
         } catch (IllegalArgumentException e) {
+            if (waits) {
+                throw e; // The settings of this server lack the function, which says nothing about the records.
+            }
             untransformed(step, records, NO_FUNCTION, String.valueOf(e.getMessage()));
             return;
         }

@@ -106,8 +106,7 @@ final class RequestWriter {
     }
 
     private void failed(Range range, EndpointException e, Recipient.Batch batch) {
-        Duration timeout = e.kind().canChange() ? retryDuration : Duration.ZERO;
-        Optional<Duration> pause = range.attempts().failed(timeout, random);
+        Optional<Duration> pause = range.attempts().failed(e, retryDuration, random);
         if (pause.isPresent()) {
             throw new TryAgainException(e, pause.get());
         }

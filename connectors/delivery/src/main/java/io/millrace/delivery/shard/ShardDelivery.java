@@ -424,7 +424,9 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                 && recipient.filter(Recipient::isAllOrNothing).isPresent()
                 && !RecordStep.late(range.plan().steps()).isEmpty()) {
             if (range.isUnsorted()) {
-                stager.adoptRequest(range);
+                if (!range.isBeingSorted()) {
+                    stager.adoptRequest(range);
+                }
                 writer.sort(range);
             }
             stager.bindRequest(range, () -> prepare(range));

@@ -5,8 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.delivery.DeliveryTargets;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.shard.TestShard.Steps;
+import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliverySpec;
+import io.millrace.proto.api.v1.FirehoseNames;
+import io.millrace.proto.api.v1.HttpDestination;
+import io.millrace.proto.api.v1.ObjectDestination;
+import io.millrace.proto.api.v1.RecordProcessor;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.workers.http.EndpointException.Kind;
 import java.io.IOException;
@@ -259,5 +266,103 @@ class EndpointDeliveryTest {
         }
         delivery.cutEarly();
         assertThat(shard.endpoint.requests.values()).extracting(List::size).containsExactly(10_000, 10_000, 5_000);
+    }
+
+    /** Returns the target of a definition that sets no limit on retries. */
+    private static Target byDefault(RecordProcessor... processors) {
+        DeliverySpec.Builder spec = DeliverySpec.newBuilder()
+                .addAllProcessors(List.of(processors))
+                .setHttp(HttpDestination.newBuilder()
+                        .setUrl("https://hooks.example/records")
+                        .setSizeMib(5)
+                        .setFailed(ObjectDestination.newBuilder()
+                                .setBucket("archive")
+                                .setNames(FirehoseNames.getDefaultInstance())));
+        return DeliveryTargets.of(
+                Delivery.newBuilder().setName("d").setId("d-1").setSpec(spec).build(), Delivery::getId, it -> "");
+    }
+
+    private static RecordProcessor.Builder handler() {
+        return RecordProcessor.newBuilder()
+                .setStep(io.millrace.proto.api.v1.RecordStep.CALL_FUNCTION)
+                .setFunction("clean")
+                .setBatchBytes(1 << 20);
+    }
+
+    private ShardDelivery send(TestShard shard, Target target, Duration wait) {
+        ShardDelivery delivery = shard.hold(environment, target, Steps.NONE, MEMORY);
+        assertThat(shard.unread()).allMatch(delivery::take);
+        delivery.cutEarly();
+        environment.runFor(wait);
+        return delivery;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 401, 404, 429, 500, 503})
+    void byDefaultAnUnavailableEndpointGetsItsRecordsAfterAnyOutage(int status) {
+        TestShard shard = new TestShard(100);
+        shard.endpoint.status = status;
+        shard.endpoint.refuses = Optional.of(Kind.NO_ANSWER).filter(it -> status == 0);
+        ShardDelivery delivery = send(shard, byDefault(), Duration.ofHours(5));
+        assertThat(shard.store.objects).isEmpty();
+        assertThat(delivery.stall()).isPresent();
+
+        shard.endpoint.status = 200;
+        shard.endpoint.refuses = Optional.empty();
+        environment.runFor(Duration.ofMinutes(3));
+        assertThat(shard.endpoint.payloads()).isEqualTo(shard.payloads());
+        assertThat(delivery.stall()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"400, 4", "422, 4", "413, 1"})
+    void byDefaultRejectedRecordsDoNotStopTheShard(int status, int tries) {
+        TestShard shard = new TestShard(3);
+        shard.endpoint.status = status;
+        send(shard, byDefault(), Duration.ofMinutes(1));
+        assertThat(shard.endpoint.tries).isEqualTo(tries);
+        assertThat(shard.store.lines()).hasSize(3).allMatch(line -> line.contains("status " + status));
+        assertThat(shard.checkpoint).isEqualTo(Mark.of(shard.records.get(2)));
+    }
+
+    @Test
+    void byDefaultAnUnavailableHandlerGetsItsRecordsAfterAnyOutage() {
+        TestShard shard = new TestShard(3);
+        shard.function.failures = Integer.MAX_VALUE;
+        shard.function.failureStatus = 503;
+        send(shard, byDefault(handler().build()), Duration.ofHours(1)).abandon();
+        // The next holder reads the steps from the lease, which earlier versions must understand.
+        assertThat(new String(shard.prepared.plan().toBytes(), StandardCharsets.UTF_8))
+                .doesNotContain("waits");
+        ShardDelivery next = send(shard, byDefault(handler().build()), Duration.ofHours(1));
+        assertThat(shard.store.objects).isEmpty();
+        assertThat(next.stall()).isPresent();
+
+        shard.function.failureStatus = 500;
+        shard.function.failures = 3;
+        environment.runFor(Duration.ofMinutes(15));
+        assertThat(next.stall()).isEmpty();
+        assertThat(shard.store.lines()).isEmpty();
+        assertThat(shard.endpoint.payloads()).hasSize(3);
+    }
+
+    @Test
+    void byDefaultAHandlerThatThisServerLacksStallsTheShard() {
+        TestShard shard = new TestShard(3);
+        ShardDelivery delivery =
+                send(shard, byDefault(handler().setFunction("gone").build()), Duration.ofHours(1));
+        assertThat(shard.store.objects).isEmpty();
+        assertThat(delivery.stall()).get().asString().contains("there is no function 'gone'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, false", "400, false", "503, true"})
+    void aHandlerIsGivenUpIfItFailsOrTheUserHasSetALimit(int status, boolean isLimited) {
+        TestShard shard = new TestShard(3);
+        shard.function.failures = Integer.MAX_VALUE;
+        shard.function.failureStatus = status;
+        send(shard, byDefault((isLimited ? handler().setRetries(3) : handler()).build()), Duration.ofMinutes(1));
+        assertThat(shard.function.asked).hasSize(4);
+        assertThat(shard.store.lines()).hasSize(3).allMatch(line -> line.contains("Lambda.FunctionError"));
     }
 }

@@ -28,6 +28,7 @@ final class MemoryEndpoint implements EndpointCalls {
     final Map<String, List<String>> requests = new LinkedHashMap<>();
 
     Optional<Kind> refuses = Optional.empty();
+    int status = 200;
     int tries;
 
     @Override
@@ -36,6 +37,9 @@ final class MemoryEndpoint implements EndpointCalls {
         String requestId = request.headers().get("X-Amz-Firehose-Request-Id");
         if (refuses.isPresent()) {
             throw new EndpointException(refuses.get(), "the \"endpoint\" refuses");
+        }
+        if (status != 200) {
+            return new EndpointAnswer(status, "", "", "");
         }
         requests.computeIfAbsent(requestId, id -> payloads(id, request.body()));
         return new EndpointAnswer(200, "application/json", "", "{\"requestId\": \"" + requestId + "\"}");

@@ -24,8 +24,10 @@ final class MemoryFunction implements EndpointCalls {
 
     final List<JsonNode> asked = new ArrayList<>();
 
-    /** Calls that end with status 500, from now on. */
+    /** Calls that end with {@link #failureStatus}, from now on. */
     int failures;
+
+    int failureStatus = 500;
 
     /** It leaves out the last record of its answers. */
     boolean forgets;
@@ -37,7 +39,7 @@ final class MemoryFunction implements EndpointCalls {
             asked.add(body);
             if (failures > 0) {
                 failures--;
-                return new EndpointAnswer(500, "", "", "no \"memory\"");
+                return new EndpointAnswer(failureStatus, "", "", "no \"memory\"");
             }
             ObjectNode answer = JSON.createObjectNode();
             ArrayNode records = answer.putArray("records");

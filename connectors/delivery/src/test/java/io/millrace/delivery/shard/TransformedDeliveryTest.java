@@ -140,4 +140,11 @@ class TransformedDeliveryTest {
                 .anyMatch(line -> line.contains("which is not a valid object name"))
                 .anyMatch(line -> line.contains("the record has no partition key 'kind'"));
     }
+
+    @Test
+    void waitingForAFunctionDoesNotChangeTheNamesOfObjects() {
+        assertThat(RecordStep.function("clean", 9))
+                .hasToString(
+                        "RecordStep[kind=CALL_FUNCTION, delimiter=, text=clean, retries=3, batch=9, jqNumbers=false]");
+    }
 }

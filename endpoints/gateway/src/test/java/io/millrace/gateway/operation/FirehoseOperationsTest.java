@@ -579,4 +579,20 @@ class FirehoseOperationsTest {
                 .contains("jdbc:redshift://", "JSON 'auto'", "S3BackupDescription")
                 .doesNotContain("SECRET");
     }
+
+    @Test
+    void onlyALimitOnRetriesIsDescribed() throws Exception {
+        call("CreateDeliveryStream", http("""
+                "EndpointConfiguration": {"Url": "https://hooks.example/a"}, "RetryOptions": {"DurationInSeconds": 300}
+                """));
+        assertThat(httpDescription().at("/RetryOptions/DurationInSeconds").asInt())
+                .isEqualTo(300);
+
+        call("UpdateDestination", create("""
+                "CurrentDeliveryStreamVersionId": "1", "DestinationId": "destinationId-000000000001",
+                "HttpEndpointDestinationUpdate": {"RetryOptions": {}}
+                """));
+        assertThat(spec().getHttp().hasRetrySeconds()).isFalse();
+        assertThat(httpDescription().has("RetryOptions")).isFalse();
+    }
 }

@@ -77,7 +77,7 @@ public final class Deliveries {
                 .setVersion(definition.getVersion())
                 .setCreatedMillis(definition.getCreatedMillis())
                 .setUpdatedMillis(definition.getUpdatedMillis())
-                .setSpec(spec(definition.getSpec()))
+                .setSpec(RetryLimits.given(spec(definition.getSpec())))
                 .setStatus(status(definition))
                 .setStatusReason(definition.getStageReason())
                 .putAllTags(definition.getTagsMap())

@@ -25,7 +25,6 @@ public final class EndpointChecks {
     private static final int MAX_ATTRIBUTES = 50;
     private static final int MAX_URL = 1000;
     private static final int DEFAULT_SIZE = 5;
-    private static final int DEFAULT_RETRIES = 300;
 
     /** Limit on a retry duration, in seconds. */
     public static final int MAX_RETRIES = 7200;
@@ -58,7 +57,6 @@ public final class EndpointChecks {
                 .setSizeMib(http.getSizeMib() == 0 ? DEFAULT_SIZE : http.getSizeMib())
                 .setFreshnessSeconds(
                         http.hasFreshnessSeconds() ? http.getFreshnessSeconds() : BucketChecks.DEFAULT_FRESHNESS)
-                .setRetrySeconds(http.hasRetrySeconds() ? http.getRetrySeconds() : DEFAULT_RETRIES)
                 .setFailed(BucketChecks.checked(name, http.getFailed()))
                 .build();
     }

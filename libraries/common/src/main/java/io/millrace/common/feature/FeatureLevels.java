@@ -341,6 +341,9 @@ public final class FeatureLevels {
     /** The offsets of a Kafka group expire only if their committer has asked for that. */
     public static final int LASTING_OFFSETS = 11;
 
+    /** A delivery's definition has only the limits on retries that its user has set. */
+    public static final int UNLIMITED_RETRIES = 11;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 11;
 

@@ -42,7 +42,9 @@ public record EndpointAnswer(
         return new EndpointException(
                 status == TOO_LARGE ? Kind.TOO_LARGE : Kind.REFUSED,
                 "the endpoint responded with status " + status
-                        + (status / 100 == 3 ? ", and redirects are not followed; give its final URL" : shownBody()));
+                        + (status / 100 == 3 ? ", and redirects are not followed; give its final URL" : shownBody()),
+                true,
+                status);
     }
 
     private String shownBody() {

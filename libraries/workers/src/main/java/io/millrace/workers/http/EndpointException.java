@@ -4,6 +4,8 @@ package io.millrace.workers.http;
 public final class EndpointException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
+    private static final int BAD_REQUEST = 400;
+    private static final int UNPROCESSABLE = 422;
 
     /** The cause of the failure. */
     public enum Kind {
@@ -28,13 +30,19 @@ public final class EndpointException extends RuntimeException {
 
     private final Kind kind;
     private final boolean sent;
+    private final int status;
 
     public EndpointException(Kind kind, String message) {
         this(kind, message, true);
     }
 
     EndpointException(Kind kind, String message, boolean sent) {
+        this(kind, message, sent, 0);
+    }
+
+    EndpointException(Kind kind, String message, boolean sent, int status) {
         super(message);
+        this.status = status;
         this.kind = kind;
         this.sent = sent;
     }
@@ -42,6 +50,16 @@ public final class EndpointException extends RuntimeException {
     /** Returns false if there was no connection, so that the endpoint has not seen the request. */
     public boolean wasSent() {
         return sent;
+    }
+
+    /** Returns the status of the response, or 0 if the failure is not due to one. */
+    public int status() {
+        return status;
+    }
+
+    /** Returns whether the endpoint objects to the content of the request, as opposed to being unavailable or misconfigured. */
+    public boolean isRejection() {
+        return !kind.canChange() || status == BAD_REQUEST || status == UNPROCESSABLE;
     }
 
     public Kind kind() {

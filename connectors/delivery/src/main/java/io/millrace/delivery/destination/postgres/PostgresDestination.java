@@ -19,8 +19,6 @@ import io.millrace.proto.api.v1.HttpDestination;
 import io.millrace.proto.api.v1.PostgresTable;
 import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.proto.api.v1.RecordKeyFormat;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
 
@@ -33,9 +31,6 @@ public final class PostgresDestination implements Destination {
 
     /** An index of PostgreSQL has no more. */
     private static final int MAX_KEY_COLUMNS = 32;
-
-    /** A batch is never given up, because a commit whose response was lost would put its rows in the error output too. */
-    private static final Duration WITHOUT_END = ChronoUnit.CENTURIES.getDuration();
 
     @Override
     public String description() {
@@ -61,6 +56,8 @@ public final class PostgresDestination implements Destination {
         if (spec.hasDeliveryStream()) {
             throw invalid("delivery_stream", "", "not be set, because the Firehose API has no PostgreSQL destination");
         }
+        // A batch is never given up, because a commit whose response was lost would put its rows in the error output
+        // too.
         if (http.hasRetrySeconds()) {
             throw invalid(
                     "http.retry_seconds",
@@ -88,8 +85,7 @@ public final class PostgresDestination implements Destination {
         checkKey(http.getPostgres().getKeyColumnsList(), cluster);
         checkKeyFormat(spec, cluster);
         return spec.toBuilder()
-                .setHttp(EndpointChecks.checked(name, http, MAX_SIZE_MIB).toBuilder()
-                        .clearRetrySeconds())
+                .setHttp(EndpointChecks.checked(name, http, MAX_SIZE_MIB))
                 .build();
     }
 
@@ -140,8 +136,7 @@ public final class PostgresDestination implements Destination {
         return Routes.remote(
                 delivery,
                 new PostgresRecipient(delivery.getName(), database, layout(delivery), changes(delivery), tombstones),
-                FirehosePrefix.POSTGRESQL_FAILED,
-                WITHOUT_END);
+                FirehosePrefix.POSTGRESQL_FAILED);
     }
 
     private static Layout layout(Delivery delivery) {

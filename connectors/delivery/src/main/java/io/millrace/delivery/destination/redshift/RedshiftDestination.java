@@ -10,6 +10,7 @@ import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.delivery.destination.Destination;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Route;
+import io.millrace.delivery.destination.Routes;
 import io.millrace.delivery.destination.bucket.BucketDestination;
 import io.millrace.delivery.destination.postgres.Database;
 import io.millrace.delivery.destination.postgres.DatabaseUrl;
@@ -18,14 +19,12 @@ import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.HttpDestination;
 import io.millrace.proto.api.v1.ObjectCompression;
 import io.millrace.proto.api.v1.ObjectDestination;
-import java.time.Duration;
 import java.util.Optional;
 
 /** A table of Amazon Redshift, which loads the objects that the delivery has written to S3. */
 public final class RedshiftDestination implements Destination {
     private static final int MAX_SIZE_MIB = 128;
     private static final int DEFAULT_PORT = 5439;
-    private static final int DEFAULT_RETRY_SECONDS = 3600;
 
     @Override
     public String description() {
@@ -77,8 +76,7 @@ public final class RedshiftDestination implements Destination {
         }
         var unused = CopyCommand.of(http);
         return spec.toBuilder()
-                .setHttp(EndpointChecks.checked(name, http, MAX_SIZE_MIB).toBuilder()
-                        .setRetrySeconds(http.hasRetrySeconds() ? http.getRetrySeconds() : DEFAULT_RETRY_SECONDS))
+                .setHttp(EndpointChecks.checked(name, http, MAX_SIZE_MIB))
                 .build();
     }
 
@@ -111,7 +109,7 @@ public final class RedshiftDestination implements Destination {
         return objects.withOutput(new Output.Staged(
                 objects.output().format(),
                 new RedshiftWarehouse(database, CopyCommand.of(http), delivery.getId()),
-                Duration.ofSeconds(http.getRetrySeconds()),
+                Routes.retryDuration(http),
                 fixedPart(prefix) + "manifests/" + own,
                 fixedPart(errorPrefix.isEmpty() ? prefix : errorPrefix) + "errors/" + own));
     }

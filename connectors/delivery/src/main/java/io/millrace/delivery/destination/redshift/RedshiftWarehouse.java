@@ -32,8 +32,7 @@ import java.util.stream.Collectors;
  *
  * <p>A repeated load appears in Redshift's logs as that division. An ID covers the first and the last record, so a restore can repeat
  * rows. The ledger of PostgreSQL deliveries would need ON CONFLICT and {@code jsonb}, and with one ledger for all deliveries, they would
- * wait for each other's loads. Rejected rows are not retried for the whole retry duration, because one bad record would stop its shard
- * for an hour.
+ * wait for each other's loads. Rejected rows are not retried, because one bad record would stop its shard.
  */
 final class RedshiftWarehouse implements Warehouse {
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);

@@ -2,6 +2,7 @@ package io.millrace.gateway.operation.firehose;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.common.delivery.RetryLimits;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
@@ -61,6 +62,8 @@ final class HttpEndpoints {
         }
         if (given.structure("RetryOptions").has("DurationInSeconds")) {
             http.setRetrySeconds(given.structure("RetryOptions").number("DurationInSeconds", 0));
+        } else if (given.has("RetryOptions")) {
+            http.clearRetrySeconds();
         }
         if (given.has("RoleARN")) {
             http.setRoleArn(given.text("RoleARN"));
@@ -116,7 +119,14 @@ final class HttpEndpoints {
         if (!http.getRoleArn().isEmpty()) {
             tree.put("RoleARN", http.getRoleArn());
         }
-        tree.putObject("RetryOptions").put("DurationInSeconds", http.getRetrySeconds());
+        // No number means "without a limit", and a caller that sent one back in an update would set it. Iceberg ignores
+        // its number.
+        if (http.hasRetrySeconds() || http.hasIceberg()) {
+            tree.putObject("RetryOptions")
+                    .put(
+                            "DurationInSeconds",
+                            http.hasRetrySeconds() ? http.getRetrySeconds() : RetryLimits.AMAZON_SECONDS);
+        }
         tree.set("S3DestinationDescription", DeliveryStreamTrees.s3(spec, http.getFailed()));
     }
 }

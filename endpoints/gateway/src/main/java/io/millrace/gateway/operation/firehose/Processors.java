@@ -199,7 +199,9 @@ final class Processors {
             case CALL_FUNCTION -> {
                 Map<String, String> parameters = new LinkedHashMap<>();
                 parameters.put(FUNCTION_ARN, processor.getFunction());
-                parameters.put(RETRIES, Integer.toString(processor.getRetries()));
+                if (processor.hasRetries()) {
+                    parameters.put(RETRIES, Integer.toString(processor.getRetries()));
+                }
                 if (!processor.getRoleArn().isEmpty()) {
                     parameters.put(ROLE, processor.getRoleArn());
                 }
