@@ -286,7 +286,6 @@ public final class DeliveryEngine implements AutoCloseable {
                 .with(new RowOptions(
                         RowOptions.envelope(delivery.getSpec()),
                         delivery.getColumnsFromSubject(),
-                        delivery.getSpec().getExactColumns(),
                         losses.of(delivery)));
     }
 

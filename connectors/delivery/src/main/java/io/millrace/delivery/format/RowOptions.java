@@ -8,10 +8,9 @@ import io.millrace.proto.api.v1.DeliverySpec;
  * How records become rows, apart from the columns.
  *
  * @param expectsAllMembers whether a member without a column is a loss, as it is when a subject gives the columns
- * @param rejectsRounding whether a declared decimal that its column would round is rejected instead of counted
  */
-public record RowOptions(RecordEnvelope envelope, boolean expectsAllMembers, boolean rejectsRounding, Losses losses) {
-    public static final RowOptions DEFAULT = new RowOptions(RecordEnvelope.AUTO, false, true, Losses.IGNORED);
+public record RowOptions(RecordEnvelope envelope, boolean expectsAllMembers, Losses losses) {
+    public static final RowOptions DEFAULT = new RowOptions(RecordEnvelope.AUTO, false, Losses.IGNORED);
 
     /** @throws IllegalArgumentException if this version does not know the delivery's envelope */
     public static RecordEnvelope envelope(DeliverySpec spec) {
@@ -28,7 +27,7 @@ public record RowOptions(RecordEnvelope envelope, boolean expectsAllMembers, boo
 
     /** Returns the budget for one row. */
     public ValueBudget newBudget() {
-        return new ValueBudget(expectsAllMembers, rejectsRounding);
+        return new ValueBudget(expectsAllMembers);
     }
 
     /** Counts the losses of a row that was converted. */

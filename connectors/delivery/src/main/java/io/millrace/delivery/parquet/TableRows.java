@@ -104,11 +104,7 @@ public final class TableRows implements PayloadFormat.OfTrees {
     @Override
     public TableRows with(RowOptions options) {
         return new TableRows(
-                this,
-                data.with(
-                        omitsColumns
-                                ? new RowOptions(options.envelope(), false, options.rejectsRounding(), options.losses())
-                                : options));
+                this, data.with(omitsColumns ? new RowOptions(options.envelope(), false, options.losses()) : options));
     }
 
     private static long requiredFields(GroupType group) {

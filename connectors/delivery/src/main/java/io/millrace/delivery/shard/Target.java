@@ -109,7 +109,6 @@ public record Target(
         RowOptions planned = new RowOptions(
                 Objects.requireNonNullElse(plan.envelope(), RecordEnvelope.AUTO),
                 rows.expectsAllMembers(),
-                rows.rejectsRounding(),
                 rows.losses());
         return output().recipient()
                 .flatMap(Recipient::payloads)

@@ -57,6 +57,12 @@ class ParquetValuesTest {
             "2026-03-04 05:06:07.5 +0000 UTC"         | 2026-03-04T05:06:07.5Z
             "2026-03-04T06:06:07+01:00[Europe/Paris]" | 2026-03-04T05:06:07Z
             "2016-12-31T23:59:60Z"                    | 2016-12-31T23:59:59Z
+            0                                         | 1970-01-01T00:00:00Z
+            -315619200                                | 1960-01-01T00:00:00Z
+            1772600767.5                              | 2026-03-04T05:06:07.5Z
+            1772600767123                             | 2026-03-04T05:06:07.123Z
+            1772600767123456                          | 2026-03-04T05:06:07.123456Z
+            1772600767123456000                       | 2026-03-04T05:06:07.123456Z
             "1772600767"                              | 2026-03-04T05:06:07Z
             "2000000000000"                           | 2033-05-18T03:33:20Z
             """)
@@ -109,6 +115,8 @@ class ParquetValuesTest {
             smallint | "32767"      | optional int32 v (INTEGER(16,true)) | v: 32767
             tinyint  | -128.0       | optional int32 v (INTEGER(8,true))  | v: -128
             float    | 0.1          | optional float v                    | v: 0.1
+            double   | 0.1          | optional double v                   | v: 0.1
+            float    | 6.02e23      | optional float v                    | v: 6.02E23
             float    | "-Infinity"  | optional float v                    | v: -Infinity
             double   | "NaN"        | optional double v                   | v: NaN
             binary   | "Pj4+Pw=="   | optional binary v                   | v: >>>?
@@ -137,6 +145,18 @@ class ParquetValuesTest {
             smallint      | 1.5               | is not a whole number
             float         | 1e39              | is too large for a float
             binary        | "not base64!"     | is not a Base64 string
+            double        | 9007199254740993  | would be rounded in a double; give it a column of the type integer
+            double        | 9007199254740993.0 | would be rounded
+            [double]      | ["9007199254740993"] | would be rounded
+            float         | 16777217          | would be rounded
+            float         | 123456789.25      | would be rounded
+            decimal(18,2) | 1234567890123.4567 | has more than 2 digits after
+            timestamp     | 44582400000       | could be a time in several units; name the unit, as in the type timestamp(millis)
+            timestamp     | "-44582400000"    | could be a time in several units
+            timestamp     | 44582400000000    | could be a time in several units
+            timestamp     | 253402300799      | could be a time in several units
+            timestamp     | 253402214400000   | could be a time in several units
+            timestamp     | 20260304          | could be a time in several units
             timestamp     | "20261340"        | is not a time
             timestamp     | "2026-02-30"      | is not a time
             timestamp     | "03/04/2026"      | is not a time

@@ -630,9 +630,9 @@ class IcebergDeliveryTest {
             -315619200000,       1960-01-01T00:00:00Z,        1960-01-01T00:00:00Z
             31536000000000,      1971-01-01T00:00:00Z,        1971-01-01T00:00:00Z
             253402300799999999,  9999-12-31T23:59:59.999999Z, 9999-12-31T23:59:59.999999Z
-            1728000000000,       2024-10-04T00:00:00Z,        1970-01-21T00:00:00Z
-            1000000,             1970-01-12T13:46:40Z,        1970-01-01T00:00:01Z
-            32503680000000,      3000-01-01T00:00:00Z,        1971-01-12T04:48:00Z
+            1728000000000,       ,
+            44582400000,         ,
+            32503680000000,      ,                            1971-01-12T04:48:00Z
             """)
     void firehoseTimestampsHaveTheirLikelyUnit(long number, Instant beforeLevel8, Instant later) {
         for (boolean isTyped : List.of(false, true)) {
@@ -646,8 +646,14 @@ class IcebergDeliveryTest {
             start();
             deliver("{'at': " + number + "}");
             writer.close();
-            assertThat(lake.values("at").stream().map(it -> Instant.EPOCH.plus(Long.parseLong(it), ChronoUnit.MICROS)))
-                    .containsExactly(isTyped ? later : beforeLevel8);
+            Instant expected = isTyped ? later : beforeLevel8;
+            if (expected == null) {
+                assertThat(errorMessages()).singleElement().asString().contains("could be a time in several units");
+            } else {
+                assertThat(lake.values("at").stream()
+                                .map(it -> Instant.EPOCH.plus(Long.parseLong(it), ChronoUnit.MICROS)))
+                        .containsExactly(expected);
+            }
         }
     }
 

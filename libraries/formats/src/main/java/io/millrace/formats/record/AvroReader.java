@@ -15,7 +15,6 @@ import io.millrace.formats.schema.AvroMeaning;
 import io.millrace.formats.schema.AvroResolution;
 import io.millrace.formats.schema.AvroSchema;
 import io.millrace.formats.value.Bits;
-import io.millrace.formats.value.ExactInteger;
 import io.millrace.formats.value.JsonDocument;
 import io.millrace.formats.value.TimeValue;
 import java.util.ArrayList;
@@ -88,14 +87,6 @@ final class AvroReader {
                 return member != null && value instanceof ObjectNode object
                         ? object.put(member, name)
                         : JsonNodeFactory.instance.objectNode().set(name, value);
-            };
-        }
-        if (reader.getType() == Schema.Type.LONG
-                && declared.isUnion()
-                && (declared.getIndexNamed("double") != null || declared.getIndexNamed("float") != null)) {
-            return (in, budget, depth) -> {
-                JsonNode value = step.read(in, budget, depth);
-                return value.isLong() ? new ExactInteger(value.longValue()) : value;
             };
         }
         return step;
@@ -284,6 +275,6 @@ final class AvroReader {
 
     /** Avro's own promotion rounds. The largest long is never a fraction, but the cast back would hide that. */
     private static JsonNode promoted(long number, JsonNode fraction) {
-        return fraction.longValue() == number && number != Long.MAX_VALUE ? fraction : new ExactInteger(number);
+        return fraction.longValue() == number && number != Long.MAX_VALUE ? fraction : LongNode.valueOf(number);
     }
 }

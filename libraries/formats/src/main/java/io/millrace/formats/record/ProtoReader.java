@@ -20,7 +20,6 @@ import io.millrace.common.schema.Moments;
 import io.millrace.formats.schema.ProtoMeaning;
 import io.millrace.formats.schema.ProtoResolution;
 import io.millrace.formats.value.ExactDecimal;
-import io.millrace.formats.value.ExactInteger;
 import io.millrace.formats.value.Symbol;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -291,7 +290,7 @@ final class ProtoReader {
         if (value.isIntegralNumber()
                 && (later.getJavaType() == FieldDescriptor.JavaType.DOUBLE
                         || later.getJavaType() == FieldDescriptor.JavaType.FLOAT)) {
-            return value.isLong() ? new ExactInteger(value.longValue()) : new ExactDecimal(value.decimalValue());
+            return value.isLong() ? value : new ExactDecimal(value.decimalValue());
         }
         if (value.isNull()
                 || field.getLiteType().getWireType() != later.getLiteType().getWireType()) {

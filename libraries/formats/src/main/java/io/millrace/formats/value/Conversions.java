@@ -32,11 +32,9 @@ import org.jspecify.annotations.Nullable;
 public enum Conversions {
     /** Rejects infinite dates and timestamps. */
     FINITE,
-    /** Also rejects the integers and decimals that floating-point columns would round, because a table has prescribed its types. */
-    EXACT,
-    /** The same as {@link #EXACT}, but a numeric timestamp has another unit than microseconds if that is more likely. */
+    /** The same, but a numeric timestamp is in microseconds unless another unit is more likely. */
     FIREHOSE,
-    /** The same for deliveries from before feature level 8, for which the size of a number decides in case of doubt. */
+    /** The same for deliveries from before feature level 8, which have no unit to prefer in case of doubt. */
     LEGACY_FIREHOSE,
     /** Gives an {@link Infinity} for infinite dates and timestamps. */
     WITH_INFINITY;
@@ -69,14 +67,10 @@ public enum Conversions {
             case INT -> narrow(Integer.SIZE);
             case SMALLINT -> narrow(Short.SIZE);
             case TINYINT -> narrow(Byte.SIZE);
-            case DOUBLE -> optional((value, budget) -> Numbers.toDouble(value, isExact(), budget));
-            case FLOAT -> optional((value, budget) -> Numbers.toFloat(value, isExact(), budget));
+            case DOUBLE -> optional((value, budget) -> Numbers.toDouble(value, budget));
+            case FLOAT -> optional((value, budget) -> Numbers.toFloat(value, budget));
             case TIMESTAMP, DATE -> time((Plain) type, null);
         };
-    }
-
-    private boolean isExact() {
-        return this == EXACT || isForFirehose();
     }
 
     private boolean isForFirehose() {
@@ -119,7 +113,7 @@ public enum Conversions {
                 return TimeConversion.date(value, unit, budget);
             }
             Instant time = isForFirehose()
-                    ? FirehoseTimes.instant(value, this == FIREHOSE, budget)
+                    ? FirehoseTimes.instant(value, this == FIREHOSE)
                     : TimeConversion.instant(value, unit);
             if (time.getNano() % NANOS_PER_MICRO != 0) {
                 budget.addColumnLoss("drops nanoseconds");

@@ -11,43 +11,37 @@ import java.time.temporal.ChronoUnit;
  * milliseconds and nanoseconds, whose unit follows from their size. Pure.
  */
 final class FirehoseTimes {
-    private static final Instant FIRST_LIKELY = Instant.parse("1900-01-01T00:00:00Z");
-    private static final Instant END_OF_LIKELY = Instant.parse("2100-01-01T00:00:00Z");
-
-    /** A reading that is this close to 1970 is no more likely than the one in microseconds. */
-    private static final Duration NEAR_EPOCH = Duration.ofDays(365);
-
-    /** Databases use this day for "never". */
-    private static final Instant LAST_DAY = Instant.parse("9999-12-31T00:00:00Z");
+    /** Present-day seconds and milliseconds, if read as microseconds, are this close to 1970. */
+    private static final Duration NEAR_EPOCH = Duration.ofDays(50);
 
     private FirehoseTimes() {}
 
     /**
      * Returns the more likely of a number's two readings.
      *
-     * @param prefersMicros decides if neither is more likely
+     * @param prefersMicros whether Amazon's unit decides if neither is more likely, unless it gives a time near 1970
+     * @throws MisfitException if nothing decides
      */
-    static Instant instant(JsonNode value, boolean prefersMicros, ValueBudget budget) throws MisfitException {
+    static Instant instant(JsonNode value, boolean prefersMicros) throws MisfitException {
         Instant micros;
         try {
             micros = TimeConversion.instant(value, EpochUnit.MICROS);
         } catch (MisfitException notMicros) {
             return TimeConversion.instant(value, null);
         }
-        Instant bySize;
-        try {
-            bySize = TimeConversion.instant(value, null);
-        } catch (MisfitException onlyMicros) {
+        Instant bySize = value instanceof TimeValue
+                ? micros
+                : TimeConversion.bySize(value).orElse(micros);
+        if (!micros.isBefore(TimeConversion.LAST_DAY) || bySize.equals(micros)) {
             return micros;
         }
-        boolean isMicrosLikely = micros.equals(micros.truncatedTo(ChronoUnit.DAYS)) || !micros.isBefore(LAST_DAY);
-        boolean isSizeLikely = Math.abs(bySize.getEpochSecond()) >= NEAR_EPOCH.toSeconds()
-                && !bySize.isBefore(FIRST_LIKELY)
-                && bySize.isBefore(END_OF_LIKELY)
-                && micros.isBefore(END_OF_LIKELY);
-        if (isMicrosLikely == isSizeLikely && !micros.equals(bySize)) {
-            budget.addColumnLoss("guesses the unit of numbers");
+        boolean isMidnight = micros.equals(micros.truncatedTo(ChronoUnit.DAYS));
+        if (isMidnight != (TimeConversion.isLikely(bySize) && micros.isBefore(TimeConversion.END_OF_LIKELY))) {
+            return isMidnight ? micros : bySize;
         }
-        return (isMicrosLikely == isSizeLikely ? prefersMicros : isMicrosLikely) ? micros : bySize;
+        if (prefersMicros && !TimeConversion.isWithin(micros, NEAR_EPOCH, Instant.EPOCH)) {
+            return micros;
+        }
+        throw new MisfitException(value, "could be a time in several units; write it like \"2026-05-17T10:05:00Z\"");
     }
 }

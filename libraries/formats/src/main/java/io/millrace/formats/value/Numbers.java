@@ -47,22 +47,22 @@ final class Numbers {
                 bits == Long.SIZE ? "is not a 64-bit integer" : "is not a whole number from " + ~max + " to " + max);
     }
 
-    static double toDouble(JsonNode value, boolean isExact, ValueBudget budget) throws MisfitException {
+    static double toDouble(JsonNode value, ValueBudget budget) throws MisfitException {
         // Widening 0.1f directly would give 0.10000000149011612.
         if (value.isFloat() || isNotFinite(value)) {
             return Double.parseDouble(value.asText());
         }
         double number = value.isNumber() ? value.doubleValue() : read(value).doubleValue();
-        checkFraction(value, number, Plain.DOUBLE, isExact, budget);
+        checkFraction(value, number, Plain.DOUBLE, budget);
         return number;
     }
 
-    static float toFloat(JsonNode value, boolean isExact, ValueBudget budget) throws MisfitException {
+    static float toFloat(JsonNode value, ValueBudget budget) throws MisfitException {
         if (isNotFinite(value)) {
             return Float.parseFloat(value.asText());
         }
         float number = value.isNumber() ? value.floatValue() : read(value).floatValue();
-        checkFraction(value, number, Plain.FLOAT, isExact, budget);
+        checkFraction(value, number, Plain.FLOAT, budget);
         return number;
     }
 
@@ -70,7 +70,7 @@ final class Numbers {
         return value.isTextual() && NOT_FINITE.contains(value.textValue());
     }
 
-    private static void checkFraction(JsonNode value, double number, Plain type, boolean isExact, ValueBudget budget)
+    private static void checkFraction(JsonNode value, double number, Plain type, ValueBudget budget)
             throws MisfitException {
         if (Double.isInfinite(number)) {
             throw new MisfitException(value, "is too large for a " + type);
@@ -78,18 +78,11 @@ final class Numbers {
         if (value.isFloat() || ((value.isInt() || value.isLong()) && Math.abs(number) < EXACT_IN_FLOAT)) {
             return;
         }
-        boolean losesDigits = losesDigits(value, number);
-        if (isExact && losesDigits) {
+        if (value instanceof ExactDecimal ? !readsBack(read(value), number) : losesDigits(value, number)) {
             throw new MisfitException(
-                    value,
-                    "would be rounded in a " + type + "; give the table an integer, decimal or text column for it");
+                    value, "would be rounded in a " + type + "; give it a column of the type integer, decimal or text");
         }
-        boolean roundsDecimal = value instanceof ExactDecimal && !readsBack(read(value), number);
-        if (value instanceof ExactInteger ? losesDigits : roundsDecimal && budget.rejectsRounding()) {
-            throw new MisfitException(
-                    value, "would be rounded in a " + type + "; use a column list with the type text");
-        }
-        if (losesDigits || roundsDecimal || roundsFraction(value, number, type)) {
+        if (roundsFraction(value, number, type)) {
             budget.addColumnLoss("rounds numbers");
         }
     }
@@ -116,7 +109,7 @@ final class Numbers {
     private static boolean losesDigits(JsonNode value, double number) throws MisfitException {
         boolean isDecimal = JsonTrees.isDeclaredDecimal(value);
         if (value.isFloatingPointNumber() && !isDecimal) {
-            return false;
+            return value.isBigDecimal() && Math.abs(number) >= EXACT_IN_FLOAT && losesWholeDigits(value, number);
         }
         BigDecimal stored = new BigDecimal(number);
         BigDecimal given = read(value);
@@ -124,7 +117,15 @@ final class Numbers {
         if (given.scale() == 0 || (isDecimal && digits.scale() <= 0)) {
             return stored.compareTo(given) != 0;
         }
-        return isDecimal && !readsBack(given, number);
+        return isDecimal ? !readsBack(given, number) : losesWholeDigits(value, number);
+    }
+
+    /** Finds 9007199254740993.0. A number such as 6.02e23 does not claim to have all its digits. */
+    private static boolean losesWholeDigits(JsonNode value, double number) {
+        return find(value)
+                .filter(given -> given.scale() > 0
+                        && given.subtract(new BigDecimal(number)).abs().compareTo(BigDecimal.ONE) >= 0)
+                .isPresent();
     }
 
     static BigDecimal decimal(JsonNode value, ColumnType.Decimal type) throws MisfitException {
@@ -140,9 +141,11 @@ final class Numbers {
         return near;
     }
 
+    /** Noise follows a run of zeros or nines, so a result that needs all reliable digits has been rounded. */
     private static boolean isNoise(BigDecimal number, BigDecimal near) {
         return number.precision() > RELIABLE.getPrecision()
                 && number.precision() <= MAX_DIGITS_OF_DOUBLE
+                && near.stripTrailingZeros().precision() < RELIABLE.getPrecision()
                 && number.round(RELIABLE).compareTo(near.round(RELIABLE)) == 0;
     }
 

@@ -12,19 +12,17 @@ public final class ValueBudget {
     private static final int BYTES_PER_MEMBER = 4;
 
     private final boolean expectsAllMembers;
-    private final boolean rejectsRounding;
     private long bytes;
     private String column = "";
     private Map<String, Integer> losses = Map.of();
 
     /** Creates a budget for columns that select members. */
     public ValueBudget() {
-        this(false, true);
+        this(false);
     }
 
-    /** Creates a budget with the choices that {@link RowOptions} describes. */
-    public ValueBudget(boolean expectsAllMembers, boolean rejectsRounding) {
-        this.rejectsRounding = rejectsRounding;
+    /** Creates a budget with the choice that {@link RowOptions} describes. */
+    public ValueBudget(boolean expectsAllMembers) {
         this.expectsAllMembers = expectsAllMembers;
     }
 
@@ -43,10 +41,6 @@ public final class ValueBudget {
             losses = new LinkedHashMap<>();
         }
         losses.merge(clause, 1, Integer::sum);
-    }
-
-    boolean rejectsRounding() {
-        return rejectsRounding;
     }
 
     void beginColumn(String name) {

@@ -45,11 +45,11 @@ class ExactValuesTest {
         JsonNode value = new RecordDecoder(schemas, schemas.environment.time(), latest, "", any -> {})
                 .value(record, List.of())
                 .orElseThrow();
-        return converted(new Schema(columns), value, rules == Rules.EXACT);
+        return converted(new Schema(columns), value);
     }
 
-    private static String converted(Schema schema, JsonNode value, boolean rejectsRounding) {
-        ValueBudget budget = new ValueBudget(true, rejectsRounding);
+    private static String converted(Schema schema, JsonNode value) {
+        ValueBudget budget = new ValueBudget(true);
         RowConversion conversion = Conversions.FINITE.row(schema.columns());
         try {
             String values =
@@ -115,14 +115,14 @@ class ExactValuesTest {
         assertThat(property("{'oneOf':[{'type':'null'}," + DECIMAL + "]}", Rules.EXACT, "'BfXhAQ=='"))
                 .isEqualTo("v decimal(18,8) = [1.00000001]");
         assertThat(property(DECIMAL, Rules.TYPED, "12.10000000")).isEqualTo("v double = [12.1]");
-        assertThat(property(DECIMAL, Rules.TYPED, "1234567890.12345678")).endsWith("rounds numbers");
+        assertThat(property(DECIMAL, Rules.TYPED, "1234567890.12345678")).contains("would be rounded");
         assertThat(property(DECIMAL, Rules.EXACT, "1e999999999")).contains("is not a number");
     }
 
     @Test
     void aNumberOfAJsonSchemaIsNotRoundedSilently() throws BadRecordException {
         String number = "{'type':'number'}";
-        assertThat(property(number, Rules.LEGACY, "9007199254740993")).endsWith("rounds numbers");
+        assertThat(property(number, Rules.LEGACY, "9007199254740993")).contains("would be rounded");
         assertThat(property(number, Rules.EXACT, "9007199254740993")).contains("would be rounded");
         assertThat(property(number, Rules.EXACT, "1700000000123457000")).doesNotContain("would be rounded");
         assertThat(property(number, Rules.EXACT, "0.12345678901234567890123")).endsWith("column 'v' rounds numbers");
@@ -165,13 +165,10 @@ class ExactValuesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            double      | 9007199254740993                 | rounds numbers
-            double      | 9007199254740993.0               | rounds numbers
             double      | 1e-400                           | rounds numbers
             double      | 0.30000000000000004              | ]
             double      | 0.0                              | ]
             float       | 0.123456789012                   | rounds numbers
-            float       | 16777217                         | rounds numbers
             float       | 0.1                              | ]
             [timestamp] | ['2026-05-17T10:05:00.1234567Z'] | drops nanoseconds
             timestamp   | '2026-05-17T10:05:00.123456Z'    | ]
@@ -180,9 +177,7 @@ class ExactValuesTest {
             """)
     void aColumnListCountsWhatItRounds(String type, String value, String end) {
         assertThat(converted(
-                        Schema.parse("v " + type),
-                        JsonTrees.parseOrKeep(("{'v':" + value + "}").replace('\'', '"')),
-                        false))
+                        Schema.parse("v " + type), JsonTrees.parseOrKeep(("{'v':" + value + "}").replace('\'', '"'))))
                 .endsWith(end);
     }
 

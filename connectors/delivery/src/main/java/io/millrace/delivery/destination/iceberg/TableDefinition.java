@@ -41,7 +41,7 @@ record TableDefinition(Delivery delivery, Optional<Schema> columns) {
 
     Conversions conversions() {
         if (!delivery.getSpec().hasDeliveryStream() || columns.isPresent()) {
-            return Conversions.EXACT;
+            return Conversions.FINITE;
         }
         return delivery.getSpec().getTypedTables() ? Conversions.FIREHOSE : Conversions.LEGACY_FIREHOSE;
     }
