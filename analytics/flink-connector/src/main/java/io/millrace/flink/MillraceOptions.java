@@ -34,7 +34,7 @@ public final class MillraceOptions {
             ConfigOptions.key("anonymous").booleanType().defaultValue(false);
 
     public static final ConfigOption<String> STREAM = text("stream");
-    public static final ConfigOption<Reaction> ON_BAD_RECORD = choice("on-bad-record", Reaction.SKIP);
+    public static final ConfigOption<Reaction> ON_BAD_RECORD = choice("on-bad-record", Reaction.FAIL);
 
     public static final ConfigOption<String> START =
             ConfigOptions.key("scan.start").stringType().defaultValue("earliest");

@@ -54,8 +54,7 @@ class ContinuousQueryIT {
     void aChangedQueryKeepsItsPositionsAndTheStateThatStillFits() {
         server.streams().create("sizes", 2);
         server.streams().create("total", 1, "n integer");
-        String insert = "SET 'millrace.on-bad-record' = 'fail';"
-                + "INSERT INTO total /*+ OPTIONS('format' = 'debezium-json') */ SELECT %s FROM sizes %s";
+        String insert = "INSERT INTO total /*+ OPTIONS('format' = 'debezium-json') */ SELECT %s FROM sizes %s";
         server.streams().put("sizes", "k", "5");
         try (Sql query = start(insert.formatted("SUM(CAST(data AS BIGINT))", ""))) {
             query.await("the first total is written", () -> totals("total").contains("5"));
@@ -305,7 +304,11 @@ class ContinuousQueryIT {
         server.streams().put("watched", "k", "{\"n\":2}");
         int port = TestPorts.next();
         try (Sql query = start(
-                "INSERT INTO mirror SELECT * FROM watched", "--group", "copier", "--admin", "127.0.0.1:" + port)) {
+                "INSERT INTO mirror SELECT * FROM watched /*+ OPTIONS('on-bad-record' = 'skip') */",
+                "--group",
+                "copier",
+                "--admin",
+                "127.0.0.1:" + port)) {
             query.await("the query is ready", () -> !page(port, "/health/ready").isEmpty());
             query.await(
                     "the group has no lag",

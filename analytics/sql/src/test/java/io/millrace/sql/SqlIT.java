@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The command, run in this JVM against a real server. */
 class SqlIT {
+    private static final String SKIP = "SET 'millrace.on-bad-record' = 'skip';";
     private static final Path LOG =
             Path.of("../../tools/examples/src/main/resources/io/millrace/examples/apache-access-10k.log");
 
@@ -79,7 +80,7 @@ class SqlIT {
         String copy = "syntax = 'proto3'; message Copy { string currency = 1; double total = 2; }";
         server.client().registry().register("copies", new SchemaSource(SchemaFormat.PROTOBUF, copy));
 
-        Sql copied = ok("INSERT INTO copies (currency, total) SELECT currency, total FROM sales", "--once");
+        Sql copied = ok(SKIP + "INSERT INTO copies (currency, total) SELECT currency, total FROM sales", "--once");
 
         assertThat(copied.err()).contains("it has no schema ID");
         // The first message of the file, the default of the added field, and 2.5.
@@ -115,13 +116,13 @@ class SqlIT {
     }
 
     @Test
-    void badRecordsAreReportedAndCountedOrFailTheQuery() {
-        Sql result = ok("SELECT id, total FROM orders");
+    void badRecordsFailTheQueryUnlessTheyAreToBeSkipped() {
+        Sql result = ok(SKIP + "SELECT id, total FROM orders");
         assertThat(result.out()).containsExactly("id  total", "1   2.50", "3   NULL");
         assertThat(result.err())
                 .contains("column 'id': \"two\" is not a number", "Skipped 2 bad records of stream orders in total");
-        assertThat(error("SELECT id FROM orders /*+ OPTIONS('on-bad-record' = 'fail') */"))
-                .contains("column 'id'", "shardId-000000000000");
+        assertThat(error("SELECT id FROM orders"))
+                .contains("column 'id'", "shardId-000000000000", "Set 'on-bad-record' to 'skip'");
     }
 
     @Test
@@ -141,7 +142,7 @@ class SqlIT {
         server.client().schemas().put("totals", "name text, orders integer");
         String changes = "totals /*+ OPTIONS('format' = 'debezium-json') */";
         ok(
-                "INSERT INTO " + changes + " SELECT name, COUNT(*) FROM orders"
+                SKIP + "INSERT INTO " + changes + " SELECT name, COUNT(*) FROM orders"
                         + " JOIN (VALUES (1, 'odd'), (3, 'odd')) AS kinds (id, name) USING (id) GROUP BY name",
                 "--once");
 
@@ -191,7 +192,7 @@ class SqlIT {
         server.client().schemas().put("ids", "id integer");
         for (int run = 0; run < 2; run++) {
             ok(
-                    "CREATE VIEW v AS SELECT id FROM orders; INSERT INTO ids SELECT * FROM v",
+                    SKIP + "CREATE VIEW v AS SELECT id FROM orders; INSERT INTO ids SELECT * FROM v",
                     "--once",
                     "--state",
                     state.toString());
@@ -269,7 +270,7 @@ class SqlIT {
         server.streams().create("numbers", 1, "n integer");
         server.streams().create("texts", 1);
         server.streams().put("sizes", "k", "5", "-", "7");
-        Sql result = ok("""
+        Sql result = ok(SKIP + """
                 EXECUTE STATEMENT SET BEGIN
                   INSERT INTO numbers (n) SELECT CAST(data AS BIGINT) FROM sizes;
                   INSERT INTO texts (data) SELECT data FROM sizes;
@@ -278,8 +279,7 @@ class SqlIT {
         assertThat(result.err()).contains("Skipped " + record, "'-'");
         assertThat(server.streams().texts("numbers")).containsExactly("{\"n\":5}", "{\"n\":7}");
         assertThat(server.streams().texts("texts")).containsExactly("5", "-", "7");
-        assertThat(error("SELECT SUM(CAST(data AS BIGINT)) FROM sizes /*+ OPTIONS('on-bad-record' = 'fail') */"))
-                .contains(record, "TRY_CAST");
+        assertThat(error("SELECT SUM(CAST(data AS BIGINT)) FROM sizes")).contains(record, "TRY_CAST");
     }
 
     @Test
@@ -296,7 +296,7 @@ class SqlIT {
                         "{\"t\":\"2026-05-17 10:07:00\"}");
         try (Sql query = new Sql(server, """
                 CREATE TABLE v (t TIMESTAMP(3), WATERMARK FOR t AS t)
-                WITH ('stream' = 'sparse', 'scan.idle-timeout' = '1 s');
+                WITH ('stream' = 'sparse', 'scan.idle-timeout' = '1 s', 'on-bad-record' = 'skip');
                 INSERT INTO minutes
                 SELECT window_start, COUNT(*) FROM TUMBLE(TABLE v, DESCRIPTOR(t), INTERVAL '1' MINUTE)
                 GROUP BY window_start, window_end""", "-p", "2")) {
@@ -321,7 +321,8 @@ class SqlIT {
                     .withHeader("unit", "C"));
         }
         Sql result = ok(
-                "SELECT `at`, born, device, n, record_key, record_headers, record_timestamp > `at` AS later FROM mqtt",
+                SKIP
+                        + "SELECT `at`, born, device, n, record_key, record_headers, record_timestamp > `at` AS later FROM mqtt",
                 "-o",
                 "json");
         assertThat(result.out())
@@ -412,7 +413,7 @@ class SqlIT {
         String query =
                 "CREATE TABLE t (id INT PRIMARY KEY NOT ENFORCED) WITH ('stream' = 'twins', 'format' = 'upsert-json'%s); SELECT SUM(id) AS n FROM t";
 
-        Sql detected = ok(query.formatted(""), "-o", "json");
+        Sql detected = ok(SKIP + query.formatted(""), "-o", "json");
         assertThat(detected.err()).contains("set 'scan.key-format' to integer or text");
         assertThat(detected.out()).last().asString().endsWith(":825374726}");
         assertThat(ok(query.formatted(", 'scan.key-format' = 'integer'"), "-o", "json")
@@ -441,7 +442,7 @@ class SqlIT {
         }
 
         assertThat(ok("SELECT id, total FROM steps", "-o", "json").out()).hasSize(2);
-        Sql keyed = ok("SELECT id, total FROM steps /*+ OPTIONS('format' = 'upsert-json') */", "-o", "json");
+        Sql keyed = ok(SKIP + "SELECT id, total FROM steps /*+ OPTIONS('format' = 'upsert-json') */", "-o", "json");
         assertThat(keyed.out()).singleElement().asString().endsWith("\"total\":9}");
         assertThat(keyed.err()).contains("without the field 'total'");
     }
