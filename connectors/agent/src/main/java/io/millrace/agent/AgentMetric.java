@@ -22,7 +22,7 @@ public enum AgentMetric {
             stats -> stats.unreadableRecords.get()),
     RECORDS_CUT_OFF(
             "records_cut_off_total",
-            "Records that were truncated because they were too long.",
+            "Lines and messages that were split because they were too long for one record.",
             stats -> stats.cutOffRecords.get()),
     FILES_LOST(
             "files_lost_total",

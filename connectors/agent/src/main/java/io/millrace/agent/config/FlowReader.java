@@ -149,7 +149,7 @@ final class FlowReader {
     }
 
     private String terminator() {
-        String terminator = members.text("truncatedRecordTerminator").orElse("\n");
+        String terminator = members.text("truncatedRecordTerminator").orElse("\\\n");
         if (terminator.length() > MAX_TERMINATOR_CHARACTERS) {
             throw members.wrong(
                     "truncatedRecordTerminator",

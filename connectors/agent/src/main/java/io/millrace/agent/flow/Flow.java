@@ -232,13 +232,13 @@ public final class Flow implements SteppedFlow {
                 ready.bytes += record.data().length + RECORD_OVERHEAD_BYTES;
             }
             ready.sliceEnds[i] = ready.records.size();
-            parsedBytes += slice.next() - slice.start();
+            parsedBytes += slice.end() - slice.start();
         }
         warnAboutRecords(chunk);
         stats.parsedRecords.addAndGet(ready.records.size());
         stats.parsedBytes.addAndGet(parsedBytes);
         stats.unreadableRecords.set(maker.unconverted());
-        stats.cutOffRecords.set(maker.truncated());
+        stats.cutOffRecords.set(maker.split());
         aheadBytes += ready.bytes;
         ahead.add(ready);
     }
@@ -246,10 +246,10 @@ public final class Flow implements SteppedFlow {
     /** Logs at most once a minute, because every record of a file may have the same problem. */
     private void warnAboutRecords(Chunk chunk) {
         boolean hasUnconverted = maker.unconverted() > stats.unreadableRecords.get();
-        boolean hasTruncated = maker.truncated() > stats.cutOffRecords.get();
+        boolean hasSplit = maker.split() > stats.cutOffRecords.get();
         Optional<String> patternFailure = chunk.cut().warning();
         long now = time.monotonicNanos();
-        if (now - nextRecordWarningNanos < 0 || !(hasUnconverted || hasTruncated || patternFailure.isPresent())) {
+        if (now - nextRecordWarningNanos < 0 || !(hasUnconverted || hasSplit || patternFailure.isPresent())) {
             return;
         }
         nextRecordWarningNanos = now + WARNING_INTERVAL_NANOS;
@@ -260,8 +260,11 @@ public final class Flow implements SteppedFlow {
                     maker.unconverted(),
                     maker.lastFailure());
         }
-        if (hasTruncated) {
-            LOG.warn("A line of {} is truncated to 1 MiB ({} so far)", chunk.path(), maker.truncated());
+        if (hasSplit) {
+            LOG.warn(
+                    "A line of {} has more than 1 MiB, and is split into several records ({} so far)",
+                    chunk.path(),
+                    maker.split());
         }
         patternFailure.ifPresent(reason -> LOG.warn("A line of {} counts as not matching: {}", chunk.path(), reason));
     }

@@ -36,8 +36,9 @@ public record Chunk(
     /** The position after the first records, of which there is at least one. After the last, it includes skipped lines. */
     Mark after(int records) {
         boolean isLast = records == cut.records().size();
-        int end = isLast ? cut.consumed() : cut.records().get(records - 1).next();
-        CutState state = isLast ? cut.state() : CutState.PLAIN;
+        Cut.Slice slice = cut.records().get(records - 1);
+        int end = isLast ? cut.consumed() : slice.end();
+        CutState state = isLast ? cut.state() : slice.part() == Cut.Part.CONTINUED ? CutState.SPLIT : CutState.PLAIN;
         return carry == null
                 ? before.after(bytes, end, state)
                 : before.after(Arrays.copyOfRange(bytes, carry.length(), end), end - carry.length(), state);

@@ -156,7 +156,7 @@ final class ChunkReader {
             file.incompleteAt = file.size;
             return Optional.empty();
         }
-        if (cut.records().get(0).next() <= carried) {
+        if (cut.records().get(0).end() <= carried) {
             return read(previous, Ending.ALL, now); // too long to be joined
         }
         previous.read = at.after(end, end.length, CutState.PLAIN);

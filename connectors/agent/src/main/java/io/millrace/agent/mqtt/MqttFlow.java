@@ -99,8 +99,8 @@ public final class MqttFlow implements SteppedFlow {
         }
         if (group.isEmpty()) {
             group = inbox.peek();
-            rest = group.stream().map(Message::record).toList();
-            group.stream().filter(Message::isTruncated).forEach(this::truncated);
+            rest = group.stream().flatMap(message -> message.records().stream()).toList();
+            group.stream().filter(Message::isSplit).forEach(this::reportSplit);
         }
         if (batch == null && !rest.isEmpty()) {
             prepare();
@@ -162,15 +162,15 @@ public final class MqttFlow implements SteppedFlow {
         pausedUntil = time.monotonicNanos() + pause.toNanos();
     }
 
-    private void truncated(Message message) {
+    private void reportSplit(Message message) {
         long count = stats.cutOffRecords.incrementAndGet();
         long now = time.monotonicNanos();
         if (now - nextWarningNanos >= 0) {
             nextWarningNanos = now + WARNING_INTERVAL_NANOS;
             LOG.warn(
-                    "A message of {} bytes on {} is truncated to 1 MiB ({} so far)",
+                    "A message of {} bytes is split into several records, beginning with {} ({} so far)",
                     message.payloadBytes(),
-                    message.record().partitionKey(),
+                    message.records().get(0).partitionKey(),
                     count);
         }
     }

@@ -26,13 +26,15 @@ public record Cut(List<Slice> records, int consumed, CutState state, Optional<St
      *
      * @param start the index of its first byte
      * @param end the index after its last byte
-     * @param next the index of what follows it in the file; greater than {@code end} if the record was too long
      */
-    public record Slice(int start, int end, int next) {
+    public record Slice(int start, int end, Part part) {}
 
-        /** Whether the record was truncated. */
-        public boolean isCutOff() {
-            return next > end;
-        }
+    /** How a record relates to a line that is too long for one. */
+    public enum Part {
+        /** The record has whole lines. */
+        WHOLE,
+        /** The line continues in the next record. */
+        CONTINUED,
+        LAST
     }
 }

@@ -14,13 +14,16 @@ import java.util.regex.Matcher;
 
 /**
  * Cuts a piece of a file into records. A record is a line, the lines from one start line to the next, a CSV row, or the
- * parts of a container's line. A record of several lines that is too long is split between two lines; only a single
- * line that is too long loses its end. Pure.
+ * parts of a container's line. A record of several lines that is too long is split between two lines, and a single
+ * line that is too long between two characters. Pure.
  */
 public final class RecordCutter {
 
     /** A CSV quote that stays open for more lines than this is taken for a stray character. */
     private static final int MAX_ROW_LINES = 1000;
+
+    /** A part leaves this share of a record free for the terminator, which has at most 30,000 bytes. */
+    private static final int TERMINATOR_SHARE = 32;
 
     private final RecordSyntax syntax;
     private final int maxBytes;
@@ -71,6 +74,7 @@ public final class RecordCutter {
         private int quotedLines;
 
         private int headerLeft;
+        private boolean splitting;
         private boolean skipping;
         private boolean open;
         private boolean ended;
@@ -84,8 +88,9 @@ public final class RecordCutter {
             record = from;
             line = from;
             headerLeft = state.headerLeft();
-            skipping = state.skipping();
-            open = state.open();
+            splitting = state.equals(CutState.SPLIT);
+            skipping = state.skipping() && !splitting;
+            open = state.open() && !splitting;
             ended = state.ended();
         }
 
@@ -95,10 +100,12 @@ public final class RecordCutter {
                 boolean isTooLong = (next < 0 ? to : next) - record > maxBytes;
                 if (isTooLong && line > record) {
                     endEarly();
+                } else if (isTooLong && !skipping && headerLeft == 0) {
+                    emitPart();
                 } else if (next >= 0) {
                     take(next);
                 } else if (isTooLong && !skipping) {
-                    emit(to);
+                    headerLeft--;
                     skipping = true;
                 } else if (ending == Ending.ALL && line < to && !skipping && headerLeft == 0) {
                     take(to);
@@ -113,7 +120,11 @@ public final class RecordCutter {
                     break;
                 }
             }
-            return new Cut(records, ended ? to : record, new CutState(headerLeft, skipping, open, ended), warning);
+            return new Cut(
+                    records,
+                    ended ? to : record,
+                    splitting ? CutState.SPLIT : new CutState(headerLeft, skipping, open, ended),
+                    warning);
         }
 
         private boolean takesLastRecord(Ending ending) {
@@ -134,7 +145,9 @@ public final class RecordCutter {
 
         /** Handles the line that ends before {@code next}. */
         private void take(int next) {
-            if (quotedLines > 0) {
+            if (splitting) {
+                emit(next);
+            } else if (quotedLines > 0) {
                 continueRow(next);
             } else if (isSkipped(next)) {
                 emit(line); // only a footer can follow an unfinished record
@@ -231,10 +244,20 @@ public final class RecordCutter {
             }
         }
 
+        private void emitPart() {
+            int end = layout.characterStart(bytes, record, record + maxBytes - maxBytes / TERMINATOR_SHARE);
+            records.add(new Cut.Slice(record, end, Cut.Part.CONTINUED));
+            record = end;
+            line = end;
+            splitting = true;
+            open = false;
+        }
+
         private void emit(int end) {
             if (end > record) {
-                records.add(new Cut.Slice(record, Math.min(end, record + maxBytes), end));
+                records.add(new Cut.Slice(record, end, splitting ? Cut.Part.LAST : Cut.Part.WHOLE));
             }
+            splitting = false;
             record = end;
             line = end;
             quotedLines = 0;

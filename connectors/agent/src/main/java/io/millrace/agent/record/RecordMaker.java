@@ -1,7 +1,5 @@
 package io.millrace.agent.record;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -13,8 +11,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -28,6 +28,10 @@ public final class RecordMaker {
     public static final int MAX_BYTES = 1024 * 1024 - 32;
 
     private static final HexFormat HEX = HexFormat.of();
+    private static final String PART_KEY = "split-";
+
+    /** A file that vanishes in the middle of a line leaves its key behind. */
+    private static final int MAX_PART_KEYS = 1000;
 
     private final RecordSyntax syntax;
     private final List<Conversion> configured;
@@ -36,7 +40,10 @@ public final class RecordMaker {
     private List<Conversion> conversions;
     private long unconverted;
     private String lastFailure = "";
-    private long truncated;
+    private long split;
+
+    /** The keys of the lines whose last part is still to come, by file. */
+    private final Map<String, String> partKeys = new HashMap<>();
 
     private String containerPath = "";
     private Optional<Container> container = Optional.empty();
@@ -44,7 +51,7 @@ public final class RecordMaker {
     /**
      * Creates a maker.
      *
-     * @param terminator ends a record that was too long
+     * @param terminator ends each part of a long line but the last
      * @param randomKeys supplies partition keys; if empty, the key is the MD5 hash of the record
      */
     public RecordMaker(
@@ -71,12 +78,14 @@ public final class RecordMaker {
      */
     public List<UserRecord> make(byte[] bytes, Cut.Slice slice, String path, Charset encoding, long nowMillis) {
         byte[] raw = Arrays.copyOfRange(bytes, slice.start(), slice.end());
-        if (syntax.cri().isPresent() && !slice.isCutOff()) {
+        if (slice.part() != Cut.Part.WHOLE) {
+            return List.of(part(raw, slice.part(), path, encoding));
+        }
+        if (syntax.cri().isPresent()) {
             return containerRecords(raw, path, nowMillis);
         }
-        Optional<byte[]> converted = conversions.isEmpty() ? Optional.empty() : convert(raw, encoding, nowMillis);
-        byte[] data = converted.orElse(raw);
-        return List.of(record(slice.isCutOff() ? truncate(data, converted.isPresent() ? UTF_8 : encoding) : data));
+        return List.of(record(
+                conversions.isEmpty() ? raw : convert(raw, encoding, nowMillis).orElse(raw)));
     }
 
     private Optional<byte[]> convert(byte[] raw, Charset encoding, long nowMillis) {
@@ -186,33 +195,24 @@ public final class RecordMaker {
         return text.substring(start, end);
     }
 
-    /** Keeps as much as fits together with the terminator, and does not split a character. */
-    private byte[] truncate(byte[] data, Charset encoding) {
-        truncated++;
+    /** The parts of a line pass unconverted. They share a key, so that they stay in order and a reader can join them. */
+    private UserRecord part(byte[] raw, Cut.Part part, String path, Charset encoding) {
+        String key = partKeys.remove(path);
+        if (key == null) {
+            split++;
+            key = PART_KEY + key(raw).substring(0, Long.BYTES * 2);
+        }
+        if (part == Cut.Part.LAST) {
+            return new UserRecord(key, null, raw);
+        }
+        if (partKeys.size() >= MAX_PART_KEYS) {
+            partKeys.clear();
+        }
+        partKeys.put(path, key);
         byte[] ending = terminator.getBytes(encoding);
-        int end = Math.min(data.length, MAX_BYTES - ending.length);
-        if (encoding.equals(UTF_16LE) || encoding.equals(UTF_16BE)) {
-            end -= end % 2;
-        } else if (encoding.equals(UTF_8)) {
-            end = beforeHalfCharacter(data, end);
-        }
-        byte[] fitting = Arrays.copyOf(data, end + ending.length);
-        System.arraycopy(ending, 0, fitting, end, ending.length);
-        return fitting;
-    }
-
-    /** Where the last character begins that is not whole before the end; the end when it is. */
-    private static int beforeHalfCharacter(byte[] utf8, int end) {
-        int lead = end - 1;
-        while (lead >= 0 && lead > end - 4 && (utf8[lead] & 0xC0) == 0x80) {
-            lead--;
-        }
-        if (lead < 0 || utf8[lead] >= 0) {
-            return end;
-        }
-        int first = utf8[lead] & 0xFF;
-        int length = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : first >= 0xC0 ? 2 : 1;
-        return lead + length > end ? lead : end;
+        byte[] data = Arrays.copyOf(raw, raw.length + ending.length);
+        System.arraycopy(ending, 0, data, raw.length, ending.length);
+        return new UserRecord(key, null, data);
     }
 
     private String key(byte[] data) {
@@ -236,8 +236,8 @@ public final class RecordMaker {
         return lastFailure;
     }
 
-    /** The number of records that were too long. */
-    public long truncated() {
-        return truncated;
+    /** The number of lines that were too long for one record. */
+    public long split() {
+        return split;
     }
 }

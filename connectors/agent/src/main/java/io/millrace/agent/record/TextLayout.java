@@ -102,6 +102,19 @@ public record TextLayout(Charset encoding, boolean crEndsLines, boolean isCertai
         return -1;
     }
 
+    /** Returns the index at which the character begins that has the byte at {@code index}, in a text that begins at {@code from}. */
+    int characterStart(byte[] bytes, int from, int index) {
+        int start = index - (index - from) % unit();
+        if (unit() == 2) {
+            int high = bytes[encoding.equals(UTF_16LE) ? start + 1 : start] & 0xFF;
+            return Character.isLowSurrogate((char) (high << Byte.SIZE)) ? start - 2 : start;
+        }
+        while (encoding.equals(UTF_8) && start > index - 3 && (bytes[start] & 0xC0) == 0x80) {
+            start--;
+        }
+        return start;
+    }
+
     private boolean isAt(byte[] bytes, int index, char ascii) {
         if (unit() == 1) {
             return bytes[index] == ascii;

@@ -246,4 +246,24 @@ class FlowCrashTest {
         assertThat(String.join("", world.stream.stored())).isEqualTo("[1] a\n  at b\n[2] c\n  at d\n[3] e\n[4] f\n");
         assertThat(world.stream.stored()).contains("[1] a\n  at b\n", "[3] e\n");
     }
+
+    @Test
+    void byDefaultALongLineLosesNoByteAcrossRestarts() throws IOException {
+        for (int seed = 0; seed < 3; seed++) {
+            FlowWorld world = new FlowWorld(seed, "");
+            world.look();
+            String text = "before\n" + "0123456789".repeat(550_000) + "\nafter\n";
+            world.disk.write(FlowWorld.LOG, text);
+            for (int restart = 0; restart < 20; restart++) {
+                world.look();
+                world.step();
+                world.kill();
+            }
+            world.settle();
+            List<String> stored = world.stream.stored();
+            assertThat(stored.stream().map(it -> it.endsWith("\\\n")))
+                    .containsExactly(false, true, true, true, true, true, false, false);
+            assertThat(String.join("", stored).replace("\\\n", "").equals(text)).isTrue();
+        }
+    }
 }

@@ -12,6 +12,7 @@ import io.millrace.client.BatchResult;
 import io.millrace.client.PreparedBatch;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.hash.HashKey;
 import io.millrace.common.record.UserRecord;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.SimulatedEnvironment;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
@@ -174,7 +176,8 @@ class MqttFlowTest {
         String prefix = "\uD83D\uDE00".repeat(256);
         List<String> keys = List.of(prefix, prefix + "a", prefix + "b").stream()
                 .map(topic -> Message.of(topic, ByteBuffer.allocate(0), 0, () -> {})
-                        .record()
+                        .records()
+                        .get(0)
                         .partitionKey())
                 .toList();
         assertThat(keys).doesNotHaveDuplicates().startsWith(prefix);
@@ -193,5 +196,26 @@ class MqttFlowTest {
         inbox.remove(1);
         Await.until("the connection continues", () -> !connection.isAlive());
         assertThat(inbox.peek()).hasSize(1);
+    }
+
+    @Test
+    void aLargeMessageIsSplitWithinTheShardOfItsTopic() {
+        byte[] payload = new byte[3 << 20];
+        new Random(1).nextBytes(payload);
+        for (String topic : List.of("t", "\uD83D\uDE00".repeat(256))) {
+            ByteBuffer joined = ByteBuffer.allocate(payload.length);
+            List<UserRecord> parts =
+                    Message.of(topic, ByteBuffer.wrap(payload), 0, () -> {}).records();
+            for (int i = 0; i < parts.size(); i++) {
+                String key = parts.get(i).partitionKey();
+                assertThat(key).endsWith("#" + (i + 1) + "/4");
+                assertThat(key.codePoints().count()).isLessThanOrEqualTo(256);
+                assertThat(key.getBytes(UTF_8).length + parts.get(i).data().length)
+                        .isLessThanOrEqualTo(1 << 20);
+                assertThat(parts.get(i).explicitHashKey()).isEqualTo(HashKey.ofPartitionKey(topic.getBytes(UTF_8)));
+                joined.put(parts.get(i).data());
+            }
+            assertThat(joined.flip().mismatch(ByteBuffer.wrap(payload))).isEqualTo(-1);
+        }
     }
 }

@@ -87,7 +87,7 @@ class RecordCutterTest {
     }
 
     @Test
-    void ofARecordThatIsTooLongTheRestIsLeftOutHoweverItArrives() {
+    void aLineThatIsTooLongIsSplitHoweverItArrives() {
         String text = "a\n" + "x".repeat(3000) + "\nb\n";
         byte[] bytes = text.getBytes(UTF_8);
         Random random = new Random(3);
@@ -102,8 +102,8 @@ class RecordCutterTest {
                 from = cut.consumed();
                 state = cut.state();
             }
-            assertThat(found).hasSize(3).startsWith("a\n").endsWith("b\n");
-            assertThat(found.get(1)).isEqualTo("x".repeat(1000));
+            assertThat(found).hasSize(6).startsWith("a\n").endsWith("b\n").allMatch(it -> it.length() <= 1000);
+            assertThat(String.join("", found)).isEqualTo(text);
         }
     }
 
@@ -112,5 +112,21 @@ class RecordCutterTest {
         byte[] bytes = "\nb\n".getBytes(UTF_8);
         Cut cut = lines().cut(bytes, 0, bytes.length, PLAIN_TEXT, new CutState(0, false, true, false), Ending.OPEN);
         assertThat(texts(cut, bytes, UTF_8)).containsExactly("b\n");
+    }
+
+    @Test
+    void aLongLineWithinARecordOfSeveralLinesLosesNothing() {
+        String text = "1 a\n" + " ".repeat(969) + "EOF" + "x".repeat(500) + "\n at\n2 b";
+        assertThat(String.join("", cut(cutter("\\d", "^EOF"), UTF_8, text, 0, Ending.ALL)))
+                .isEqualTo(text);
+    }
+
+    @Test
+    void aLongHeaderLineIsSkippedWithoutTheLineAfterIt() {
+        byte[] bytes = ("h".repeat(1500) + "\na\n").getBytes(UTF_8);
+        Cut first = lines().cut(bytes, 0, 1200, PLAIN_TEXT, CutState.begin(1), Ending.OPEN);
+        assertThat(first.records()).isEmpty();
+        Cut rest = lines().cut(bytes, first.consumed(), bytes.length, PLAIN_TEXT, first.state(), Ending.OPEN);
+        assertThat(texts(rest, bytes, UTF_8)).containsExactly("a\n");
     }
 }

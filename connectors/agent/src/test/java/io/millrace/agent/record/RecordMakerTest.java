@@ -7,8 +7,11 @@ import io.millrace.agent.config.AgentConfigReader;
 import io.millrace.agent.config.FlowConfig;
 import io.millrace.common.record.UserRecord;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** What a flow makes of a line, by its configuration. */
@@ -36,7 +39,7 @@ class RecordMakerTest {
     }
 
     private static byte[] make(RecordMaker maker, byte[] bytes, Charset encoding) {
-        return maker.make(bytes, new Cut.Slice(0, bytes.length, bytes.length), "/a", encoding, NOW)
+        return maker.make(bytes, new Cut.Slice(0, bytes.length, Cut.Part.WHOLE), "/a", encoding, NOW)
                 .get(0)
                 .data();
     }
@@ -130,16 +133,38 @@ class RecordMakerTest {
     }
 
     @Test
-    void aRecordFitsWithItsKeyAndHasNoHalfCharacter() {
-        for (int shift = 0; shift < 4; shift++) {
-            byte[] bytes = ("x".repeat(shift) + "€".repeat(400_000)).getBytes(UTF_8);
-            RecordMaker maker = maker("");
-            UserRecord record = maker.make(
-                            bytes, new Cut.Slice(0, RecordMaker.MAX_BYTES, bytes.length), "/a", UTF_8, NOW)
-                    .get(0);
-            assertThat(record.data().length + record.partitionKey().length()).isLessThanOrEqualTo(1024 * 1024);
-            assertThat(new String(record.data(), UTF_8)).matches("x*€+\n").doesNotContain("\uFFFD");
-            assertThat(maker.truncated()).isEqualTo(1);
+    void thePartsOfALongLineFitShareAKeyAndHaveNoHalfCharacter() {
+        for (Charset encoding : List.of(UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+            for (int shift = 0; shift < 4; shift++) {
+                String line = "x".repeat(shift) + "\uD83D\uDE00".repeat(600_000) + "\n";
+                byte[] bytes = line.getBytes(encoding);
+                RecordSyntax lines = new RecordSyntax(
+                        Optional.empty(), 0, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+                RecordMaker maker =
+                        new RecordMaker(lines, List.of(new AddBrackets()), "€".repeat(10_000), Optional.empty());
+                List<UserRecord> parts = new RecordCutter(lines, RecordMaker.MAX_BYTES)
+                                .cut(
+                                        bytes,
+                                        0,
+                                        bytes.length,
+                                        new TextLayout(encoding, false, true),
+                                        CutState.PLAIN,
+                                        RecordCutter.Ending.OPEN)
+                                .records()
+                                .stream()
+                                .flatMap(slice -> maker.make(bytes, slice, "/a", encoding, NOW).stream())
+                                .toList();
+                String key = parts.get(0).partitionKey();
+                assertThat(key).startsWith("split-");
+                assertThat(parts.stream().map(UserRecord::partitionKey)).containsExactly(key, key, key);
+                assertThat(parts.stream().map(it -> it.data().length + key.length()))
+                        .allMatch(size -> size <= 1 << 20);
+                String joined = parts.stream()
+                        .map(it -> new String(it.data(), encoding).replace("€", ""))
+                        .collect(Collectors.joining());
+                assertThat(joined.equals(line)).isTrue();
+                assertThat(maker.split()).isEqualTo(1);
+            }
         }
     }
 }

@@ -188,7 +188,14 @@ class AgentMqttIT {
             assertThat(records)
                     .extracting(record -> record.partitionKey().replaceAll("x{223}#\\p{XDigit}{32}", "hashed") + " "
                             + record.data().length)
-                    .containsExactly("empty 0", "küche/\uD83D\uDE00 5", "hashed 10", "large 1048571", "after 5");
+                    .containsExactly(
+                            "empty 0",
+                            "küche/\uD83D\uDE00 5",
+                            "hashed 10",
+                            "large#1/3 1047552",
+                            "large#2/3 1047552",
+                            "large#3/3 2048",
+                            "after 5");
             assertThat(metrics()).containsPattern("records_cut_off_total\\{.*} 1\n");
 
             try (MqttDevice device = new MqttDevice(broker.port())) {
