@@ -130,12 +130,24 @@ public interface DeliveryClient {
 
     /**
      * Deletes a delivery. Its status is DELETING until its workers have stopped, and then it is removed. Delivered
-     * objects are kept.
+     * objects are kept. Records that were put directly into the delivery are delivered first.
+     *
+     * @param name the name of the delivery
+     * @return the delivery
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if such records wait and the delivery is paused,
+     *     failed or stalled
+     */
+    DeliveryDescription delete(String name);
+
+    /**
+     * Deletes a delivery together with the records that were put directly into it, even if they have not been delivered.
      *
      * @param name the name of the delivery
      * @return the delivery
      */
-    DeliveryDescription delete(String name);
+    default DeliveryDescription forceDelete(String name) {
+        throw new UnsupportedOperationException("this client cannot force a deletion");
+    }
 
     /**
      * Retries the records in the next error object of a delivery, using the current definition of the delivery. Records

@@ -342,7 +342,14 @@ public final class Controller implements AutoCloseable {
                 new AdminApi(face, calls, env, config.limits(), report),
                 new AccessApi(face, calls, config.sealing(), env.random("identities")),
                 new AccountApi(face, calls, env, config.sealing()),
-                new DeliveryApi(face, calls, stateMachine::coordination, coordination.stalls(), env, config.sealing()),
+                new DeliveryApi(
+                        face,
+                        calls,
+                        stateMachine::coordination,
+                        coordination.stalls(),
+                        coordination.undelivered(),
+                        env,
+                        config.sealing()),
                 new SchemaApi(face, calls, stateMachine::registry),
                 new RegistryApi(
                         face,

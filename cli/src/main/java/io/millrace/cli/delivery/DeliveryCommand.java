@@ -479,16 +479,23 @@ public final class DeliveryCommand {
     @Command(
             name = "delete",
             description =
-                    "Delete a delivery and wait until its workers have stopped. Data that it has written is kept.",
+                    "Delete a delivery and wait until its workers have stopped. Data that it has written is kept. Records that were put directly into it are delivered first.",
             footer = {"", "Examples:", "  millrace delivery delete archive"})
     int delete(
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
             @Mixin WaitOptions wait,
-            @Mixin Named named)
+            @Mixin Named named,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Do not deliver the records that were put directly into the delivery; delete them.")
+                    boolean force)
             throws IOException {
         return connection.run(cluster -> {
-            DeliveryDescription ending = cluster.deliveries().delete(named.name);
+            DeliveryDescription ending = force
+                    ? cluster.deliveries().forceDelete(named.name)
+                    : cluster.deliveries().delete(named.name);
             if (!wait.isWanted()) {
                 return output.print(json(ending), () -> List.of(line(ending)));
             }

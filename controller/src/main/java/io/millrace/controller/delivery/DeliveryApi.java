@@ -16,6 +16,7 @@ import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.coordination.CoordinationState;
+import io.millrace.controller.coordination.lag.UndeliveredRecords;
 import io.millrace.controller.encryption.EncryptionApi;
 import io.millrace.controller.registry.SchemaApi;
 import io.millrace.controller.stall.StalledSource;
@@ -23,6 +24,7 @@ import io.millrace.controller.stall.Stalls;
 import io.millrace.controller.stream.AdminCommands;
 import io.millrace.controller.stream.Queries;
 import io.millrace.controller.stream.StreamOptionMessages;
+import io.millrace.controller.stream.command.DefinitionHandlers;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.DeleteDeliveryRequest;
 import io.millrace.proto.api.v1.Delivery;
@@ -56,6 +58,9 @@ public final class DeliveryApi implements BindableService {
     private static final String STALLED_WITHOUT_SERVER =
             "Stalled: no running server has the role delivery; start one, or add it to the `roles` of one.";
 
+    private static final String FORCE =
+            "give up the records with `millrace delivery delete --force` or Firehose's AllowForceDelete.";
+
     private static final int ID_BYTES = 8;
     private static final int LISTED = 100;
     private static final int MAX_LISTED = 1000;
@@ -65,6 +70,7 @@ public final class DeliveryApi implements BindableService {
     private final LifeCycle cycle;
     private final EndpointKeys endpointKeys;
     private final Stalls stalls;
+    private final UndeliveredRecords undelivered;
     private final RandomSource random;
 
     /**
@@ -78,6 +84,7 @@ public final class DeliveryApi implements BindableService {
             AdminCalls calls,
             Supplier<CoordinationState> groups,
             Stalls stalls,
+            UndeliveredRecords undelivered,
             Environment env,
             Supplier<SealingKeys> sealing) {
         this.backend = backend;
@@ -85,6 +92,7 @@ public final class DeliveryApi implements BindableService {
         this.cycle = new LifeCycle(Deliveries.KIND, backend, groups, env.time());
         this.endpointKeys = new EndpointKeys(sealing, env.random("endpoint-keys"));
         this.stalls = stalls;
+        this.undelivered = undelivered;
         this.random = env.random("delivery-ids");
     }
 
@@ -106,7 +114,7 @@ public final class DeliveryApi implements BindableService {
                         DeliveryServiceGrpc.getResumeDeliveryMethod(),
                         request -> cycle.move(request.getName(), DefinitionStage.DEFINITION_STAGE_UPDATING),
                         this::changed)
-                .write(DeliveryServiceGrpc.getDeleteDeliveryMethod(), this::delete, this::changed)
+                .later(DeliveryServiceGrpc.getDeleteDeliveryMethod(), this::delete)
                 .later(DeliveryServiceGrpc.getReportDeliveryMethod(), this::report)
                 .write(
                         DeliveryServiceGrpc.getTagDeliveryMethod(),
@@ -185,11 +193,57 @@ public final class DeliveryApi implements BindableService {
         };
     }
 
-    private MetadataEntry delete(DeleteDeliveryRequest request) {
-        if (!request.getId().isEmpty()) {
-            var unused = find(request.getName(), request.getId());
+    /** A delivery's own stream goes with it, so its records are delivered first. */
+    private CompletableFuture<Delivery> delete(DeleteDeliveryRequest request) {
+        return backend.upToDate()
+                .thenCompose(current -> {
+                    DefinitionState delivery = find(request.getName(), request.getId());
+                    if (request.getForce()
+                            || !delivery.getOwnsStream()
+                            || delivery.getStage() == DefinitionStage.DEFINITION_STAGE_DELETING) {
+                        return backend.propose(cycle.delete(delivery));
+                    }
+                    DefinitionHandlers.otherReader(backend.image(), delivery).ifPresent(refusal -> {
+                        throw refusal.exception();
+                    });
+                    boolean canDrain = backend.image().cluster().allows(FeatureLevels.DRAINED_DELIVERIES);
+                    MetadataEntry command = canDrain
+                            ? MetadataCommands.putDefinition(DeliveryRequests.drain(delivery))
+                            : cycle.delete(delivery);
+                    Optional<String> obstacle = obstacle(delivery)
+                            .or(() -> canDrain ? Optional.empty() : Optional.of("Wait until they are delivered"));
+                    if (obstacle.isEmpty()) {
+                        return backend.propose(command);
+                    }
+                    return undelivered.count(delivery, backend.image()).thenCompose(count -> {
+                        if (count.orElse(1) > 0) {
+                            throw new MillraceException(
+                                    ErrorCode.RESOURCE_IN_USE,
+                                    "Delivery " + delivery.getName()
+                                            + (count.isPresent()
+                                                    ? " has " + count.getAsLong()
+                                                    : " cannot be measured now, and may have")
+                                            + " undelivered records, which would be deleted with it. " + obstacle.get()
+                                            + ", or " + FORCE);
+                        }
+                        return backend.propose(command);
+                    });
+                })
+                .thenApply(this::changed);
+    }
+
+    /** Returns why a delivery would not deliver its records by itself, and what to do about it. */
+    private Optional<String> obstacle(DefinitionState definition) {
+        Delivery delivery = described(definition);
+        if (delivery.getStatus() == DeliveryStatus.DELIVERY_PAUSED) {
+            return Optional.of("It is paused. Resume it");
         }
-        return cycle.move(request.getName(), DefinitionStage.DEFINITION_STAGE_DELETING);
+        boolean isStuck = delivery.getStatus() == DeliveryStatus.DELIVERY_FAILED
+                || delivery.getStalledSinceMillis() > 0
+                || cycle.isKnownToLackServers();
+        return isStuck
+                ? Optional.of("It makes no progress (" + delivery.getStatusReason() + "). Correct that")
+                : Optional.empty();
     }
 
     private CompletableFuture<Delivery> report(ReportDeliveryRequest request) {
@@ -230,8 +284,25 @@ public final class DeliveryApi implements BindableService {
                 .build();
     }
 
-    /** Without secrets. One that waits for a worker which cannot come says so. */
+    /** For its workers, a draining delivery goes on; for users, it is being deleted. */
     private Delivery shown(DefinitionState definition) {
+        Delivery delivery = described(definition);
+        if (!delivery.getSpec().getDeliveryStream().getDraining()
+                || delivery.getStatus() == DeliveryStatus.DELIVERY_DELETING) {
+            return delivery;
+        }
+        String obstacle = DefinitionHandlers.otherReader(backend.image(), definition)
+                .map(refusal -> String.valueOf(refusal.exception().getMessage()))
+                .or(() -> obstacle(definition).map(it -> it + ", or " + FORCE))
+                .orElse("");
+        return delivery.toBuilder()
+                .setStatus(DeliveryStatus.DELIVERY_DELETING)
+                .setStatusReason(("It delivers its remaining records first. " + obstacle).strip())
+                .build();
+    }
+
+    /** Without secrets. One that waits for a worker which cannot come says so. */
+    private Delivery described(DefinitionState definition) {
         Delivery stored = endpointKeys.withUrl(Deliveries.delivery(definition, backend.image()));
         Delivery delivery = stored.toBuilder()
                 .setSpec(EndpointKeys.hidden(stored.getSpec()))

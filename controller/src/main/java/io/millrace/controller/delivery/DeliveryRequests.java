@@ -1,6 +1,5 @@
 package io.millrace.controller.delivery;
 
-import io.millrace.common.delivery.RetryLimits;
 import static io.millrace.common.delivery.FieldChecks.between;
 import static io.millrace.common.delivery.FieldChecks.checkLength;
 import static io.millrace.common.delivery.FieldChecks.invalid;
@@ -15,6 +14,7 @@ import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.EndpointUrls;
 import io.millrace.common.delivery.FirehosePrefix;
+import io.millrace.common.delivery.RetryLimits;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
@@ -94,6 +94,9 @@ final class DeliveryRequests {
     /** Without the members that servers of the version before do not know, as long as the cluster may go back to it. */
     private static DeliverySpec.Builder storable(DeliverySpec given, ClusterInfo cluster) {
         DeliverySpec.Builder spec = given.toBuilder();
+        if (given.getDeliveryStream().getDraining()) {
+            spec.getDeliveryStreamBuilder().clearDraining();
+        }
         if (EndpointKeys.hasSealedUrl(given)) {
             spec.getHttpBuilder().clearSealedUrl();
         }
@@ -161,9 +164,28 @@ final class DeliveryRequests {
                             + destination(before).description()
                             + ", and that cannot be changed. Create another delivery.");
         }
-        return put(request.getName(), keys.sealed(present.getId(), spec, stored, cluster))
+        DeliverySpec sealed = keys.sealed(present.getId(), spec, stored, cluster);
+        return put(request.getName(), Deliveries.isDraining(present) ? draining(sealed) : sealed)
                 .setSeenVersion(request.getVersion())
                 .build();
+    }
+
+    /** The command after which a delivery accepts no more records, and delivers those that it has without waiting for more. */
+    static PutDefinitionCommand drain(DefinitionState present) {
+        return put(present.getName(), draining(Deliveries.spec(present.getSpec())))
+                .setSeenVersion(present.getVersion())
+                .build();
+    }
+
+    private static DeliverySpec draining(DeliverySpec stored) {
+        DeliverySpec.Builder spec = stored.toBuilder();
+        spec.getDeliveryStreamBuilder().setDraining(true);
+        if (spec.hasHttp()) {
+            spec.getHttpBuilder().setFreshnessSeconds(0);
+        } else {
+            spec.getObjectBuilder().setFreshnessSeconds(0);
+        }
+        return spec.build();
     }
 
     private static DestinationRules destination(DeliverySpec spec) {

@@ -10,6 +10,7 @@ import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.proto.storage.v1.DefinitionStage;
+import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MoveDefinitionCommand;
 import io.millrace.proto.storage.v1.TagDefinitionCommand;
@@ -42,6 +43,13 @@ record LifeCycle(String kind, AdminBackend backend, Supplier<CoordinationState> 
     /** Pauses, resumes or deletes a definition. */
     MetadataEntry move(String name, DefinitionStage stage) {
         return MetadataCommands.moveDefinition(moving(name, stage).build());
+    }
+
+    /** Deletes a definition, but not a later one of its name. */
+    MetadataEntry delete(DefinitionState definition) {
+        return MetadataCommands.moveDefinition(moving(definition.getName(), DefinitionStage.DEFINITION_STAGE_DELETING)
+                .setId(definition.getId())
+                .build());
     }
 
     /** Stores what a server has found out about a version. A check that fails late does not stop what another has started. */

@@ -14,6 +14,7 @@ import io.millrace.node.cluster.ClusterView;
 import io.millrace.proto.api.v1.PutRecordsEntry;
 import io.millrace.proto.api.v1.PutRecordsRequest;
 import io.millrace.proto.api.v1.PutToDeliveryRequest;
+import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
 
 /**
@@ -73,6 +74,11 @@ final class DeliveryPuts {
         if (!found.getOwnsStream()) {
             throw Refusals.invalid("This operation is not permitted on KinesisStreamAsSource delivery stream type: put"
                     + " the records into stream " + found.getStreamName() + ".");
+        }
+        if (found.getStage() == DefinitionStage.DEFINITION_STAGE_DELETING || Deliveries.isDraining(found)) {
+            throw new MillraceException(
+                    ErrorCode.RESOURCE_NOT_FOUND,
+                    "Firehose " + delivery + " is being deleted, and accepts no more records.");
         }
         boolean opens = image.stream(found.getStreamName())
                 .map(StreamInfo::status)

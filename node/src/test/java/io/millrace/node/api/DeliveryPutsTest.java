@@ -108,4 +108,14 @@ class DeliveryPutsTest {
                         MillraceException.class, it -> assertThat(it.code()).isEqualTo(code))
                 .hasMessageContaining(words);
     }
+
+    @Test
+    void aDeliveryThatIsBeingDeletedAcceptsNoRecords() {
+        define(
+                "logs",
+                "firehose.logs",
+                DeliverySpec.newBuilder()
+                        .setDeliveryStream(DeliveryStreamOptions.newBuilder().setDraining(true)));
+        assertThatThrownBy(() -> shards(1, 1)).hasMessageContaining("is being deleted");
+    }
 }

@@ -14,6 +14,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.coordination.lag.UndeliveredRecords;
 import io.millrace.proto.api.v1.CoordinatorMessage;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
@@ -75,6 +76,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -901,7 +903,8 @@ class DeliveryApiTest {
         refused(ErrorCode.RESOURCE_IN_USE, "Redshift", () -> create("redshift", redshift));
 
         var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
-        assertThat(create("redshift", redshift).getSpec().getHttp().hasRetrySeconds()).isFalse();
+        assertThat(create("redshift", redshift).getSpec().getHttp().hasRetrySeconds())
+                .isFalse();
         DeliverySpec.Builder withPassword = redshift.clone();
         withPassword.getHttpBuilder().setUrl("redshift://db.example/shop;UID=u;PWD=secret");
         refused(ErrorCode.VALIDATION, "'redshift://db.example/***'", () -> create("password", withPassword));
@@ -915,23 +918,70 @@ class DeliveryApiTest {
     void onlyTheUserLimitsRetries() {
         cluster.madeAtLevel(FeatureLevels.UNLIMITED_RETRIES - 1);
         ready();
-        RecordProcessor.Builder handler = RecordProcessor.newBuilder().setStep(RecordStep.CALL_FUNCTION).setFunction("clean");
+        RecordProcessor.Builder handler =
+                RecordProcessor.newBuilder().setStep(RecordStep.CALL_FUNCTION).setFunction("clean");
         Delivery old = create("old", endpoint(it -> it).addProcessors(handler));
         // Earlier versions would read missing limits as zero.
         assertThat(Deliveries.spec(image().definitions().of("delivery").get(0).getSpec()))
                 .returns(false, DeliverySpec::getLimitsAsGiven)
                 .returns(300, it -> it.getHttp().getRetrySeconds())
                 .returns(3, it -> it.getProcessors(0).getRetries());
-        assertThat(create("short", endpoint(it -> it.setRetrySeconds(0))).getSpec().getHttp().hasRetrySeconds()).isTrue();
+        assertThat(create("short", endpoint(it -> it.setRetrySeconds(0)))
+                        .getSpec()
+                        .getHttp()
+                        .hasRetrySeconds())
+                .isTrue();
 
         var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         Delivery fresh = create("new", endpoint(it -> it).addProcessors(handler));
         assertThat(List.of(old, update(old, it -> it.setName("hooks")), fresh))
                 .noneMatch(it -> it.getSpec().getHttp().hasRetrySeconds())
                 .noneMatch(it -> it.getSpec().getProcessors(0).hasRetries());
-        Delivery limited = create("limited", endpoint(it -> it.setRetrySeconds(300)).addProcessors(handler.setRetries(3)));
+        Delivery limited =
+                create("limited", endpoint(it -> it.setRetrySeconds(300)).addProcessors(handler.setRetries(3)));
         assertThat(update(limited, it -> it.setName("hooks")).getSpec())
                 .returns(300, it -> it.getHttp().getRetrySeconds())
                 .returns(3, it -> it.getProcessors(0).getRetries());
+    }
+
+    private void createWithWaitingRecords() {
+        ready();
+        create("d", deliveryStream(FirehoseNames.newBuilder()));
+        cluster.env.runFor(Duration.ofSeconds(1));
+        cluster.nodes.unreadSinceMillis = 1;
+    }
+
+    @Test
+    void aDeletionWaitsUntilTheRecordsAreKnownToBeDelivered() {
+        createWithWaitingRecords();
+        Delivery draining = delete("d");
+        assertThat(draining.getStatus()).isEqualTo(DeliveryStatus.DELIVERY_DELETING);
+        // An update, which may correct the destination, does not end the deletion.
+        replace("d", deliveryStream(FirehoseNames.newBuilder().setPrefix("other/")));
+        cluster.env.runFor(Duration.ofMinutes(1));
+        assertThat(describe("d").getStatusReason()).contains("remaining records", "No running server", "--force");
+
+        UndeliveredRecords unmeasured =
+                new UndeliveredRecords((group, positions, answer) -> answer.accept(Map.of()), name -> Optional.empty());
+        assertThat(unmeasured
+                        .count(image().definitions().of("delivery").get(0), image())
+                        .join())
+                .isEmpty();
+
+        cluster.nodes.unreadSinceMillis = 0;
+        cluster.env.runFor(Duration.ofSeconds(5));
+        refused(ErrorCode.RESOURCE_NOT_FOUND, "There is no delivery d", () -> describe("d"));
+    }
+
+    @Test
+    void aDeletionIsRefusedWhileRecordsWaitAndTheClusterCannotDrain() {
+        cluster.madeAtLevel(FeatureLevels.DRAINED_DELIVERIES - 1);
+        createWithWaitingRecords();
+        refused(ErrorCode.RESOURCE_IN_USE, "has 4 undelivered records", () -> delete("d"));
+
+        cluster.nodes.unreadSinceMillis = 0;
+        assertThat(delete("d").getSpec().getDeliveryStream().getDraining()).isFalse();
+        cluster.env.runFor(Duration.ofSeconds(5));
+        assertThat(image().stream("firehose.d")).isEmpty();
     }
 }

@@ -98,7 +98,7 @@ class ManualIT {
     /** Each page begins with an empty cluster. */
     @AfterEach
     void deleteStreams() {
-        client.deliveries().list().forEach(delivery -> client.deliveries().delete(delivery.name()));
+        client.deliveries().list().forEach(delivery -> client.deliveries().forceDelete(delivery.name()));
         Await.until("there are no deliveries", () -> client.deliveries().list().isEmpty());
         client.queues().list().forEach(queue -> client.queues().deleteQueue(queue.name()));
         for (StreamDescription stream : client.admin().listStreams()) {

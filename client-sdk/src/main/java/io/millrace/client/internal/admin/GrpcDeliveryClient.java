@@ -146,6 +146,13 @@ public final class GrpcDeliveryClient extends ServiceCalls<DeliveryServiceStub> 
     }
 
     @Override
+    public DeliveryDescription forceDelete(String name) {
+        return DeliveryMessages.description(call(
+                DeleteDeliveryRequest.newBuilder().setName(name).setForce(true).build(),
+                DeliveryServiceStub::deleteDelivery));
+    }
+
+    @Override
     public Optional<RetriedErrors> retryErrors(String name, String after) {
         RetryErrorsRequest request =
                 RetryErrorsRequest.newBuilder().setName(name).setAfter(after).build();

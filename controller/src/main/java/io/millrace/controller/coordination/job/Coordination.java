@@ -22,6 +22,7 @@ import io.millrace.controller.coordination.kafka.KafkaGroupReports;
 import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
 import io.millrace.controller.coordination.lag.LagReports;
 import io.millrace.controller.coordination.lag.ShardMeter;
+import io.millrace.controller.coordination.lag.UndeliveredRecords;
 import io.millrace.controller.coordination.session.CheckpointWrites;
 import io.millrace.controller.coordination.session.CoordinationLog;
 import io.millrace.controller.coordination.session.GroupCoordinator;
@@ -77,6 +78,8 @@ public final class Coordination implements GroupBackend, CoordinationLog {
     private final TransactionCoordinator transactions;
     private final TransactionMetrics transactionMetrics;
     private final ShardMeter meter;
+    private final UndeliveredRecords undelivered;
+    private final DeliveryDrains drains;
     private final WriteQueue<CheckpointWrites.Write, Optional<Refused>> checkpoints;
     private final WriteQueue<List<WrittenItem>, ItemResult> itemWrites;
     private final GroupReports reports;
@@ -136,6 +139,9 @@ public final class Coordination implements GroupBackend, CoordinationLog {
                 this, coordinator, new KafkaGroupReports(kafka), time::monotonicNanos, time::wallMillis);
         stalls = new Stalls(machine::coordination, time);
         ends = new DefinitionEnds(reports, proposer);
+        undelivered =
+                new UndeliveredRecords(meter, name -> machine.coordination().group(name));
+        drains = new DeliveryDrains(undelivered, proposer, time);
         lags = new LagReports(
                 this::image,
                 settings.meter(),
@@ -188,6 +194,10 @@ public final class Coordination implements GroupBackend, CoordinationLog {
     /** Returns the stalls of deliveries and functions. */
     public Stalls stalls() {
         return stalls;
+    }
+
+    public UndeliveredRecords undelivered() {
+        return undelivered;
     }
 
     /** Returns the gauges of the cluster-wide limits. */
@@ -274,6 +284,7 @@ public final class Coordination implements GroupBackend, CoordinationLog {
                 kafka.tick();
                 transactions.tick();
                 if (coordinator.leads()) {
+                    drains.look(image());
                     ends.look(image(), state()::group, leadingTerm.number());
                 }
             });

@@ -191,7 +191,7 @@ public final class DefinitionHandlers {
     }
 
     /** Its stream goes with a definition, so nobody else may need it. */
-    private static Optional<Refused> otherReader(MetadataImage image, DefinitionState definition) {
+    public static Optional<Refused> otherReader(MetadataImage image, DefinitionState definition) {
         return image.definitions().reading(definition.getStreamName()).stream()
                 .filter(it -> definition.getOwnsStream() && !it.equals(definition))
                 .findFirst()

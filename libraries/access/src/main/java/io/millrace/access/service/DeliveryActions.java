@@ -58,7 +58,7 @@ final class DeliveryActions {
                     .logsIn("RecordProcessor", "step function retries batch_bytes role_arn interval_seconds disabled")
                     .logsIn("RecordProcessor", "!query")
                     .logsIn("DeliveryStreamOptions", "direct_put throughput_mibps source_role_arn partitions")
-                    .logsIn("DeliveryStreamOptions", "!partition_retry_seconds !format_conversion")
+                    .logsIn("DeliveryStreamOptions", "!partition_retry_seconds !format_conversion !draining")
                     .logsIn("ObjectDestination", "bucket key_template error_prefix compression freshness_seconds")
                     .logsIn("ObjectDestination", "expected_bucket_owner storage_class size_mib !role_arn")
                     .logsIn("ObjectDestination", "!logging_configuration")
@@ -105,7 +105,7 @@ final class DeliveryActions {
             call(DeliveryServiceGrpc.getDeleteDeliveryMethod(), Effect.QUOTES, Effect.OWNED_RECORDS)
                     .since(FeatureLevels.DEFINITIONS, "deliveries")
                     .needsComputed(DELETE, (it, names) -> byApi(DELETE, it.getName(), names))
-                    .logs("name id"),
+                    .logs("name id force"),
             call(DeliveryServiceGrpc.getReportDeliveryMethod(), Effect.QUOTES)
                     .needs("millrace:ReportDelivery", (it, names) -> names.delivery(it.getName()))
                     .logs("name id version status !reason !message !from_check")

@@ -69,6 +69,12 @@ public final class Deliveries {
         return spec(definition.getSpec()).hasDeliveryStream();
     }
 
+    /** Whether a deleted delivery still delivers the records that were put into it. */
+    public static boolean isDraining(DefinitionState definition) {
+        return definition.getOwnsStream()
+                && spec(definition.getSpec()).getDeliveryStream().getDraining();
+    }
+
     /** A delivery as users see it; the image has its stream and its schema. */
     public static Delivery delivery(DefinitionState definition, MetadataImage image) {
         Delivery.Builder delivery = Delivery.newBuilder()

@@ -344,6 +344,9 @@ public final class FeatureLevels {
     /** A delivery's definition has only the limits on retries that its user has set. */
     public static final int UNLIMITED_RETRIES = 11;
 
+    /** A deleted delivery first delivers the records that were put into it. */
+    public static final int DRAINED_DELIVERIES = 11;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 11;
 

@@ -21,7 +21,7 @@ final class Leftovers {
         AccessClient access = client.access();
         deleteAll(access::acls, acl -> access.deleteAcls(List.of(acl)));
         deleteAll(client.functions()::list, it -> client.functions().delete(it.name()));
-        deleteAll(client.deliveries()::list, it -> client.deliveries().delete(it.name()));
+        deleteAll(client.deliveries()::list, it -> client.deliveries().forceDelete(it.name()));
         deleteAll(client.queues()::list, it -> client.queues().deleteQueue(it.name()));
         deleteAll(client.admin()::listStreams, it -> client.admin().deleteStreamAndConsumers(it.name()));
         deleteAll(client.groups()::listGroups, it -> client.groups().deleteGroup(it.name()));

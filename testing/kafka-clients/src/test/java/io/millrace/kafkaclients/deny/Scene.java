@@ -202,6 +202,9 @@ final class Scene implements AutoCloseable {
                 .getDeliveriesList()
                 .forEach(it -> owner.find(
                         DeliveryServiceGrpc.getDeleteDeliveryMethod(),
-                        DeleteDeliveryRequest.newBuilder().setName(it.getName()).build()));
+                        DeleteDeliveryRequest.newBuilder()
+                                .setName(it.getName())
+                                .setForce(true)
+                                .build()));
     }
 }

@@ -54,6 +54,7 @@ import software.amazon.awssdk.services.firehose.model.HttpEndpointCommonAttribut
 import software.amazon.awssdk.services.firehose.model.HttpEndpointDestinationDescription;
 import software.amazon.awssdk.services.firehose.model.Processor;
 import software.amazon.awssdk.services.firehose.model.Record;
+import software.amazon.awssdk.services.firehose.model.ResourceInUseException;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.GetCallerIdentityResponse;
 
@@ -401,5 +402,51 @@ class DeliveryStreamsIT {
         } finally {
             splunk.stop(0);
         }
+    }
+
+    private void createWithDefaults(String name) {
+        create(
+                name,
+                r -> r.extendedS3DestinationConfiguration(s3 -> s3.roleARN(ROLE).bucketARN("arn:aws:s3:::" + name)));
+    }
+
+    private void awaitGone(String name) {
+        Await.until(
+                name + " is gone",
+                () -> client.deliveries().list().stream()
+                        .noneMatch(it -> it.name().equals(name)));
+    }
+
+    @Test
+    void aDeletionDeliversTheRemainingRecordsFirst() throws IOException {
+        createWithDefaults("drained");
+        client.deliveries().pause("drained");
+        List<String> lines = IntStream.range(0, 100).mapToObj(i -> "line " + i).toList();
+        assertThat(put("drained", lines)).isZero();
+        assertThatThrownBy(() -> firehose.deleteDeliveryStream(r -> r.deliveryStreamName("drained")))
+                .isInstanceOf(ResourceInUseException.class)
+                .hasMessageContainingAll("has 100 undelivered records", "It is paused", "AllowForceDelete");
+
+        client.deliveries().resume("drained");
+        firehose.deleteDeliveryStream(r -> r.deliveryStreamName("drained"));
+        awaitGone("drained");
+        assertThat(lines("drained")).containsExactlyInAnyOrderElementsOf(lines);
+    }
+
+    @Test
+    void aPausedDeliveryIsDeletedIfItIsCaughtUpOrByForce() {
+        for (String name : List.of("idle", "forced", "forced-by-command")) {
+            createWithDefaults(name);
+            client.deliveries().pause(name);
+        }
+        assertThat(put("forced", List.of("one")) + put("forced-by-command", List.of("one")))
+                .isZero();
+
+        firehose.deleteDeliveryStream(r -> r.deliveryStreamName("idle"));
+        firehose.deleteDeliveryStream(r -> r.deliveryStreamName("forced").allowForceDelete(true));
+        assertThat(Commands.millrace(cluster, "delivery", "delete", "forced-by-command", "--force"))
+                .startsWith("0: ");
+        awaitGone("idle");
+        awaitGone("forced");
     }
 }

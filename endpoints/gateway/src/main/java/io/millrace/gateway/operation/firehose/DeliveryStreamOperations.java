@@ -142,6 +142,7 @@ final class DeliveryStreamOperations {
                         DeliveryServiceGrpc.getDeleteDeliveryMethod(),
                         DeleteDeliveryRequest.newBuilder()
                                 .setName(stream.name())
+                                .setForce(input.flag("AllowForceDelete"))
                                 .build()))
                 .thenApply(NamedOperation::nothing);
     }

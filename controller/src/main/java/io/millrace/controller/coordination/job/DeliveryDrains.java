@@ -1,0 +1,75 @@
+package io.millrace.controller.coordination.job;
+
+import io.millrace.common.delivery.Deliveries;
+import io.millrace.common.env.TimeSource;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.coordination.lag.UndeliveredRecords;
+import io.millrace.controller.log.MetadataProposer;
+import io.millrace.proto.storage.v1.DefinitionStage;
+import io.millrace.proto.storage.v1.DefinitionState;
+import io.millrace.proto.storage.v1.MoveDefinitionCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Hands draining deliveries to {@link DefinitionEnds} once no record waits for them. The coordinator's thread, on the leading controller. */
+final class DeliveryDrains {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeliveryDrains.class);
+
+    /** The pause between two rounds. It also lets nodes learn of a deletion, and finish the puts that they have accepted. */
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    private final UndeliveredRecords undelivered;
+    private final MetadataProposer proposer;
+    private final TimeSource time;
+    private CompletableFuture<?> round = CompletableFuture.completedFuture(null);
+    private Set<String> idsOfLastRound = Set.of();
+    private long nextNanos;
+
+    DeliveryDrains(UndeliveredRecords undelivered, MetadataProposer proposer, TimeSource time) {
+        this.undelivered = undelivered;
+        this.proposer = proposer;
+        this.time = time;
+        nextNanos = time.monotonicNanos();
+    }
+
+    /** Begins the next round, if it is due. */
+    void look(MetadataImage image) {
+        if (!round.isDone() || time.monotonicNanos() - nextNanos < 0) {
+            return;
+        }
+        nextNanos = time.monotonicNanos() + INTERVAL.toNanos();
+        List<DefinitionState> draining = image.definitions().of(Deliveries.KIND).stream()
+                .filter(it -> it.getStage() != DefinitionStage.DEFINITION_STAGE_DELETING && Deliveries.isDraining(it))
+                .toList();
+        round = CompletableFuture.allOf(draining.stream()
+                .filter(it -> idsOfLastRound.contains(it.getId()))
+                .map(it -> endIfDrained(it, image))
+                .toArray(CompletableFuture<?>[]::new));
+        idsOfLastRound = draining.stream().map(DefinitionState::getId).collect(Collectors.toSet());
+    }
+
+    private CompletableFuture<?> endIfDrained(DefinitionState delivery, MetadataImage image) {
+        return undelivered
+                .count(delivery, image)
+                .thenCompose(count -> count.equals(OptionalLong.of(0))
+                        ? proposer.propose(MetadataCommands.moveDefinition(MoveDefinitionCommand.newBuilder()
+                                .setKind(Deliveries.KIND)
+                                .setName(delivery.getName())
+                                .setId(delivery.getId())
+                                .setStage(DefinitionStage.DEFINITION_STAGE_DELETING)
+                                .build()))
+                        : CompletableFuture.completedFuture(null))
+                .exceptionally(failure -> {
+                    LOG.debug("The deletion of a delivery will be retried: {}", failure.toString());
+                    return null;
+                });
+    }
+}
