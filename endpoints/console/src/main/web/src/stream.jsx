@@ -145,7 +145,7 @@ function Retention({ stream, reload }) {
         label="Change"
         kind="small"
         title="Change the retention period"
-        text="A shorter period makes older records unreadable immediately."
+        text="A shorter period deletes older records after a grace period, by default five minutes."
         run={(values) => (asConfig(values) ? 'TopicService/ConfigureTopic' : 'AdminService/UpdateRetention')}
         fields={[
           { name: 'keep', label: 'Keep records', value: isForever ? 'forever' : 'period', options: [['period', 'For a period'], ['forever', 'Forever']], when: () => topic },

@@ -182,7 +182,7 @@ export function Compaction({ stream, reload }) {
   const { name, may, topic } = stream;
   const policy = !topic.compacted ? 'delete' : topic.expires ? 'compact,delete' : 'compact';
   const limit = meaning('retention.ms', valueOf(topic, 'retention.ms'));
-  const expiry = topic.expires || limit === 'forever' ? '' : ` With any choice but "forever", all records older than ${limit} expire immediately.`;
+  const expiry = topic.expires || limit === 'forever' ? '' : ` With any choice but "forever", all records older than ${limit} expire after a grace period.`;
   return (
     <>
       {CLEANING_STATES[topic.cleaning] ?? (topic.compacted ? `on, keeps the latest record of each key${topic.expires ? ' until it expires' : ''}` : 'off')}{' '}

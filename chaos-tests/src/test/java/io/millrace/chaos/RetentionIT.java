@@ -51,6 +51,7 @@ class RetentionIT {
         long full = largestDisk(cluster);
 
         client.admin().updateRetention("short", Duration.ofSeconds(1));
+        client.admin().endRetentionGrace("short");
         Await.until("all records are trimmed", () -> isEmptyFrom(client, early));
         client.admin().updateRetention("short", Duration.ofHours(1));
         Await.until(
@@ -83,6 +84,7 @@ class RetentionIT {
         client.admin().awaitActive("split", Duration.ofSeconds(60));
         assertThat(client.admin().listShards("split")).hasSize(3);
         client.admin().updateRetention("split", Duration.ofSeconds(1));
+        client.admin().endRetentionGrace("split");
         Await.until(
                 "the parent is forgotten",
                 () -> client.admin().listShards("split").stream()

@@ -23,6 +23,7 @@ import io.millrace.client.PutResult;
 import io.millrace.client.QueueClient;
 import io.millrace.client.ReadRecord;
 import io.millrace.client.ReaderOptions;
+import io.millrace.client.RetentionDescription;
 import io.millrace.client.SchemaClient;
 import io.millrace.client.ShardDescription;
 import io.millrace.client.ShardFilter;
@@ -284,6 +285,11 @@ public final class FakeCluster implements Cluster, AdminClient {
     @Override
     public void updateRetention(String stream, Duration retention) {
         calls.add("retention " + stream(stream).name() + " " + retention);
+    }
+
+    @Override
+    public RetentionDescription describeRetention(String stream) {
+        return new RetentionDescription(Optional.empty());
     }
 
     @Override

@@ -173,7 +173,8 @@ public interface AdminClient {
     StreamLoad describeStreamLoad(String stream, int mostShards);
 
     /**
-     * Sets the retention period. Shortening it makes older records unreadable immediately.
+     * Sets the retention period. After a shorter one is set, the former one still applies for a grace period, by default
+     * five minutes.
      *
      * @param stream the name of the stream
      * @param retention the retention period, in whole seconds; from 1 to 365 days in the default profile
@@ -195,6 +196,26 @@ public interface AdminClient {
      * @param retention the retention period, in whole seconds; passing the current value has no effect
      */
     void decreaseRetention(String stream, Duration retention);
+
+    /**
+     * Returns what keeps a stream's records beyond its configured limits.
+     *
+     * @param stream the name of the stream
+     * @return the description
+     */
+    default RetentionDescription describeRetention(String stream) {
+        throw new UnsupportedOperationException("this client cannot describe the retention");
+    }
+
+    /**
+     * Ends the grace period that follows a change to stricter limits, so that the records beyond them are deleted at once. It does
+     * nothing if there is no such period.
+     *
+     * @param stream the name of the stream
+     */
+    default void endRetentionGrace(String stream) {
+        throw new UnsupportedOperationException("this client cannot end a grace period");
+    }
 
     /**
      * Adds tags to a stream, overwriting existing tags that have the same keys.

@@ -76,6 +76,7 @@ import io.millrace.controller.status.Finding;
 import io.millrace.controller.status.OverdueBackup;
 import io.millrace.controller.stream.AdminApi;
 import io.millrace.controller.stream.Autoscaler;
+import io.millrace.controller.stream.GraceFindings;
 import io.millrace.controller.topic.PartitionNumbering;
 import io.millrace.controller.topic.TopicApi;
 import io.millrace.controller.undelete.StreamPurger;
@@ -83,6 +84,7 @@ import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.prometheus.client.Collector;
 import io.prometheus.client.CollectorRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -460,6 +462,14 @@ public final class Controller implements AutoCloseable {
     List<Finding> agingFindings() {
         return Stream.concat(budget.finding().stream(), running().coordination().findings().stream())
                 .toList();
+    }
+
+    Duration retentionGrace() {
+        return config.settings().retentionGrace();
+    }
+
+    List<Finding> retentionFindings() {
+        return GraceFindings.of(image(), nowMillis());
     }
 
     /** Returns why there is no memory for a caller's command, or empty if there is. */

@@ -23,6 +23,7 @@ import io.millrace.controller.publish.ImagePublisher;
 import io.millrace.controller.status.FailedPruning;
 import io.millrace.controller.status.Finding;
 import io.millrace.controller.status.Finding.Kind;
+import io.millrace.controller.stream.command.GraceCommands;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.util.List;
 import java.util.Map;
@@ -88,8 +89,9 @@ record ControllerFace(
         if (shortage.isPresent()) {
             return CompletableFuture.failedFuture(new MillraceException(ErrorCode.LIMIT_EXCEEDED, shortage.get()));
         }
-        return commands.propose(
-                Creators.named(controller.purger().keeping(command, image()), Callers.current(), image()));
+        MetadataEntry undoable = GraceCommands.withGrace(
+                controller.purger().keeping(command, image()), controller.retentionGrace(), image().cluster());
+        return commands.propose(Creators.named(undoable, Callers.current(), image()));
     }
 
     @Override
@@ -120,6 +122,7 @@ record ControllerFace(
                         Kind.BALANCER.ofAll(balancer.report().imbalances()),
                         Kind.PLACEMENT.ofAll(duties.imbalances()),
                         controller.purger().findings(image()),
+                        controller.retentionFindings(),
                         controller.agingFindings(),
                         controller.overdueBackup().stream().toList(),
                         FailedPruning.of(image().cluster().backupHistory()).stream()

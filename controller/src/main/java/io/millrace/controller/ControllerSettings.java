@@ -24,6 +24,7 @@ import java.util.function.Supplier;
  * @param maxBackupAge returns the setting {@code backup.max-age}, which can change
  * @param idleGroupRetention returns the setting {@code retention.idle-groups}, which can change
  * @param memory returns the heap that the metadata may take, which can change
+ * @param retentionGrace how long the former limits of a stream outlast a change to stricter ones
  */
 public record ControllerSettings(
         PlacementSettings placement,
@@ -36,7 +37,8 @@ public record ControllerSettings(
         PurgePolicy purges,
         Supplier<Optional<Duration>> maxBackupAge,
         Supplier<Optional<Duration>> idleGroupRetention,
-        Supplier<MemoryLimit> memory) {
+        Supplier<MemoryLimit> memory,
+        Duration retentionGrace) {
 
     /** Three replicas in three zones; a node is given up after 5 s of silence. */
     public static final ControllerSettings DEFAULT = new ControllerSettings(
@@ -50,7 +52,8 @@ public record ControllerSettings(
             PurgePolicy.AT_ONCE,
             Optional::empty,
             Optional::empty,
-            () -> MemoryLimit.NONE);
+            () -> MemoryLimit.NONE,
+            Duration.ZERO);
 
     public ControllerSettings {
         if (nodeTimeout.isNegative() || nodeTimeout.isZero() || tick.isNegative() || tick.isZero()) {
@@ -75,7 +78,8 @@ public record ControllerSettings(
                 purges,
                 maxBackupAge,
                 idleGroupRetention,
-                memory);
+                memory,
+                retentionGrace);
     }
 
     public ControllerSettings withAutoscale(AutoscaleSettings other) {
@@ -90,7 +94,8 @@ public record ControllerSettings(
                 purges,
                 maxBackupAge,
                 idleGroupRetention,
-                memory);
+                memory,
+                retentionGrace);
     }
 
     public ControllerSettings withMaxTransactionTimeout(Duration other) {
@@ -105,7 +110,8 @@ public record ControllerSettings(
                 purges,
                 maxBackupAge,
                 idleGroupRetention,
-                memory);
+                memory,
+                retentionGrace);
     }
 
     public ControllerSettings withKafkaSessions(SessionTimeouts other) {
@@ -120,7 +126,8 @@ public record ControllerSettings(
                 purges,
                 maxBackupAge,
                 idleGroupRetention,
-                memory);
+                memory,
+                retentionGrace);
     }
 
     public ControllerSettings withPurges(PurgePolicy other) {
@@ -135,7 +142,8 @@ public record ControllerSettings(
                 other,
                 maxBackupAge,
                 idleGroupRetention,
-                memory);
+                memory,
+                retentionGrace);
     }
 
     public ControllerSettings withMaxBackupAge(Supplier<Optional<Duration>> other) {
@@ -150,7 +158,8 @@ public record ControllerSettings(
                 purges,
                 other,
                 idleGroupRetention,
-                memory);
+                memory,
+                retentionGrace);
     }
 
     public ControllerSettings withIdleGroupRetention(Supplier<Optional<Duration>> other) {
@@ -165,7 +174,8 @@ public record ControllerSettings(
                 purges,
                 maxBackupAge,
                 other,
-                memory);
+                memory,
+                retentionGrace);
     }
 
     public ControllerSettings withMemory(Supplier<MemoryLimit> other) {
@@ -180,6 +190,23 @@ public record ControllerSettings(
                 purges,
                 maxBackupAge,
                 idleGroupRetention,
+                other,
+                retentionGrace);
+    }
+
+    public ControllerSettings withRetentionGrace(Duration other) {
+        return new ControllerSettings(
+                placement,
+                nodeTimeout,
+                tick,
+                autoscale,
+                historyRecords,
+                maxTransactionTimeout,
+                kafkaSessions,
+                purges,
+                maxBackupAge,
+                idleGroupRetention,
+                memory,
                 other);
     }
 }

@@ -63,6 +63,7 @@ final class ControllerRole implements AutoCloseable {
                                 .withMemory(() -> new MemoryLimit(
                                         Runtime.getRuntime().maxMemory(),
                                         live.loaded().limits().metadataMemory().map(DataSize::bytes)))
+                                .withRetentionGrace(config.retention().gracePeriod())
                                 .withPurges(new PurgePolicy(
                                         config.retention().deletedStreams(),
                                         () -> live.watermarks().slowAt())),

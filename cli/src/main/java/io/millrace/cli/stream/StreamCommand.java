@@ -7,8 +7,10 @@ import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.StreamArgument;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Json;
+import io.millrace.cli.topic.RetentionViews;
 import io.millrace.cli.topic.TopicSettings;
 import io.millrace.client.DeletedStream;
+import io.millrace.client.RetentionDescription;
 import io.millrace.client.ShardDescription;
 import io.millrace.client.ShardFilter;
 import io.millrace.client.StreamDescription;
@@ -95,11 +97,13 @@ public final class StreamCommand {
             Map<String, Object> json = StreamViews.json(description);
             Optional<TopicSettings> topic = TopicSettings.ifAvailable(cluster, stream.name());
             topic.ifPresent(settings -> StreamViews.addCompaction(json, settings));
+            RetentionDescription retention = cluster.admin().describeRetention(stream.name());
+            RetentionViews.addTo(json, retention);
             json.put("tags", tags);
             json.put("load", LoadViews.json(load));
             json.put("shards", shards.stream().map(StreamViews::json).toList());
             int width = context.terminal().traits().width();
-            return output.print(json, () -> StreamViews.page(description, topic, tags, load, shards, width));
+            return output.print(json, () -> StreamViews.page(description, retention, topic, tags, load, shards, width));
         });
     }
 

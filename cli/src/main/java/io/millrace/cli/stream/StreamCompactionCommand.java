@@ -9,6 +9,7 @@ import io.millrace.cli.option.StreamArgument;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
+import io.millrace.cli.topic.RetentionViews;
 import io.millrace.cli.topic.TopicSettings;
 import io.millrace.client.TopicDescription;
 import io.millrace.common.metadata.TopicConfigs;
@@ -85,6 +86,7 @@ final class StreamCompactionCommand implements Callable<Integer> {
         return connection.runOn(stream.name(), cluster -> {
             if (wanted != null) {
                 change(cluster, wanted == Switch.ON);
+                RetentionViews.afterChange(cluster, stream.name()).ifPresent(connection::remark);
             }
             TopicSettings settings = new TopicSettings(cluster.topics().describe(stream.name()));
             Map<String, Object> json = Json.object();
@@ -108,7 +110,7 @@ final class StreamCompactionCommand implements Callable<Integer> {
         String warning = on && !before.isCompacted() ? TopicSettings.COMPACTION_WARNING + " " : "";
         if ((!on || expire) && !before.expiresRecords() && before.hasRetentionLimit()) {
             warning += "Records beyond the retention limit (" + before.retentionLimit()
-                    + ") expire immediately, including the latest record of a key.";
+                    + ") expire after a grace period, including the latest record of a key.";
         }
         if (!warning.isEmpty()) {
             connection.terminal().err().println(warning.strip());

@@ -11,6 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace stream retention}. */
@@ -19,11 +20,12 @@ import picocli.CommandLine.Parameters;
         description = "Show or change a stream's retention period.",
         footer = {
             "",
-            "Shortening the period makes older records unreadable immediately.",
+            "After a change that makes more records expire, the former limits still apply for retention.grace-period (five minutes). Undo a mistake before then.",
             "",
             "Examples:",
             "  millrace stream retention orders",
-            "  millrace stream retention orders 7d"
+            "  millrace stream retention orders 7d",
+            "  millrace stream retention orders 24h --now"
         })
 final class StreamRetentionCommand extends StreamSettingCommand {
 
@@ -34,6 +36,12 @@ final class StreamRetentionCommand extends StreamSettingCommand {
             converter = Converter.class,
             description = "New retention period, such as 36h, 7d or forever. Omit it to show the current period.")
     private @Nullable Duration retention;
+
+    @Option(
+            names = "--now",
+            description =
+                    "End the grace period, and delete the records beyond the stream's limits at once. This cannot be undone.")
+    private boolean now;
 
     StreamRetentionCommand(CommandContext context) {
         super(context);
@@ -46,6 +54,10 @@ final class StreamRetentionCommand extends StreamSettingCommand {
             cluster.topics().configure(stream, Map.of(TopicConfigs.RETENTION_MS, "-1"), List.of());
         } else if (wanted != null) {
             cluster.admin().updateRetention(stream, wanted);
+        }
+        // Without a grace period there is nothing to end, and a cluster that is not finalized would reject the call.
+        if (now && cluster.admin().describeRetention(stream).graceEnd().isPresent()) {
+            cluster.admin().endRetentionGrace(stream);
         }
     }
 

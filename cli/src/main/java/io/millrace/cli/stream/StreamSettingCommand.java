@@ -5,9 +5,13 @@ import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.StreamArgument;
+import io.millrace.cli.topic.RetentionViews;
+import io.millrace.client.RetentionDescription;
 import io.millrace.client.StreamDescription;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
@@ -36,7 +40,12 @@ abstract class StreamSettingCommand implements Callable<Integer> {
         return connection.runOn(stream.name(), cluster -> {
             change(cluster, stream.name());
             StreamDescription after = cluster.admin().describeStream(stream.name());
-            return output.print(StreamViews.json(after), () -> List.of(StreamViews.line(after)));
+            RetentionDescription retention = cluster.admin().describeRetention(stream.name());
+            Map<String, Object> json = StreamViews.json(after);
+            RetentionViews.addTo(json, retention);
+            List<String> lines = new ArrayList<>(List.of(StreamViews.line(after)));
+            lines.addAll(RetentionViews.lines(stream.name(), retention));
+            return output.print(json, () -> lines);
         });
     }
 }

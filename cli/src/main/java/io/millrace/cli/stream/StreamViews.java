@@ -5,8 +5,10 @@ import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
 import io.millrace.cli.terminal.Times;
+import io.millrace.cli.topic.RetentionViews;
 import io.millrace.cli.topic.TopicSettings;
 import io.millrace.client.DeletedStream;
+import io.millrace.client.RetentionDescription;
 import io.millrace.client.ShardDescription;
 import io.millrace.client.StreamDescription;
 import io.millrace.client.StreamLoad;
@@ -133,6 +135,7 @@ final class StreamViews {
     /** Everything about a stream on one screen. */
     static List<String> page(
             StreamDescription stream,
+            RetentionDescription kept,
             Optional<TopicSettings> topic,
             Map<String, String> tags,
             StreamLoad load,
@@ -152,6 +155,7 @@ final class StreamViews {
                 .row("shards", shardCount(shards))
                 .row("load", LoadViews.line(load))
                 .body());
+        page.addAll(RetentionViews.lines(stream.name(), kept));
         page.add("");
         page.addAll(picture(shards, width));
         page.addAll(LoadViews.hottest(load));

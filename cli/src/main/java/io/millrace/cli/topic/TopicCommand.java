@@ -64,7 +64,8 @@ public final class TopicCommand {
                             names = {"-c", "--config"},
                             paramLabel = "NAME=VALUE",
                             description = CONFIG)
-                    @Nullable Map<String, String> configs,
+                    @Nullable
+                    Map<String, String> configs,
             @Mixin IfNotExists ifNotExists)
             throws IOException {
         Map<String, String> wanted = Objects.requireNonNullElse(configs, Map.of());
@@ -191,7 +192,7 @@ public final class TopicCommand {
             description = "Change a topic's configs or partitioning.",
             footer = {
                 "",
-                "Configs that you do not name keep their values. A shorter retention.ms makes older records unreadable immediately.",
+                "Configs that you do not name keep their values. A shorter retention.ms deletes older records after a grace period (five minutes).",
                 "",
                 "Examples:",
                 "  millrace topic configure clicks --config retention.ms=-1",
@@ -208,6 +209,7 @@ public final class TopicCommand {
         return connection.runOn(name, cluster -> {
             if (!changes.set.isEmpty() || !changes.reset.isEmpty()) {
                 cluster.topics().configure(name, changes.set, changes.reset);
+                RetentionViews.afterChange(cluster, name).ifPresent(connection::remark);
             }
             if (changes.fixed) {
                 cluster.topics().makeFixed(name);

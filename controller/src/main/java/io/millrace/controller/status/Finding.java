@@ -51,6 +51,7 @@ public record Finding(Kind kind, String text) {
         RESTORE(Level.WARNING),
         IDLE_GROUPS(Level.WARNING),
         METADATA_MEMORY(Level.WARNING),
+        RETENTION_GRACE(Level.NOTE),
         DELETED_STREAMS(Level.NOTE);
 
         private final Level level;

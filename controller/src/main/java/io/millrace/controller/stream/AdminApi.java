@@ -11,6 +11,7 @@ import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.cluster.ClusterReport;
 import io.millrace.controller.liveness.Liveness.LeaderClaim;
+import io.millrace.controller.stream.command.GraceCommands;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.DeleteStreamResponse;
 import java.util.Optional;
@@ -54,7 +55,10 @@ public final class AdminApi implements BindableService {
                         request -> Queries.describe(backend.image(), request, this::leader))
                 .read(
                         AdminServiceGrpc.getDescribeStreamSummaryMethod(),
-                        request -> Queries.summary(backend.image(), request.getStreamName()))
+                        request -> Queries.summary(
+                                backend.image(),
+                                request.getStreamName(),
+                                time.clusterTime().millis()))
                 .read(AdminServiceGrpc.getListStreamsMethod(), request -> Queries.listStreams(backend.image(), request))
                 .read(
                         AdminServiceGrpc.getListShardsMethod(),
@@ -75,6 +79,9 @@ public final class AdminApi implements BindableService {
                                 request,
                                 shard -> backend.liveness().load(shard, time.monotonicNanos())))
                 .write(AdminServiceGrpc.getUpdateRetentionMethod(), AdminCommands::updateRetention)
+                .write(
+                        AdminServiceGrpc.getEndRetentionGraceMethod(),
+                        request -> GraceCommands.end(request.getStreamName()))
                 .write(
                         AdminServiceGrpc.getUpdateStreamSettingsMethod(),
                         StreamOptionMessages::command,

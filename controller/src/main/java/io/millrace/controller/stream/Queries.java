@@ -6,6 +6,7 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.ConsumerInfo;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.queue.Queues;
@@ -24,6 +25,7 @@ import io.millrace.proto.api.v1.ListTagsRequest;
 import io.millrace.proto.api.v1.ListTagsResponse;
 import io.millrace.proto.api.v1.StreamSummary;
 import io.millrace.proto.api.v1.Tag;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
@@ -59,8 +61,12 @@ public final class Queries {
         return response.setHasMoreShards(shards.hasNext()).build();
     }
 
-    static StreamSummary summary(MetadataImage image, String name) {
-        return AdminTranslation.summary(stream(image, name)).toBuilder()
+    static StreamSummary summary(MetadataImage image, String name, long nowMillis) {
+        StreamInfo stream = stream(image, name);
+        return AdminTranslation.summary(stream).toBuilder()
+                .setGraceEndMillis(RetentionGrace.end(stream, nowMillis)
+                        .map(Instant::toEpochMilli)
+                        .orElse(0L))
                 .setDeliveryCount(readers(image, name, Deliveries.KIND))
                 .setQueueCount(readers(image, name, Queues.KIND))
                 .build();

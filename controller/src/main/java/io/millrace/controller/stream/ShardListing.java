@@ -6,6 +6,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.command.CommandRefusals;
@@ -119,7 +120,8 @@ final class ShardListing {
 
     private Predicate<ShardInfo> filter(StreamInfo stream, PageTokens.Page page) {
         ShardFilterType type = ShardFilterType.forNumber(page.filter());
-        long horizon = now.expiryMillis() - stream.retention().toMillis();
+        long horizon =
+                now.expiryMillis() - RetentionGrace.period(stream, now.millis()).toMillis();
         long time = Math.max(page.filterMillis(), horizon);
         return switch (type) {
             case FILTER_AFTER_SHARD_ID ->

@@ -1,6 +1,7 @@
 package io.millrace.node.read;
 
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.catalog.StreamCatalog;
@@ -32,7 +33,10 @@ public final class ShardEnd {
         }
         ShardInfo latest = stream.shard(shard.id()).orElse(shard);
         boolean expired = !latest.isOpen()
-                && latest.closedMillis() + stream.retention().toMillis()
+                && latest.closedMillis()
+                                + RetentionGrace.period(
+                                                stream, time.clusterTime().millis())
+                                        .toMillis()
                         < time.clusterTime().expiryMillis();
         return expired ? Optional.of(List.of()) : Optional.empty();
     }

@@ -23,11 +23,18 @@ public record RetentionConfig(
                 doc =
                         "How long a consumer group may be idle before it is deleted with its offsets or checkpoints, at least `1h`. By default, idle groups stay. Needs feature level 10.",
                 live = true)
-        Optional<Duration> idleGroups) {
+        Optional<Duration> idleGroups,
+
+        @Setting(
+                doc =
+                        "How long the former limits of a stream or queue still apply after a change that makes more records expire. Needs feature level 11.",
+                fallback = "5m")
+        Duration gracePeriod) {
 
     public RetentionConfig {
         Check.between(Duration.ofMillis(100), Duration.ofHours(1), "interval", interval);
         Check.between(Duration.ofMillis(100), Duration.ofHours(1), "reclaim-interval", reclaimInterval);
+        Check.between(Duration.ZERO, Duration.ofDays(7), "grace-period", gracePeriod);
         idleGroups.ifPresent(
                 period -> Check.between(Duration.ofHours(1), Duration.ofDays(3650), "idle-groups", period));
         deletedStreams.ifPresent(

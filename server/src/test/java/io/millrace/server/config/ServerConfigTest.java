@@ -89,7 +89,11 @@ class ServerConfigTest {
                         DataSize.mib(1), DataSize.parse("256KiB"), 3, DataSize.mib(32), Duration.ofMillis(5)));
         assertThat(config.retention())
                 .isEqualTo(new RetentionConfig(
-                        Duration.ofSeconds(5), Duration.ofSeconds(30), Optional.empty(), Optional.empty()));
+                        Duration.ofSeconds(5),
+                        Duration.ofSeconds(30),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Duration.ofMinutes(5)));
         assertThat(config.audit()).isEqualTo(new AuditConfig(DataSize.mib(8), Duration.ofDays(1)));
         assertThat(config.backup().maxAge()).isEmpty();
         assertThat(config.autoscale())
@@ -282,7 +286,7 @@ class ServerConfigTest {
               copy-rate: 50MiB
               flush-interval: 2m
             write: {entry-bytes: 256KiB, block-bytes: 64KiB, entries-in-flight: 4, budget: 16MiB, linger: 2ms}
-            retention: {interval: 1m, reclaim-interval: 3m, deleted-streams: 2h, idle-groups: 30d}
+            retention: {interval: 1m, reclaim-interval: 3m, deleted-streams: 2h, idle-groups: 30d, grace-period: 1h}
             storage: {pack-size: 32MiB, pack-delay: 5m}
             cleaner: {read-rate: 5MiB, memory: 7MiB, interval: 2s}
             tier: {place: /mnt/tier, local-retention: 2h, delete-after: 3d, object-size: 8MiB, memory: 40MiB, upload-rate: 9MiB}
@@ -449,7 +453,8 @@ class ServerConfigTest {
                         Duration.ofMinutes(1),
                         Duration.ofMinutes(3),
                         Optional.of(Duration.ofHours(2)),
-                        Optional.of(Duration.ofDays(30))));
+                        Optional.of(Duration.ofDays(30)),
+                        Duration.ofHours(1)));
         assertThat(config.storage()).isEqualTo(new StorageConfig(DataSize.mib(32), Duration.ofMinutes(5)));
         assertThat(config.cleaner())
                 .isEqualTo(new CleanerConfig(DataSize.mib(5), DataSize.mib(7), Duration.ofSeconds(2)));

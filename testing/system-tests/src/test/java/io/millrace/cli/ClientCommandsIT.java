@@ -189,7 +189,7 @@ class ClientCommandsIT {
         cli.traits = new TerminalTraits(true, false, false, false, 80);
         cli.input = "n\n";
         assertThat(run("stream", "compaction", "latest", "off")).isEqualTo(ExitCode.REFUSED);
-        assertThat(cli.err).contains("retention limit (1 d) expire immediately", "nothing was changed");
+        assertThat(cli.err).contains("retention limit (1 d) expire after a grace period", "nothing was changed");
         assertThat(run("stream", "compaction", "latest")).isZero();
         assertThat(cli.out).containsPattern("compaction +on");
         assertThat(run("stream", "compaction", "latest", "off", "--yes")).isZero();

@@ -2,6 +2,7 @@ package io.millrace.client.internal.admin;
 
 import io.millrace.client.ClusterDescription;
 import io.millrace.client.ConsumerDescription;
+import io.millrace.client.RetentionDescription;
 import io.millrace.client.ShardDescription;
 import io.millrace.client.StreamDescription;
 import io.millrace.client.StreamLoad;
@@ -162,5 +163,10 @@ final class Descriptions {
 
     private static Optional<String> given(String text) {
         return Optional.of(text).filter(t -> !t.isEmpty());
+    }
+
+    static RetentionDescription retention(StreamSummary summary) {
+        return new RetentionDescription(
+                Optional.of(summary.getGraceEndMillis()).filter(end -> end > 0).map(Instant::ofEpochMilli));
     }
 }

@@ -7,6 +7,7 @@ import io.millrace.client.ConsumerDescription;
 import io.millrace.client.LimitsDescription;
 import io.millrace.client.NewAccessKey;
 import io.millrace.client.NewStream;
+import io.millrace.client.RetentionDescription;
 import io.millrace.client.ShardDescription;
 import io.millrace.client.ShardFilter;
 import io.millrace.client.StreamDescription;
@@ -26,6 +27,7 @@ import io.millrace.proto.api.v1.DescribeLimitsRequest;
 import io.millrace.proto.api.v1.DescribeLimitsResponse;
 import io.millrace.proto.api.v1.DescribeStreamLoadRequest;
 import io.millrace.proto.api.v1.DescribeStreamSummaryRequest;
+import io.millrace.proto.api.v1.EndRetentionGraceRequest;
 import io.millrace.proto.api.v1.ListConsumersRequest;
 import io.millrace.proto.api.v1.ListConsumersResponse;
 import io.millrace.proto.api.v1.ListShardsRequest;
@@ -38,6 +40,7 @@ import io.millrace.proto.api.v1.RegisterConsumerRequest;
 import io.millrace.proto.api.v1.RetentionDirection;
 import io.millrace.proto.api.v1.ShardFilterType;
 import io.millrace.proto.api.v1.SplitShardRequest;
+import io.millrace.proto.api.v1.StreamSummary;
 import io.millrace.proto.api.v1.Tag;
 import io.millrace.proto.api.v1.TagStreamRequest;
 import io.millrace.proto.api.v1.UntagStreamRequest;
@@ -114,9 +117,13 @@ public final class GrpcAdminClient extends ServiceCalls<AdminServiceGrpc.AdminSe
 
     @Override
     public StreamDescription describeStream(String name) {
-        return Descriptions.stream(call(
-                DescribeStreamSummaryRequest.newBuilder().setStreamName(name).build(),
-                AdminServiceGrpc.AdminServiceStub::describeStreamSummary));
+        return Descriptions.stream(summary(name));
+    }
+
+    private StreamSummary summary(String stream) {
+        return call(
+                DescribeStreamSummaryRequest.newBuilder().setStreamName(stream).build(),
+                AdminServiceGrpc.AdminServiceStub::describeStreamSummary);
     }
 
     @Override
@@ -272,6 +279,18 @@ public final class GrpcAdminClient extends ServiceCalls<AdminServiceGrpc.AdminSe
                         .setDirection(direction)
                         .build(),
                 AdminServiceGrpc.AdminServiceStub::updateRetention);
+    }
+
+    @Override
+    public RetentionDescription describeRetention(String stream) {
+        return Descriptions.retention(summary(stream));
+    }
+
+    @Override
+    public void endRetentionGrace(String stream) {
+        call(
+                EndRetentionGraceRequest.newBuilder().setStreamName(stream).build(),
+                AdminServiceGrpc.AdminServiceStub::endRetentionGrace);
     }
 
     @Override

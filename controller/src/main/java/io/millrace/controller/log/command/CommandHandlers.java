@@ -22,6 +22,7 @@ import io.millrace.controller.stream.command.ConsumerHandlers;
 import io.millrace.controller.stream.command.CreateStreamHandler;
 import io.millrace.controller.stream.command.DefinitionHandlers;
 import io.millrace.controller.stream.command.DeleteStreamHandler;
+import io.millrace.controller.stream.command.GraceCommands;
 import io.millrace.controller.stream.command.ReshardHandlers;
 import io.millrace.controller.stream.command.ShardRemovalHandlers;
 import io.millrace.controller.stream.command.StreamFences;
@@ -50,7 +51,8 @@ public final class CommandHandlers {
      * @throws IllegalArgumentException if a newer version wrote the command, in which case this replica must stop
      */
     public static Outcome decide(MetadataImage image, Stamp stamp, MetadataEntry entry) {
-        Outcome outcome = Creators.chargeNewStreams(image, handle(image, stamp, entry), entry.getCreator());
+        Outcome outcome = GraceCommands.keepFormerLimits(image, stamp, entry, handle(image, stamp, entry));
+        outcome = Creators.chargeNewStreams(image, outcome, entry.getCreator());
         return EncryptionHandlers.encryptNewStreams(image, outcome, entry.getNewStreamKeyId());
     }
 
@@ -84,6 +86,7 @@ public final class CommandHandlers {
             case CHILDREN_OPENED -> ReshardHandlers.childrenOpened(image, stamp, entry.getChildrenOpened());
             case UPDATE_STREAM_MODE -> UpdateStreamModeHandler.handle(image, stamp, entry.getUpdateStreamMode());
             case UPDATE_RETENTION -> UpdateRetentionHandler.handle(image, stamp, entry.getUpdateRetention());
+            case END_RETENTION_GRACE -> GraceCommands.handleEnd(image, entry.getEndRetentionGrace());
             case UPDATE_STREAM_OPTION ->
                 StreamFences.ifEncrypted(
                         image,

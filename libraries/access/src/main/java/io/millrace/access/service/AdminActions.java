@@ -6,6 +6,7 @@ import static io.millrace.access.service.IndirectPermissions.UPDATE_DESTINATION;
 
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.Resource;
 import io.millrace.proto.api.v1.RetentionDirection;
@@ -86,6 +87,11 @@ final class AdminActions {
                     .needsSome(RETENTION, AdminActions::retention, (it, names) -> names.stream(it.getStreamName()))
                     .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
                     .logs("stream_name retention_seconds direction"),
+            call(AdminServiceGrpc.getEndRetentionGraceMethod(), Effect.DESTROYS)
+                    .needsOnStream(DECREASE, it -> it.getStreamName())
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
+                    .since(FeatureLevels.RETENTION_GRACE, "grace periods of retention changes")
+                    .logs("stream_name"),
             harmless(AdminServiceGrpc.getUpdateStreamSettingsMethod())
                     .needsSome(SETTINGS, AdminActions::setting, (it, names) -> names.stream(it.getStreamName()))
                     .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())

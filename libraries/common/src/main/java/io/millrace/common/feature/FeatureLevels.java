@@ -347,6 +347,9 @@ public final class FeatureLevels {
     /** A deleted delivery first delivers the records that were put into it. */
     public static final int DRAINED_DELIVERIES = 11;
 
+    /** A stream keeps its former limits for a grace period after a change that makes more records expire. */
+    public static final int RETENTION_GRACE = 11;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 11;
 

@@ -21,6 +21,7 @@ import io.millrace.proto.storage.v1.GroupState;
 import io.millrace.proto.storage.v1.IdentityState;
 import io.millrace.proto.storage.v1.KeptTime;
 import io.millrace.proto.storage.v1.MetadataRecord;
+import io.millrace.proto.storage.v1.MirrorStreamState;
 import io.millrace.proto.storage.v1.NodeGone;
 import io.millrace.proto.storage.v1.NodeState;
 import io.millrace.proto.storage.v1.PolicyState;
@@ -256,7 +257,8 @@ public final class MetadataRecords {
                 .putAllTags(stream.tags())
                 .addAllShardCountUpdateMillis(stream.capacity().shardCountUpdates())
                 .setOnDemand(stream.capacity().mode() == StreamMode.ON_DEMAND)
-                .addAllModeChangeMillis(stream.capacity().modeChanges());
+                .addAllModeChangeMillis(stream.capacity().modeChanges())
+                .addAllFormerLimits(stream.formerLimits());
     }
 
     /** The stream of a record, without shards, consumers and options. */
@@ -277,7 +279,11 @@ public final class MetadataRecords {
                         mode(state.getOnDemand()),
                         state.getShardCountUpdateMillisList(),
                         state.getModeChangeMillisList()),
-                StreamOptions.NONE);
+                StreamOptions.NONE,
+                TopicInfo.NONE,
+                NumberedMap.empty(),
+                MirrorStreamState.getDefaultInstance(),
+                state.getFormerLimitsList());
     }
 
     /** The mode as streams and commands store it. */

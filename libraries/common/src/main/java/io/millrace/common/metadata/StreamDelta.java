@@ -117,6 +117,7 @@ final class StreamDelta {
                 options,
                 topic,
                 partitions.apply(),
-                mirror);
+                mirror,
+                head.formerLimits());
     }
 }

@@ -3,9 +3,11 @@ package io.millrace.common.metadata;
 import io.millrace.common.collection.NumberedMap;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.id.ShardId;
+import io.millrace.proto.storage.v1.FormerLimits;
 import io.millrace.proto.storage.v1.MirrorStreamState;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pcollections.PMap;
@@ -31,6 +33,7 @@ import org.pcollections.TreePMap;
  * @param storedPartitions the Kafka partitions by number, once the stream has been resharded; read them through {@link
  *     Partitions}
  * @param mirror the default instance unless the stream is or was a mirror stream
+ * @param formerLimits read them through {@link RetentionGrace}
  */
 public record StreamInfo(
         long uid,
@@ -48,7 +51,8 @@ public record StreamInfo(
         StreamOptions options,
         TopicInfo topic,
         NumberedMap<PartitionInfo> storedPartitions,
-        MirrorStreamState mirror) {
+        MirrorStreamState mirror,
+        List<FormerLimits> formerLimits) {
     /** A stream that Kafka clients have not changed, without stored partitions. */
     public StreamInfo(
             long uid,
@@ -80,7 +84,8 @@ public record StreamInfo(
                 options,
                 TopicInfo.NONE,
                 NumberedMap.empty(),
-                MirrorStreamState.getDefaultInstance());
+                MirrorStreamState.getDefaultInstance(),
+                List.of());
     }
 
     /** A provisioned stream whose shard count was not updated lately, without options. */

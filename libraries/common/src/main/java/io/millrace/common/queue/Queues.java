@@ -47,11 +47,16 @@ public final class Queues {
 
     /** Returns whether a stream holds the messages of a standalone queue. A user's stream can have such a name too. */
     public static boolean isOwnStream(MetadataImage image, String stream) {
+        return owner(image, stream).isPresent();
+    }
+
+    /** Returns the standalone queue whose messages a stream holds. */
+    public static Optional<DefinitionState> owner(MetadataImage image, String stream) {
         return stream.startsWith(OWN_STREAM_PREFIX)
-                && image.definitions()
+                ? image.definitions()
                         .find(KIND, stream.substring(OWN_STREAM_PREFIX.length()))
                         .filter(DefinitionState::getOwnsStream)
-                        .isPresent();
+                : Optional.empty();
     }
 
     /** Returns the settings in a queue's definition. */

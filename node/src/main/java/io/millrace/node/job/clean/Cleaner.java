@@ -7,6 +7,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.job.JobFailures;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
+import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.removal.Hold;
@@ -133,8 +134,11 @@ public final class Cleaner {
     private Optional<CleanPlan> plan(LedChain chain) {
         long now = env.time().clusterTime().expiryMillis();
         try {
-            Optional<CleanPlan> plan =
-                    now == 0 ? Optional.empty() : CleanPlan.of(chain.stream().topic(), chain.state(), chain, now);
+            Optional<CleanPlan> plan = now == 0
+                            || RetentionGrace.postponesCleaning(
+                                    chain.stream(), env.time().clusterTime().millis())
+                    ? Optional.empty()
+                    : CleanPlan.of(chain.stream().topic(), chain.state(), chain, now);
             if (plan.isEmpty()) {
                 failures.succeeded(PartitionKey.of(chain));
             }

@@ -11,6 +11,7 @@ import io.millrace.common.id.ShardId;
 import io.millrace.common.job.JobFailures;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TopicInfo;
 import io.millrace.node.cluster.MetadataFreshness;
@@ -166,7 +167,8 @@ public final class RetentionTask {
                 .map(ShardView::streamUid)
                 .distinct()
                 .flatMap(uid -> image.stream(uid).stream())
-                .forEach(stream -> sizes.excess(replica, stream)
+                .forEach(stream -> sizes.excess(
+                                replica, stream, time().clusterTime().millis())
                         .forEach((uid, first) ->
                                 trims.addTrimsBuilder().setShardUid(uid).setFirstOffset(first)));
         for (ShardView shard : replica.shards()) {
@@ -193,10 +195,10 @@ public final class RetentionTask {
     }
 
     private Optional<ShardTrim> trim(GroupReplica replica, ShardView shard, StreamInfo stream) {
-        long retention = stream.retention().toMillis();
+        long retention = retentionMillis(stream);
         long now = time().clusterTime().expiryMillis();
         if (shard.offsets().retained() == 0
-                || stream.retention().equals(TopicInfo.FOREVER)
+                || retention == TopicInfo.FOREVER.toMillis()
                 || !expiries.mayHave(shard, retention, now)) {
             return Optional.empty();
         }
@@ -222,7 +224,7 @@ public final class RetentionTask {
                 && context.catalog()
                         .shard(stream, shard.uid())
                         .filter(info -> !info.isOpen())
-                        .filter(info -> info.closedMillis() + stream.retention().toMillis()
+                        .filter(info -> info.closedMillis() + retentionMillis(stream)
                                 < time().clusterTime().expiryMillis())
                         .isPresent();
     }
@@ -240,6 +242,10 @@ public final class RetentionTask {
                         failure);
             }
         });
+    }
+
+    private long retentionMillis(StreamInfo stream) {
+        return RetentionGrace.period(stream, time().clusterTime().millis()).toMillis();
     }
 
     private TimeSource time() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.queue.Queues;
@@ -82,7 +83,11 @@ public record QueueDefinition(
 
     /** Returns the arrival time before which messages have expired. Nothing expires while the time is in doubt. */
     long expiredBefore(ClusterTime now) {
-        return Math.max(0, now.expiryMillis() - retention().toMillis());
+        return Math.max(
+                0,
+                now.expiryMillis()
+                        - RetentionGrace.period(retention(), stream, now.millis())
+                                .toMillis());
     }
 
     /** Hashes a value that a user chose, so that it appears in no row. Values of different kinds have different hashes. */

@@ -15,6 +15,7 @@ import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.RunningBackups;
 import io.millrace.common.metadata.ShardInfo;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.record.BatchBlocks;
 import io.millrace.common.record.KplAggregates;
@@ -22,6 +23,7 @@ import io.millrace.node.fake.Samples;
 import io.millrace.node.replica.Commands;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.BackupPhase;
+import io.millrace.proto.storage.v1.FormerLimits;
 import io.millrace.proto.storage.v1.GroupCommand;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -78,6 +80,22 @@ class CleanerTest {
         world.append("a=" + "x".repeat(5000), "a=4");
         world.clean(Duration.ofSeconds(16));
         assertThat(world.texts()).containsExactly("a=4");
+    }
+
+    @Test
+    void compactionThatWasJustTurnedOnWaitsForTheGracePeriod() {
+        world.configure(Map.of(), true);
+        StreamInfo stream = world.view.image().stream(Samples.STREAM_UID).orElseThrow();
+        world.view.learn(MetadataRecords.stream(MetadataRecords.state(stream)
+                .addFormerLimits(FormerLimits.newBuilder()
+                        .setCompactionLagMillis(Long.MAX_VALUE)
+                        .setUntilMillis(world.now() + 300_000))));
+        world.append("a=1", "a=2");
+        world.clean(Duration.ofMinutes(4));
+        assertThat(world.texts()).containsExactly("a=1", "a=2");
+
+        world.clean(Duration.ofMinutes(1));
+        assertThat(world.texts()).containsExactly("a=2");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.millrace.common.limits.ShardCapacity;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.Partitioning;
+import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamCapacity;
 import io.millrace.common.metadata.StreamInfo;
@@ -44,6 +45,7 @@ import io.millrace.node.serving.ServingContext;
 import io.millrace.node.throttle.Throttles;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
+import io.millrace.proto.storage.v1.FormerLimits;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.prometheus.client.CollectorRegistry;
@@ -252,6 +254,31 @@ class RetentionTest {
         cluster.learn(retention(Duration.ofMinutes(5)));
         task.run();
         assertThat(view(LOW).offsets().first()).isEqualTo(1);
+    }
+
+    @Test
+    void formerLimitsApplyUntilTheirGracePeriodEnds() {
+        append(LOW);
+        append(LOW);
+        env.advance(Duration.ofMinutes(10));
+        FormerLimits former = RetentionGrace.configured(stream()).toBuilder()
+                .setUntilMillis(now().millis() + 1000)
+                .build();
+        cluster.learn(
+                MetadataRecords.stream(MetadataRecords.state(stream())
+                        .setRetentionMillis(60_000)
+                        .addFormerLimits(former)));
+
+        task.run();
+        assertThat(trims()).isZero();
+
+        env.advance(Duration.ofSeconds(1));
+        task.run();
+        assertThat(view(LOW).offsets().first()).isEqualTo(2);
+    }
+
+    private StreamInfo stream() {
+        return cluster.image().stream(Samples.STREAM_UID).orElseThrow();
     }
 
     @Test

@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Describes a {@link TestCluster}. The default is one server with the settings of {@code millrace dev}, and with election
- * timeouts that outlast the pauses of a busy machine. A later setting replaces an earlier one. Not thread-safe.
+ * timeouts that outlast the pauses of a busy machine. Stricter retention limits apply at once. A later setting replaces an earlier one. Not thread-safe.
  */
 public final class TestClusterBuilder {
     // The distances of a server's ports from its gRPC port.
@@ -51,6 +51,7 @@ public final class TestClusterBuilder {
 
     TestClusterBuilder(Path directory) {
         this.directory = directory;
+        settings.put("retention.grace-period", "0s");
     }
 
     /** Returns the context for a server that a test assembles itself, because a {@link TestCluster} cannot have its layout. */
@@ -65,6 +66,12 @@ public final class TestClusterBuilder {
                 BackgroundFailures::report,
                 remoteBlocks,
                 passphraseIterations);
+    }
+
+    /** Lets changes of retention limits have the product's default grace period. */
+    public TestClusterBuilder defaultRetentionGrace() {
+        settings.remove("retention.grace-period");
+        return this;
     }
 
     /** Sets the number of servers: 1 or 3. */

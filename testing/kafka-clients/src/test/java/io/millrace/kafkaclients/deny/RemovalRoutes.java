@@ -6,6 +6,7 @@ import io.millrace.proto.api.v1.ConfigureTopicRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.DeleteStreamRequest;
 import io.millrace.proto.api.v1.DemoteStreamRequest;
+import io.millrace.proto.api.v1.EndRetentionGraceRequest;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.api.v1.ErasureServiceGrpc;
 import io.millrace.proto.api.v1.FollowSourceRequest;
@@ -31,6 +32,7 @@ final class RemovalRoutes {
     static final List<Route> ALL = List.of(
             Route.of("a deletion", RemovalRoutes::delete),
             Route.of("a shorter retention", RemovalRoutes::shorten),
+            Route.of("the end of a grace period", RemovalRoutes::endGrace).mayFail(),
             Route.of("a config", RemovalRoutes::configure),
             Route.of("a trim", RemovalRoutes::trim),
             Route.of("an erasure", scene -> erase(scene, scene.secret)),
@@ -62,6 +64,14 @@ final class RemovalRoutes {
                             .setDirection(direction)
                             .build());
         }
+    }
+
+    private static void endGrace(Scene scene) {
+        scene.intruder.attempt(
+                AdminServiceGrpc.getEndRetentionGraceMethod(),
+                EndRetentionGraceRequest.newBuilder()
+                        .setStreamName(scene.secret)
+                        .build());
     }
 
     private static void configure(Scene scene) {

@@ -33,6 +33,8 @@ final class StorageJobs {
             "2s",
             "retention.deleted-streams",
             "0s",
+            "retention.grace-period",
+            "0s",
             "cleaner.interval",
             "2s",
             "audit.period",

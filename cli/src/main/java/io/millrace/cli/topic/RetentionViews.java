@@ -1,0 +1,44 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.connection.Cluster;
+import io.millrace.cli.terminal.Times;
+import io.millrace.client.RetentionDescription;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Shows what keeps the records of a stream beyond its configured limits. */
+public final class RetentionViews {
+    private RetentionViews() {}
+
+    public static void addTo(Map<String, Object> json, RetentionDescription retention) {
+        retention.graceEnd().ifPresent(end -> json.put("graceEnd", end.toString()));
+    }
+
+    /** Returns a line for each reason, and usually none. */
+    public static List<String> lines(String stream, RetentionDescription retention) {
+        return grace(stream, retention).stream().toList();
+    }
+
+    /** Says when a change that was just made deletes records, if it does and the caller may learn that. */
+    public static Optional<String> afterChange(Cluster cluster, String stream) {
+        try {
+            return grace(stream, cluster.admin().describeRetention(stream));
+        } catch (MillraceException e) {
+            if (e.code() == ErrorCode.ACCESS_DENIED) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private static Optional<String> grace(String stream, RetentionDescription retention) {
+        return retention
+                .graceEnd()
+                .map(end -> "The new limits delete records from " + Times.of(end)
+                        + " on. Undo the change before then to keep them, or free the space with 'millrace stream retention "
+                        + stream + " --now'.");
+    }
+}
