@@ -185,6 +185,12 @@ tests:
       - eval_time: 60m
         alertname: MillraceDeliveryBehind
         exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceRecordsHeld
+        exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceHoldRejectsWrites
+        exp_alerts: []
       - eval_time: 20m
         alertname: MillraceMirrorBehind
         exp_alerts: []
@@ -903,6 +909,38 @@ tests:
             exp_annotations:
               summary: "delivery.archive has not delivered records that have used 60% of their retention"
               runbook: docs/operate/alerts.md#millracedeliverybehind
+  - name: MillraceRecordsHeld
+    interval: 15s
+    input_series:
+      - series: 'millrace_held_records{stream="orders",holder="delivery.archive",instance="a"}'
+        values: '61x80'
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: MillraceRecordsHeld
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: MillraceRecordsHeld
+        exp_alerts:
+          - exp_labels: {severity: ticket, stream: orders, holder: delivery.archive}
+            exp_annotations:
+              summary: "stream orders keeps expired records for delivery.archive"
+              runbook: docs/operate/alerts.md#millracerecordsheld
+  - name: MillraceHoldRejectsWrites
+    interval: 15s
+    input_series:
+      - series: 'millrace_status_findings{level="problem",kind="rejected-writes",instance="a"}'
+        values: '0x20 1x20'
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MillraceHoldRejectsWrites
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: MillraceHoldRejectsWrites
+        exp_alerts:
+          - exp_labels: {severity: page}
+            exp_annotations:
+              summary: "a stream rejects writes, because its held records fill a disk; run: millrace cluster status"
+              runbook: docs/operate/alerts.md#millraceholdrejectswrites
   - name: MillraceProcessStuck
     interval: 15s
     input_series:

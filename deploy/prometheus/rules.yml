@@ -39,7 +39,7 @@ groups:
       # Every kind of finding, including future ones, except those that other alerts cover completely.
       # The gauge moves with the leading controller, so the last minute bridges an election.
       - alert: MillraceStatusNeedsAttention
-        expr: max by (kind) (max_over_time(millrace_status_findings{level!="note",kind!~"backup|early-purge|heap|metadata-memory"}[1m])) > 0
+        expr: max by (kind) (max_over_time(millrace_status_findings{level!="note",kind!~"backup|early-purge|heap|held-records|metadata-memory|rejected-writes"}[1m])) > 0
         for: 15m
         labels: {severity: ticket}
         annotations:
@@ -309,6 +309,19 @@ groups:
         annotations:
           summary: "{{ $labels.group }} has not delivered records that have used {{ $value | humanizePercentage }} of their retention"
           runbook: docs/operate/alerts.md#millracedeliverybehind
+      - alert: MillraceRecordsHeld
+        expr: sum by (stream, holder) (millrace_held_records) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "stream {{ $labels.stream }} keeps expired records for {{ $labels.holder }}"
+          runbook: docs/operate/alerts.md#millracerecordsheld
+      - alert: MillraceHoldRejectsWrites
+        expr: max(max_over_time(millrace_status_findings{kind="rejected-writes"}[1m])) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "a stream rejects writes, because its held records fill a disk; run: millrace cluster status"
+          runbook: docs/operate/alerts.md#millraceholdrejectswrites
       - alert: MillraceQueryDown
         expr: up{job="millrace-sql"} == 0
         for: 5m

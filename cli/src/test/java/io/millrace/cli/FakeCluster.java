@@ -289,7 +289,7 @@ public final class FakeCluster implements Cluster, AdminClient {
 
     @Override
     public RetentionDescription describeRetention(String stream) {
-        return new RetentionDescription(Optional.empty());
+        return new RetentionDescription(Optional.empty(), List.of(), false);
     }
 
     @Override

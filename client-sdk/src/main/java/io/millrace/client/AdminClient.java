@@ -218,6 +218,18 @@ public interface AdminClient {
     }
 
     /**
+     * Gives up or restores the hold with which a delivery or function keeps the records that it has not read from expiring. Once
+     * it is given up, those beyond the stream's limits are deleted within seconds.
+     *
+     * @param stream the name of the stream
+     * @param holder {@code delivery.NAME} or {@code function.NAME}
+     * @param enabled {@code false} to give the hold up
+     */
+    default void setRetentionHold(String stream, String holder, boolean enabled) {
+        throw new UnsupportedOperationException("this client cannot change a hold");
+    }
+
+    /**
      * Adds tags to a stream, overwriting existing tags that have the same keys.
      *
      * @param stream the name of the stream

@@ -50,6 +50,7 @@ import io.millrace.controller.encryption.DataKeyKeeper;
 import io.millrace.controller.encryption.EncryptingProposer;
 import io.millrace.controller.encryption.EncryptionApi;
 import io.millrace.controller.encryption.EncryptionSettings;
+import io.millrace.controller.hold.RetentionHolds;
 import io.millrace.controller.liveness.HeardClocks;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.liveness.NodeLiveness;
@@ -118,6 +119,7 @@ public final class Controller implements AutoCloseable {
     private final ClusterReport report;
     private final MirrorReports mirrors;
     private final StreamPurger purger;
+    private final RetentionHolds holds;
     private final AtomicBoolean tickQueued = new AtomicBoolean();
     private volatile Optional<Running> running = Optional.empty();
     private volatile SubjectAccess subjectAccess = SubjectAccess.WITHOUT_POLICIES;
@@ -164,6 +166,10 @@ public final class Controller implements AutoCloseable {
         report = new ClusterReport(
                 config.self(), config.members().keySet(), config.settings().placement());
         mirrors = new MirrorReports(env.time());
+        holds = new RetentionHolds(
+                stateMachine::coordination,
+                node -> liveness.view().isAlive(node, env.time().monotonicNanos()),
+                env.time());
         purger = new StreamPurger(
                 config.settings().purges(),
                 config.members().keySet(),
@@ -341,7 +347,7 @@ public final class Controller implements AutoCloseable {
             EncryptingProposer commands) {
         AdminCalls calls = new AdminCalls(face, new Forwarding(channels));
         Stream<BindableService> handlers = Stream.of(
-                new AdminApi(face, calls, env, config.limits(), report),
+                new AdminApi(face, calls, env, config.limits(), report, holds),
                 new AccessApi(face, calls, config.sealing(), env.random("identities")),
                 new AccountApi(face, calls, env, config.sealing()),
                 new DeliveryApi(
@@ -410,6 +416,7 @@ public final class Controller implements AutoCloseable {
                         new ControllerApi(
                                         face,
                                         new NodeTransactionCalls(coordination),
+                                        holds,
                                         config.members().keySet(),
                                         env.time())
                                 .bindService(),
@@ -469,7 +476,8 @@ public final class Controller implements AutoCloseable {
     }
 
     List<Finding> retentionFindings() {
-        return GraceFindings.of(image(), nowMillis());
+        return Stream.concat(holds.findings(image()).stream(), GraceFindings.of(image(), nowMillis()).stream())
+                .toList();
     }
 
     /** Returns why there is no memory for a caller's command, or empty if there is. */

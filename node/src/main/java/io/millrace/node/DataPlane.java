@@ -39,7 +39,9 @@ import io.millrace.node.job.erase.PurgeApi;
 import io.millrace.node.job.hold.HoldExpiry;
 import io.millrace.node.job.move.MoveApi;
 import io.millrace.node.job.move.MoveSteps;
+import io.millrace.node.job.retention.HoldSource;
 import io.millrace.node.job.retention.OldTransactions;
+import io.millrace.node.job.retention.ReaderHolds;
 import io.millrace.node.job.retention.RetentionTask;
 import io.millrace.node.job.retention.ShardReporter;
 import io.millrace.node.job.rewrite.ShardRewriter;
@@ -122,6 +124,7 @@ public final class DataPlane implements AutoCloseable {
      * @param channels the channels to other servers, authenticated with the cluster secret
      * @param freshness refreshes the view when a lookup fails and before records are trimmed
      * @param reporter reports expired shards to the controller
+     * @param holdSource knows where deliveries and functions stand
      * @param coordinator confirms transactions, and hears of those that stay open
      * @param shareCoordinator knows the configs of share groups, and where they start
      * @param remote has the records that are neither on the replicas' disks nor in objects
@@ -136,6 +139,7 @@ public final class DataPlane implements AutoCloseable {
             Channels channels,
             MetadataFreshness freshness,
             ShardReporter reporter,
+            HoldSource holdSource,
             TransactionCoordinator coordinator,
             ShareCoordinator shareCoordinator,
             MasterKeys masterKeys,
@@ -251,7 +255,8 @@ public final class DataPlane implements AutoCloseable {
                         registry),
                 threads.erasures());
 
-        RetentionTask retention = new RetentionTask(context, reader.positions(), freshness, reporter, jobs);
+        ReaderHolds readers = new ReaderHolds(view.self(), holdSource, reader.positions(), disks, registry);
+        RetentionTask retention = new RetentionTask(context, reader.positions(), freshness, reporter, readers, jobs);
         HoldExpiry holds = new HoldExpiry(view, freshness, env.time(), settings.watermarks(), jobs, registry);
         jobs.every(JobKind.RETENTION, threads.retention(), settings.retentionInterval(), retention::run);
         jobs.every(JobKind.HOLDS, threads.retention(), settings.retentionInterval(), holds::run);
@@ -262,7 +267,7 @@ public final class DataPlane implements AutoCloseable {
         watching = view.onChange(new Coalesced(threads.notifications(), this::clusterChanged)::request);
     }
 
-    /** Creates and starts the data plane of a server that has no {@code tier.place} and no share groups. */
+    /** Creates and starts the data plane of a server that has no {@code tier.place}, share groups, deliveries or functions. */
     public DataPlane(
             DataPlaneSettings settings,
             Supplier<Limits> limits,
@@ -283,6 +288,7 @@ public final class DataPlane implements AutoCloseable {
                 channels,
                 freshness,
                 reporter,
+                HoldSource.NONE,
                 coordinator,
                 ShareCoordinator.NONE,
                 masterKeys,

@@ -18,6 +18,7 @@ import io.millrace.node.cluster.NodeCluster;
 import io.millrace.node.cluster.RaftReplicaHost;
 import io.millrace.node.cluster.ShareCoordinator;
 import io.millrace.node.job.retention.DrainedShards;
+import io.millrace.node.job.retention.HoldSource;
 import io.millrace.node.load.HotSpotMetrics;
 import io.millrace.node.partition.ReadDenials;
 import io.millrace.node.replica.NodeStorage;
@@ -115,6 +116,7 @@ final class NodeRole implements AutoCloseable {
                 channels,
                 freshness,
                 new DrainedShards(config.node().id(), controllers),
+                HoldSource.of(controllers),
                 new ControllerTransactions(controllers),
                 ShareCoordinator.of(controllers),
                 masterKeys,

@@ -117,6 +117,9 @@ class AlertCausesIT {
     /** {@code LastBackupTest} and {@code DeletedStreamsIT} have the causes and read the metrics. */
     private static final Set<String> LOST_COPIES = Set.of("MillraceBackupOverdue", "MillraceStreamPurgedEarly");
 
+    /** The containers run no delivery: {@code KeptRecordsIT} has the causes. */
+    private static final Set<String> HOLDS = Set.of("MillraceRecordsHeld", "MillraceHoldRejectsWrites");
+
     /** It needs a second cluster: {@code MirrorIT} has a cause and reads the metrics. */
     private static final String MIRROR_BEHIND = "MillraceMirrorBehind";
 
@@ -134,6 +137,7 @@ class AlertCausesIT {
         Set<String> caused = new TreeSet<>();
         caused.add(SLOW_CONSUMER);
         caused.add(CLOCK_FOLLOWED);
+        caused.addAll(HOLDS);
         caused.add(GROUP_FAILING);
         caused.add(DELIVERY_STALLED);
         caused.add(DELIVERY_FAILS_RECORDS);

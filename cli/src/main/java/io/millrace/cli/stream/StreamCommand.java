@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
             StreamMergeCommand.class,
             StreamModeCommand.class,
             StreamRetentionCommand.class,
+            StreamHoldCommand.class,
             StreamCompactionCommand.class,
             StreamStartCleaningCommand.class,
             StreamEraseCommand.class,

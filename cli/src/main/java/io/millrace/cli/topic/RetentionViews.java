@@ -1,10 +1,14 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.connection.Cluster;
+import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Times;
 import io.millrace.client.RetentionDescription;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.RetentionHolders;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,11 +19,28 @@ public final class RetentionViews {
 
     public static void addTo(Map<String, Object> json, RetentionDescription retention) {
         retention.graceEnd().ifPresent(end -> json.put("graceEnd", end.toString()));
+        if (!retention.holds().isEmpty()) {
+            json.put("holds", retention.holds().stream().map(Json::of).toList());
+            json.put("holdsRejectWrites", retention.rejectsWrites());
+        }
     }
 
     /** Returns a line for each reason, and usually none. */
     public static List<String> lines(String stream, RetentionDescription retention) {
-        return grace(stream, retention).stream().toList();
+        List<String> lines = new ArrayList<>();
+        grace(stream, retention).ifPresent(lines::add);
+        if (retention.rejectsWrites()) {
+            lines.add("Writes are rejected, because held records are on a disk that is filling.");
+        }
+        for (RetentionDescription.Hold hold : retention.holds()) {
+            if (!hold.enabled()) {
+                lines.add("The hold of " + hold.holder() + " is off, so records can expire before it has read them.");
+            } else if (hold.heldRecords() > 0) {
+                lines.add(hold.holder() + " holds " + Human.count(hold.heldRecords(), "expired record") + ". "
+                        + RetentionHolders.remedy(stream, List.of(hold.holder())));
+            }
+        }
+        return lines;
     }
 
     /** Says when a change that was just made deletes records, if it does and the caller may learn that. */

@@ -19,6 +19,7 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.cluster.command.BackupCommands;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.coordination.api.NodeTransactionCalls;
+import io.millrace.controller.hold.RetentionHolds;
 import io.millrace.controller.liveness.HeardDisks;
 import io.millrace.controller.liveness.HeardHealth;
 import io.millrace.controller.liveness.Liveness;
@@ -39,6 +40,8 @@ import io.millrace.controller.topic.command.TopicCommands;
 import io.millrace.proto.internal.v1.AnnounceBackupResponse;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.DiskFill;
+import io.millrace.proto.internal.v1.ExchangeHoldsRequest;
+import io.millrace.proto.internal.v1.ExchangeHoldsResponse;
 import io.millrace.proto.internal.v1.FollowImageRequest;
 import io.millrace.proto.internal.v1.GroupLeader;
 import io.millrace.proto.internal.v1.HeartbeatRequest;
@@ -76,13 +79,19 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
 
     private final ControllerBackend backend;
     private final NodeTransactionCalls transactions;
+    private final RetentionHolds holds;
     private final Set<NodeId> controllers;
     private final TimeSource time;
     private final ImageUpdates updates = new ImageUpdates();
     private final NodeClaims claims = new NodeClaims();
 
     public ControllerApi(
-            ControllerBackend backend, NodeTransactionCalls transactions, Set<NodeId> controllers, TimeSource time) {
+            ControllerBackend backend,
+            NodeTransactionCalls transactions,
+            RetentionHolds holds,
+            Set<NodeId> controllers,
+            TimeSource time) {
+        this.holds = holds;
         this.controllers = controllers;
         this.transactions = transactions;
         this.backend = backend;
@@ -362,6 +371,15 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 caller.onError(GrpcErrors.toStatus(failure));
             }
         });
+    }
+
+    @Override
+    public void exchangeHolds(ExchangeHoldsRequest request, StreamObserver<ExchangeHoldsResponse> caller) {
+        if (!refusesAsFollower(caller)) {
+            CompletableFuture<Void> current =
+                    request.getStreamUidsCount() == 0 ? CompletableFuture.completedFuture(null) : backend.upToDate();
+            answerWhen(caller, current.thenApply(done -> holds.exchange(backend.image(), request)));
+        }
     }
 
     /** Looked up before the log, because a node repeats its report until the shards' retention is over. */

@@ -37,6 +37,11 @@ public sealed interface LeasePosition {
                 throw new IllegalArgumentException("sub-sequence number " + subSequence + " is negative");
             }
         }
+
+        /** Returns the offset of the first record that was not processed as a whole. */
+        public long nextOffset() {
+            return number.offset() + (subSequence == WHOLE ? 1 : 0);
+        }
     }
 
     /** To the end. */

@@ -41,6 +41,8 @@ public record Finding(Kind kind, String text) {
         CONTROLLER(Level.PROBLEM),
         MIRROR(Level.PROBLEM),
         CERTIFICATE_EXPIRY(Level.PROBLEM),
+        REJECTED_WRITES(Level.PROBLEM),
+        HELD_RECORDS(Level.WARNING),
         CERTIFICATE(Level.WARNING),
         HEAP(Level.WARNING),
         BALANCER(Level.WARNING),

@@ -6,14 +6,21 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.cluster.ClusterReport;
+import io.millrace.controller.hold.RetentionHolds;
 import io.millrace.controller.liveness.Liveness.LeaderClaim;
 import io.millrace.controller.stream.command.GraceCommands;
+import io.millrace.controller.stream.command.HoldCommands;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.DeleteStreamResponse;
+import io.millrace.proto.api.v1.DescribeStreamSummaryRequest;
+import io.millrace.proto.api.v1.ListShardsRequest;
+import io.millrace.proto.api.v1.ListShardsResponse;
+import io.millrace.proto.api.v1.StreamSummary;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -30,9 +37,16 @@ public final class AdminApi implements BindableService {
     private final TimeSource time;
     private final Supplier<Limits> limits;
     private final ClusterReport status;
+    private final RetentionHolds holds;
 
     public AdminApi(
-            AdminBackend backend, AdminCalls calls, Environment env, Supplier<Limits> limits, ClusterReport status) {
+            AdminBackend backend,
+            AdminCalls calls,
+            Environment env,
+            Supplier<Limits> limits,
+            ClusterReport status,
+            RetentionHolds holds) {
+        this.holds = holds;
         this.backend = backend;
         this.calls = calls;
         this.time = env.time();
@@ -53,16 +67,9 @@ public final class AdminApi implements BindableService {
                 .read(
                         AdminServiceGrpc.getDescribeStreamMethod(),
                         request -> Queries.describe(backend.image(), request, this::leader))
-                .read(
-                        AdminServiceGrpc.getDescribeStreamSummaryMethod(),
-                        request -> Queries.summary(
-                                backend.image(),
-                                request.getStreamName(),
-                                time.clusterTime().millis()))
+                .read(AdminServiceGrpc.getDescribeStreamSummaryMethod(), this::summary)
                 .read(AdminServiceGrpc.getListStreamsMethod(), request -> Queries.listStreams(backend.image(), request))
-                .read(
-                        AdminServiceGrpc.getListShardsMethod(),
-                        request -> new ShardListing(backend.image(), this::leader, time.clusterTime()).list(request))
+                .read(AdminServiceGrpc.getListShardsMethod(), this::listShards)
                 .write(
                         AdminServiceGrpc.getSplitShardMethod(),
                         request -> AdminCommands.splitShard(request, backend.image()))
@@ -82,6 +89,10 @@ public final class AdminApi implements BindableService {
                 .write(
                         AdminServiceGrpc.getEndRetentionGraceMethod(),
                         request -> GraceCommands.end(request.getStreamName()))
+                .write(
+                        AdminServiceGrpc.getSetRetentionHoldMethod(),
+                        request ->
+                                HoldCommands.set(request.getStreamName(), request.getHolder(), request.getReleased()))
                 .write(
                         AdminServiceGrpc.getUpdateStreamSettingsMethod(),
                         StreamOptionMessages::command,
@@ -110,6 +121,21 @@ public final class AdminApi implements BindableService {
                         request -> LimitsReport.of(limits.get(), backend.image()))
                 .read(AdminServiceGrpc.getClusterStatusMethod(), request -> status.report(backend, time))
                 .build();
+    }
+
+    private StreamSummary summary(DescribeStreamSummaryRequest request) {
+        MetadataImage image = backend.image();
+        return holds.describe(
+                image,
+                Queries.summary(
+                        image, request.getStreamName(), time.clusterTime().millis()));
+    }
+
+    private ListShardsResponse listShards(ListShardsRequest request) {
+        MetadataImage image = backend.image();
+        return new ShardListing(
+                        image, this::leader, stream -> holds.oldestClosedMillis(image, stream), time.clusterTime())
+                .list(request);
     }
 
     private Optional<NodeId> leader(ShardInfo shard) {

@@ -15,6 +15,7 @@ import io.millrace.proto.api.v1.ListShardsResponse;
 import io.millrace.proto.api.v1.ShardFilterType;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -26,9 +27,16 @@ final class ShardListing {
 
     private final MetadataImage image;
     private final Function<ShardInfo, Optional<NodeId>> leader;
+    private final Function<StreamInfo, OptionalLong> oldestHeld;
     private final ClusterTime now;
 
-    ShardListing(MetadataImage image, Function<ShardInfo, Optional<NodeId>> leader, ClusterTime now) {
+    /** @param oldestHeld returns when the oldest closed shard was closed that a delivery or function holds */
+    ShardListing(
+            MetadataImage image,
+            Function<ShardInfo, Optional<NodeId>> leader,
+            Function<StreamInfo, OptionalLong> oldestHeld,
+            ClusterTime now) {
+        this.oldestHeld = oldestHeld;
         this.image = image;
         this.leader = leader;
         this.now = now;
@@ -120,8 +128,9 @@ final class ShardListing {
 
     private Predicate<ShardInfo> filter(StreamInfo stream, PageTokens.Page page) {
         ShardFilterType type = ShardFilterType.forNumber(page.filter());
-        long horizon =
+        long expired =
                 now.expiryMillis() - RetentionGrace.period(stream, now.millis()).toMillis();
+        long horizon = Math.min(expired, oldestHeld.apply(stream).orElse(expired));
         long time = Math.max(page.filterMillis(), horizon);
         return switch (type) {
             case FILTER_AFTER_SHARD_ID ->

@@ -15,12 +15,15 @@ import io.millrace.proto.storage.v1.RetentionChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A reader that begins with a listing finds all records that are kept. */
 class ShardListingTest {
     private final World world = World.withGroups().stream("s", 1);
+
+    private OptionalLong oldestHeld = OptionalLong.empty();
 
     @BeforeEach
     void split() {
@@ -51,12 +54,22 @@ class ShardListingTest {
                 .containsExactly(1, 2);
     }
 
+    /** A delivery to a table takes a shard that is not listed for finished. */
+    @Test
+    void anExpiredShardIsListedWhileItIsHeld() {
+        ClusterTime later = ClusterTime.of(world.nowMillis()).plus(World.DAY.toMillis() + 1);
+        assertThat(list(FILTER_FROM_TRIM_HORIZON, later)).containsExactly(1, 2);
+
+        oldestHeld = OptionalLong.of(world.shard("s", 0).closedMillis());
+        assertThat(list(FILTER_FROM_TRIM_HORIZON, later)).containsExactly(0, 1, 2);
+    }
+
     private List<Integer> list(ShardFilterType filter, ClusterTime now) {
         ListShardsRequest request = ListShardsRequest.newBuilder()
                 .setStreamName("s")
                 .setFilter(filter)
                 .build();
-        return new ShardListing(world.image(), shard -> Optional.empty(), now)
+        return new ShardListing(world.image(), shard -> Optional.empty(), stream -> oldestHeld, now)
                 .list(request).getShardsList().stream()
                         .map(shard -> ShardId.parse(shard.getShardId()).number())
                         .toList();

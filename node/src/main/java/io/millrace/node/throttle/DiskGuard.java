@@ -4,10 +4,14 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.RetentionHolders;
+import io.millrace.common.metadata.StreamInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -23,9 +27,13 @@ public final class DiskGuard {
     private static final int PRECISION = 1 << 20;
     private static final double SPARE_MARGIN = 0.02;
 
+    /** How far below the first mark a stream with held records stops growing, so that other streams keep their room. */
+    private static final double HOLD_MARGIN = 0.10;
+
     private final Supplier<DiskWatermarks> watermarks;
     private final Function<GroupId, List<ReplicaDisk>> disks;
     private final RandomSource chance;
+    private volatile Map<Long, Set<String>> holders = Map.of();
 
     /**
      * A guard.
@@ -49,15 +57,48 @@ public final class DiskGuard {
      * Returns the pause after a write, for a writer that pipelines its writes, so that rejecting one could reorder them. It is
      * as long as the rejections of {@link #refusal} hold up any other writer on average.
      *
-     * @throws MillraceException STORAGE_FULL if the group accepts no writes at all
+     * @throws MillraceException STORAGE_FULL if the group accepts no writes of the stream at all
      */
-    public Duration pause(GroupId group) {
+    public Duration pause(StreamInfo stream, GroupId group) {
+        Optional<MillraceException> held = holdRefusal(stream, group);
+        if (held.isPresent()) {
+            throw held.get();
+        }
         List<ReplicaDisk> replicas = disks.apply(group);
         double share = refusedShare(replicas);
         if (share >= 1) {
             throw full(group, replicas);
         }
         return Duration.ofNanos((long) (RETRY_SLOW.toNanos() * share / (1 - share)));
+    }
+
+    /** Replaces the deliveries and functions for which expired records stay on the disks, by the UID of the stream. */
+    public void holding(Map<Long, Set<String>> byStream) {
+        holders = Map.copyOf(byStream);
+    }
+
+    /** Returns the refusal of a stream's writes to a group that follows from its holds, if there is one. */
+    public Optional<MillraceException> holdRefusal(StreamInfo stream, GroupId group) {
+        Set<String> names = holders.get(stream.uid());
+        if (names == null) {
+            return Optional.empty();
+        }
+        return disks.apply(group).stream()
+                .filter(disk -> disk.fill() >= watermarks.get().slowAt() - HOLD_MARGIN)
+                .findFirst()
+                .map(disk -> new MillraceException(
+                                ErrorCode.STORAGE_FULL,
+                                "Stream " + stream.name() + " rejects writes, because " + describe(disk)
+                                        + " and the stream keeps expired records for " + String.join(" and ", names)
+                                        + ". "
+                                        + RetentionHolders.remedy(stream.name(), names))
+                        .withRetryAfter(RETRY_FULL));
+    }
+
+    /** Returns the refusal of one write of a stream to a group; empty when it may go on. */
+    public Optional<MillraceException> refusal(StreamInfo stream, GroupId group) {
+        Optional<MillraceException> held = holdRefusal(stream, group);
+        return held.isPresent() ? held : refusal(group);
     }
 
     /** The refusal of one write to a group; empty when it may go on. */
@@ -91,12 +132,15 @@ public final class DiskGuard {
     private MillraceException refusal(GroupId group, List<ReplicaDisk> replicas, String what) {
         String full = replicas.stream()
                 .filter(disk -> disk.fill() > watermarks.get().slowAt())
-                .map(disk -> String.format(
-                        Locale.ROOT, "the disk of node %s is %.1f %% full", disk.node(), disk.fill() * 100))
+                .map(DiskGuard::describe)
                 .collect(Collectors.joining(", and "));
         return new MillraceException(
                 ErrorCode.STORAGE_FULL,
                 group + " lacks space, because " + full + ": " + what
                         + ". Add disk space, or give up old records by shortening the retention of streams");
+    }
+
+    private static String describe(ReplicaDisk disk) {
+        return String.format(Locale.ROOT, "the disk of node %s is %.1f %% full", disk.node(), disk.fill() * 100);
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.ShardInfo;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.serving.ServingContext;
@@ -73,8 +74,8 @@ public final class BatchWriter {
             return resume == null ? Duration.ZERO : Duration.ofNanos(resume - now);
         }
 
-        private void charge(ShardInfo shard) {
-            long pause = Math.min(disks.pause(shard.group()).toNanos(), MAX_PAUSE.toNanos());
+        private void charge(StreamInfo stream, ShardInfo shard) {
+            long pause = Math.min(disks.pause(stream, shard.group()).toNanos(), MAX_PAUSE.toNanos());
             if (pause > 0) {
                 resumeNanos.put(shard.uid(), context.env().time().monotonicNanos() + pause);
             }
@@ -112,7 +113,7 @@ public final class BatchWriter {
          */
         public void add(CheckedBatch batch, Consumer<AppendOutcome> callback) {
             ShardInfo shard = batch.shard();
-            connection.charge(shard);
+            connection.charge(batch.stream(), shard);
             TrafficMetrics.ShardTraffic traffic = context.metrics().shard(batch.stream(), shard);
             Duration owed = batch.stream().topic().createdAsTopic()
                     ? Duration.ZERO

@@ -71,7 +71,7 @@ public final class ImportWriter {
         if (stream.isMirror() && !shard.isOpen() && onlyTrims(request)) {
             return trim(replica, shard, request);
         }
-        Optional<MillraceException> full = disks.refusal(shard.group());
+        Optional<MillraceException> full = disks.refusal(stream, shard.group());
         if (full.isPresent()) {
             throw full.get();
         }

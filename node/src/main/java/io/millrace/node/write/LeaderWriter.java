@@ -205,7 +205,7 @@ final class LeaderWriter {
 
     private @Nullable MillraceException throttle(
             StreamInfo stream, ShardInfo shard, Amount amount, LoadSample.Source sample) {
-        Optional<MillraceException> full = disks.refusal(shard.group());
+        Optional<MillraceException> full = disks.refusal(stream, shard.group());
         if (full.isPresent()) {
             return full.get();
         }

@@ -7,11 +7,17 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.metadata.MetadataDelta;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.metadata.StreamStatus;
+import io.millrace.node.fake.Samples;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class DiskGuardTest {
@@ -21,6 +27,11 @@ class DiskGuardTest {
     private static final GroupId FULL = new GroupId(3);
 
     private static final Map<GroupId, Double> FILL = Map.of(EMPTY, 0.85, FILLING, 0.885, FULL, 0.92);
+
+    private static final StreamInfo STREAM =
+            MetadataDelta.next(MetadataImage.EMPTY, 1, List.of(Samples.stream(StreamStatus.ACTIVE))).stream(
+                            Samples.STREAM_UID)
+                    .orElseThrow();
 
     private final DiskGuard guard = new DiskGuard(
             () -> DiskWatermarks.DEFAULTS,
@@ -50,8 +61,8 @@ class DiskGuardTest {
 
     @Test
     void aWriterThatIsNotRejectedPausesAsLongAsTheOthersOnAverage() {
-        assertThat(guard.pause(EMPTY)).isZero();
-        assertThat(guard.pause(FILLING)).isBetween(Duration.ofMillis(199), Duration.ofMillis(201));
+        assertThat(guard.pause(STREAM, EMPTY)).isZero();
+        assertThat(guard.pause(STREAM, FILLING)).isBetween(Duration.ofMillis(199), Duration.ofMillis(201));
     }
 
     @Test
@@ -65,6 +76,22 @@ class DiskGuardTest {
                                     + " full: writes are rejected until space is available. Add disk space, or give up old"
                                     + " records by shortening the retention of streams");
         }
+    }
+
+    @Test
+    void aStreamWithHeldRecordsStopsAtThreeQuarters() {
+        DiskGuard held = new DiskGuard(
+                () -> DiskWatermarks.DEFAULTS,
+                group -> List.of(new ReplicaDisk(new NodeId("n1"), group.equals(EMPTY) ? 0.749 : 0.75, 0)),
+                new SimulatedEnvironment(7).random("test"));
+        held.holding(Map.of(STREAM.uid() + 1, Set.of("delivery.other")));
+        assertThat(held.refusal(STREAM, FILLING)).isEmpty();
+
+        held.holding(Map.of(STREAM.uid(), Set.of("delivery.archive")));
+        assertThat(held.refusal(STREAM, EMPTY)).isEmpty();
+        assertThat(held.refusal(STREAM, FILLING).orElseThrow())
+                .hasMessageContainingAll("n1 is 75.0 % full", "stream hold " + STREAM.name() + " delivery.archive off");
+        assertThatThrownBy(() -> held.pause(STREAM, FILLING)).hasMessageContaining("delivery.archive");
     }
 
     @Test

@@ -47,6 +47,8 @@ import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.iterator.IteratorTokens;
 import io.millrace.node.job.JobRunner;
+import io.millrace.node.job.retention.HoldSource;
+import io.millrace.node.job.retention.ReaderHolds;
 import io.millrace.node.job.retention.RetentionTask;
 import io.millrace.node.load.LoadMeters;
 import io.millrace.node.metrics.TrafficMetrics;
@@ -65,6 +67,8 @@ import io.millrace.node.store.files.StorageFailedException;
 import io.millrace.node.store.index.RocksShared;
 import io.millrace.node.store.index.StoreConfig;
 import io.millrace.node.store.reclaim.Reclaiming;
+import io.millrace.node.throttle.DiskGuard;
+import io.millrace.node.throttle.DiskWatermarks;
 import io.millrace.node.throttle.Throttles;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
@@ -179,7 +183,20 @@ final class ClockWorld implements AutoCloseable {
                     new TrafficMetrics(new CollectorRegistry()),
                     new LoadMeters(() -> ShardCapacity.of(Limits.UNLIMITED), seen));
             return new RetentionTask(
-                    context, new ShardPositions(RemoteBlocks.NONE), this, report -> {}, new JobRunner(context.env()));
+                    context,
+                    new ShardPositions(RemoteBlocks.NONE),
+                    this,
+                    report -> {},
+                    new ReaderHolds(
+                            self(),
+                            HoldSource.NONE,
+                            new ShardPositions(RemoteBlocks.NONE),
+                            new DiskGuard(
+                                    () -> DiskWatermarks.DEFAULTS,
+                                    this::disks,
+                                    context.env().random("disk-guard")),
+                            new CollectorRegistry()),
+                    new JobRunner(context.env()));
         }
 
         private TimeSource time() {

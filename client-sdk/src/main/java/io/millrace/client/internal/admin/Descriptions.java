@@ -167,6 +167,11 @@ final class Descriptions {
 
     static RetentionDescription retention(StreamSummary summary) {
         return new RetentionDescription(
-                Optional.of(summary.getGraceEndMillis()).filter(end -> end > 0).map(Instant::ofEpochMilli));
+                Optional.of(summary.getGraceEndMillis()).filter(end -> end > 0).map(Instant::ofEpochMilli),
+                summary.getHoldsList().stream()
+                        .map(hold -> new RetentionDescription.Hold(
+                                hold.getHolder(), !hold.getReleased(), hold.getHeldRecords()))
+                        .toList(),
+                summary.getHoldsRejectWrites());
     }
 }

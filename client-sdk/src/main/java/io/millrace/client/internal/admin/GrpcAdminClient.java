@@ -38,6 +38,7 @@ import io.millrace.proto.api.v1.ListTagsRequest;
 import io.millrace.proto.api.v1.MergeShardsRequest;
 import io.millrace.proto.api.v1.RegisterConsumerRequest;
 import io.millrace.proto.api.v1.RetentionDirection;
+import io.millrace.proto.api.v1.SetRetentionHoldRequest;
 import io.millrace.proto.api.v1.ShardFilterType;
 import io.millrace.proto.api.v1.SplitShardRequest;
 import io.millrace.proto.api.v1.StreamSummary;
@@ -291,6 +292,17 @@ public final class GrpcAdminClient extends ServiceCalls<AdminServiceGrpc.AdminSe
         call(
                 EndRetentionGraceRequest.newBuilder().setStreamName(stream).build(),
                 AdminServiceGrpc.AdminServiceStub::endRetentionGrace);
+    }
+
+    @Override
+    public void setRetentionHold(String stream, String holder, boolean enabled) {
+        call(
+                SetRetentionHoldRequest.newBuilder()
+                        .setStreamName(stream)
+                        .setHolder(holder)
+                        .setReleased(!enabled)
+                        .build(),
+                AdminServiceGrpc.AdminServiceStub::setRetentionHold);
     }
 
     @Override

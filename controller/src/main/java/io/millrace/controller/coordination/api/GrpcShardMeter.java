@@ -91,9 +91,7 @@ public final class GrpcShardMeter implements ShardMeter {
             return proto.setTimestampMillis(at.millis()).build();
         }
         if (position instanceof Processed processed) {
-            boolean whole = processed.subSequence() == Processed.WHOLE;
-            return proto.setOffset(processed.number().offset() + (whole ? 1 : 0))
-                    .build();
+            return proto.setOffset(processed.nextOffset()).build();
         }
         return proto.setOffset(0).build();
     }

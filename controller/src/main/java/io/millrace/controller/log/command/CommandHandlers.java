@@ -23,6 +23,7 @@ import io.millrace.controller.stream.command.CreateStreamHandler;
 import io.millrace.controller.stream.command.DefinitionHandlers;
 import io.millrace.controller.stream.command.DeleteStreamHandler;
 import io.millrace.controller.stream.command.GraceCommands;
+import io.millrace.controller.stream.command.HoldCommands;
 import io.millrace.controller.stream.command.ReshardHandlers;
 import io.millrace.controller.stream.command.ShardRemovalHandlers;
 import io.millrace.controller.stream.command.StreamFences;
@@ -87,6 +88,7 @@ public final class CommandHandlers {
             case UPDATE_STREAM_MODE -> UpdateStreamModeHandler.handle(image, stamp, entry.getUpdateStreamMode());
             case UPDATE_RETENTION -> UpdateRetentionHandler.handle(image, stamp, entry.getUpdateRetention());
             case END_RETENTION_GRACE -> GraceCommands.handleEnd(image, entry.getEndRetentionGrace());
+            case SET_RETENTION_HOLD -> HoldCommands.handle(image, entry.getSetRetentionHold());
             case UPDATE_STREAM_OPTION ->
                 StreamFences.ifEncrypted(
                         image,

@@ -92,6 +92,15 @@ final class AdminActions {
                     .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
                     .since(FeatureLevels.RETENTION_GRACE, "grace periods of retention changes")
                     .logs("stream_name"),
+            call(AdminServiceGrpc.getSetRetentionHoldMethod(), Effect.DESTROYS)
+                    .affectingOnlyIf(it -> it.getReleased())
+                    .needsSome(
+                            RETENTION,
+                            it -> List.of(it.getReleased() ? DECREASE : INCREASE),
+                            (it, names) -> names.stream(it.getStreamName()))
+                    .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
+                    .since(FeatureLevels.RELEASED_HOLDS, "changes of holds")
+                    .logs("stream_name holder released"),
             harmless(AdminServiceGrpc.getUpdateStreamSettingsMethod())
                     .needsSome(SETTINGS, AdminActions::setting, (it, names) -> names.stream(it.getStreamName()))
                     .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())

@@ -350,6 +350,9 @@ public final class FeatureLevels {
     /** A stream keeps its former limits for a grace period after a change that makes more records expire. */
     public static final int RETENTION_GRACE = 11;
 
+    /** The hold of a delivery or function on the records of its stream can be given up. */
+    public static final int RELEASED_HOLDS = 11;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 11;
 

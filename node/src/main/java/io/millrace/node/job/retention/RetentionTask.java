@@ -9,7 +9,6 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.job.JobFailures;
-import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.metadata.StreamInfo;
@@ -23,7 +22,6 @@ import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.proto.storage.v1.CorrectTimes;
 import io.millrace.proto.storage.v1.GroupCommand;
-import io.millrace.proto.storage.v1.ShardTrim;
 import io.millrace.proto.storage.v1.TrimShards;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -48,7 +46,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The task trims only after the leading controller has confirmed that this node's metadata is current, because the
  * retention period may have been extended. Without a leading controller it trims nothing, and the watermarks protect
- * the disk.
+ * the disk. It never trims what a delivery or function has yet to read ({@link ReaderHolds}).
  */
 public final class RetentionTask {
 
@@ -57,6 +55,7 @@ public final class RetentionTask {
     private final ServingContext context;
     private final MetadataFreshness freshness;
     private final ShardReporter reporter;
+    private final ReaderHolds holds;
     private final ShardPositions positions;
     private final Expiries expiries;
     private final SizeLimits sizes = new SizeLimits();
@@ -68,6 +67,7 @@ public final class RetentionTask {
             ShardPositions positions,
             MetadataFreshness freshness,
             ShardReporter reporter,
+            ReaderHolds holds,
             JobRunner jobs) {
         shardFailures = jobs.failures(JobKind.RETENTION);
         groupFailures = jobs.failures(JobKind.RETENTION);
@@ -76,6 +76,7 @@ public final class RetentionTask {
         this.context = context;
         this.freshness = freshness;
         this.reporter = reporter;
+        this.holds = holds;
     }
 
     /**
@@ -97,19 +98,19 @@ public final class RetentionTask {
         Map<String, Long> compacted = new HashMap<>();
         Set<Long> ledShards = new HashSet<>();
         Set<GroupId> proposing = new HashSet<>();
-        for (GroupInfo group : image.groups().values()) {
-            Optional<GroupReplica> led = context.view()
-                    .replica(group.id())
-                    .filter(replica -> replica.log().leadership().ready());
-            led.ifPresent(replica -> {
-                correctTimes(replica, image, now);
-                replica.shards().forEach(shard -> ledShards.add(shard.uid()));
-                if (run(replica, image, drained)) {
-                    proposing.add(group.id());
-                }
-                countCompacted(replica, image, compacted);
-                orphans.addAll(OrphanShards.find(image, group.id(), replica.shards()));
-            });
+        List<GroupReplica> led = image.groups().values().stream()
+                .flatMap(group -> context.view().replica(group.id()).stream())
+                .filter(replica -> replica.log().leadership().ready())
+                .toList();
+        ReaderHolds.Run held = holds.begin(image, led);
+        for (GroupReplica replica : led) {
+            correctTimes(replica, image, now);
+            replica.shards().forEach(shard -> ledShards.add(shard.uid()));
+            if (run(replica, image, held, drained)) {
+                proposing.add(replica.group());
+            }
+            countCompacted(replica, image, compacted);
+            orphans.addAll(OrphanShards.find(image, replica.group(), replica.shards()));
         }
         shardFailures.retain(ledShards);
         groupFailures.retain(proposing);
@@ -121,6 +122,7 @@ public final class RetentionTask {
         if (!report.isEmpty()) {
             reporter.report(report);
         }
+        held.end();
     }
 
     private static void countCompacted(GroupReplica replica, MetadataImage image, Map<String, Long> records) {
@@ -161,16 +163,15 @@ public final class RetentionTask {
     }
 
     /** Returns whether anything has expired. */
-    private boolean run(GroupReplica replica, MetadataImage image, List<Long> drained) {
+    private boolean run(GroupReplica replica, MetadataImage image, ReaderHolds.Run held, List<Long> drained) {
         TrimShards.Builder trims = TrimShards.newBuilder();
+        Map<Long, Long> excess = new HashMap<>();
         replica.shards().stream()
                 .map(ShardView::streamUid)
                 .distinct()
                 .flatMap(uid -> image.stream(uid).stream())
-                .forEach(stream -> sizes.excess(
-                                replica, stream, time().clusterTime().millis())
-                        .forEach((uid, first) ->
-                                trims.addTrimsBuilder().setShardUid(uid).setFirstOffset(first)));
+                .forEach(stream -> excess.putAll(
+                        sizes.excess(replica, stream, time().clusterTime().millis())));
         for (ShardView shard : replica.shards()) {
             Optional<StreamInfo> stream = image.stream(shard.streamUid());
             if (stream.isPresent() && !shard.move().isFrozen()) {
@@ -179,8 +180,8 @@ public final class RetentionTask {
                         shard.uid(),
                         () -> "The retention of " + new ShardId(shard.number()) + " of stream "
                                 + stream.get().name(),
-                        () -> trim(replica, shard, stream.get()).ifPresent(trims::addTrims));
-                if (isDrained(shard, stream.get())) {
+                        () -> trim(replica, shard, stream.get(), excess.getOrDefault(shard.uid(), 0L), held, trims));
+                if (isDrained(shard, stream.get()) && !held.needs(shard)) {
                     drained.add(shard.uid());
                 }
             }
@@ -194,24 +195,39 @@ public final class RetentionTask {
         return trims.getTrimsCount() > 0;
     }
 
-    private Optional<ShardTrim> trim(GroupReplica replica, ShardView shard, StreamInfo stream) {
+    /** The size limit, which the records below {@code excess} exceed, applies even if the search by age fails. */
+    private void trim(
+            GroupReplica replica,
+            ShardView shard,
+            StreamInfo stream,
+            long excess,
+            ReaderHolds.Run held,
+            TrimShards.Builder trims) {
+        long expired = excess;
+        try {
+            expired = Math.max(excess, expiredByAge(replica, shard, stream));
+        } finally {
+            long first = held.limit(replica, shard, expired);
+            if (first > shard.offsets().first()) {
+                trims.addTrimsBuilder().setShardUid(shard.uid()).setFirstOffset(first);
+            }
+        }
+    }
+
+    private long expiredByAge(GroupReplica replica, ShardView shard, StreamInfo stream) {
         long retention = retentionMillis(stream);
         long now = time().clusterTime().expiryMillis();
         if (shard.offsets().retained() == 0
                 || retention == TopicInfo.FOREVER.toMillis()
                 || !expiries.mayHave(shard, retention, now)) {
-            return Optional.empty();
+            return 0;
         }
         long kept =
                 positions.expiredBelow(replica, shard.uid(), now - retention).join();
         if (kept <= shard.offsets().first()) {
             expiries.remember(replica, shard);
-            return Optional.empty();
         }
-        return Optional.of(ShardTrim.newBuilder()
-                .setShardUid(shard.uid())
-                .setFirstOffset(kept)
-                .build());
+        return kept;
     }
 
     /**

@@ -42,9 +42,17 @@ import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.reader.ShardPositions;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
+import io.millrace.node.throttle.DiskGuard;
+import io.millrace.node.throttle.DiskWatermarks;
+import io.millrace.node.throttle.ReplicaDisk;
 import io.millrace.node.throttle.Throttles;
+import io.millrace.proto.internal.v1.ExchangeHoldsResponse;
+import io.millrace.proto.internal.v1.HeldRecords;
+import io.millrace.proto.internal.v1.HolderPositions;
+import io.millrace.proto.internal.v1.ShardHold;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
+import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.FormerLimits;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.MetadataRecord;
@@ -53,6 +61,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
@@ -73,6 +82,9 @@ class RetentionTest {
     private final LateNews news = new LateNews(cluster);
     private final CollectorRegistry registry = new CollectorRegistry();
     private final JobRunner jobs = new JobRunner(env);
+    private final DiskGuard disks = new DiskGuard(
+            () -> DiskWatermarks.DEFAULTS, group -> List.of(new ReplicaDisk(self, 0.8, 0)), env.random("disks"));
+    private HoldSource holds = HoldSource.NONE;
     private final RetentionTask task = new RetentionTask(
             context(),
             new ShardPositions(RemoteBlocks.NONE),
@@ -81,6 +93,8 @@ class RetentionTest {
                 drained.addAll(report.drained());
                 orphans.addAll(report.orphans());
             },
+            new ReaderHolds(
+                    self, request -> holds.exchange(request), new ShardPositions(RemoteBlocks.NONE), disks, registry),
             jobs);
 
     @BeforeEach
@@ -264,10 +278,8 @@ class RetentionTest {
         FormerLimits former = RetentionGrace.configured(stream()).toBuilder()
                 .setUntilMillis(now().millis() + 1000)
                 .build();
-        cluster.learn(
-                MetadataRecords.stream(MetadataRecords.state(stream())
-                        .setRetentionMillis(60_000)
-                        .addFormerLimits(former)));
+        cluster.learn(MetadataRecords.stream(
+                MetadataRecords.state(stream()).setRetentionMillis(60_000).addFormerLimits(former)));
 
         task.run();
         assertThat(trims()).isZero();
@@ -279,6 +291,91 @@ class RetentionTest {
 
     private StreamInfo stream() {
         return cluster.image().stream(Samples.STREAM_UID).orElseThrow();
+    }
+
+    @Test
+    void recordsStayFromTheOffsetOrTheTimeThatAHolderNeeds() {
+        for (int i = 0; i < 3; i++) {
+            append(LOW);
+            append(HIGH);
+            env.advance(Duration.ofHours(1));
+        }
+        hold(at(LOW).setFromOffset(1), at(HIGH).setFromMillis(now().millis() - 3_600_000));
+        env.advance(DAY);
+
+        task.run();
+        assertThat(view(LOW).offsets().first()).isEqualTo(1);
+        assertThat(view(HIGH).offsets().first()).isEqualTo(2);
+        assertThat(heldRecords()).isEqualTo(3);
+        assertThat(disks.refusal(stream(), Samples.GROUP)).isPresent();
+
+        hold(at(LOW).setFromOffset(3));
+        task.run();
+        assertThat(view(LOW).offsets().first()).isEqualTo(3);
+        assertThat(heldRecords()).isNull();
+        assertThat(disks.refusal(stream(), Samples.GROUP)).isEmpty();
+    }
+
+    @Test
+    void nothingOfAStreamWithHoldersIsForgottenWhileTheirPositionsAreUnknown() {
+        append(LOW);
+        env.advance(DAY.plusMillis(1));
+        hold();
+        holds = HoldSource.NONE;
+
+        assertThatThrownBy(task::run).hasMessageContaining("positions of deliveries");
+        assertThat(view(LOW).offsets().first()).isZero();
+    }
+
+    @Test
+    void anEmptyClosedShardStaysUntilItsHoldersHaveFinishedIt() {
+        long closed = env.time().wallMillis();
+        ShardInfo child = Samples.child(2, HashKeyRange.ALL, LOW, HIGH);
+        replica.apply(Samples.reshard(List.of(LOW, HIGH), List.of(child)));
+        cluster.learn(Samples.record(LOW.closed(closed)), Samples.record(HIGH.closed(closed)), Samples.record(child));
+        hold(at(LOW));
+        env.advance(DAY.plusMillis(1));
+
+        task.run();
+
+        assertThat(drained).containsExactly(HIGH.uid());
+    }
+
+    @Test
+    void writesAreRejectedForWhatAnotherNodeHoldsOnItsDisk() {
+        hold();
+        for (boolean onDisk : List.of(false, true)) {
+            holds = request -> CompletableFuture.completedFuture(ExchangeHoldsResponse.newBuilder()
+                    .addHeldElsewhere(HeldRecords.newBuilder()
+                            .setStreamUid(Samples.STREAM_UID)
+                            .setHolder("delivery.d")
+                            .setOnDisk(onDisk))
+                    .build());
+            task.run();
+            assertThat(disks.refusal(stream(), Samples.GROUP).isPresent()).isEqualTo(onDisk);
+        }
+    }
+
+    private void hold(ShardHold.Builder... shards) {
+        cluster.learn(MetadataRecords.definition(DefinitionState.newBuilder()
+                .setKind("delivery")
+                .setName("d")
+                .setStreamName(Samples.STREAM)
+                .build()));
+        HolderPositions.Builder positions = HolderPositions.newBuilder().setHolder("delivery.d");
+        List.of(shards).forEach(positions::addShards);
+        holds = request -> CompletableFuture.completedFuture(
+                ExchangeHoldsResponse.newBuilder().addHolders(positions).build());
+    }
+
+    private static ShardHold.Builder at(ShardInfo shard) {
+        return ShardHold.newBuilder().setShardUid(shard.uid());
+    }
+
+    private Double heldRecords() {
+        return registry.getSampleValue(
+                "millrace_held_records", new String[] {"stream", "holder"}, new String[] {Samples.STREAM, "delivery.d"
+                });
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.millrace.proto.api.v1.PartitionServiceGrpc;
 import io.millrace.proto.api.v1.PartitionTrim;
 import io.millrace.proto.api.v1.PurgeStreamRequest;
 import io.millrace.proto.api.v1.RetentionDirection;
+import io.millrace.proto.api.v1.SetRetentionHoldRequest;
 import io.millrace.proto.api.v1.StreamLayout;
 import io.millrace.proto.api.v1.TopicServiceGrpc;
 import io.millrace.proto.api.v1.TrimPartitionsRequest;
@@ -33,6 +34,7 @@ final class RemovalRoutes {
             Route.of("a deletion", RemovalRoutes::delete),
             Route.of("a shorter retention", RemovalRoutes::shorten),
             Route.of("the end of a grace period", RemovalRoutes::endGrace).mayFail(),
+            Route.of("a released hold", RemovalRoutes::releaseHold).mayFail(),
             Route.of("a config", RemovalRoutes::configure),
             Route.of("a trim", RemovalRoutes::trim),
             Route.of("an erasure", scene -> erase(scene, scene.secret)),
@@ -71,6 +73,16 @@ final class RemovalRoutes {
                 AdminServiceGrpc.getEndRetentionGraceMethod(),
                 EndRetentionGraceRequest.newBuilder()
                         .setStreamName(scene.secret)
+                        .build());
+    }
+
+    private static void releaseHold(Scene scene) {
+        scene.intruder.attempt(
+                AdminServiceGrpc.getSetRetentionHoldMethod(),
+                SetRetentionHoldRequest.newBuilder()
+                        .setStreamName(scene.secret)
+                        .setHolder("delivery.any")
+                        .setReleased(true)
                         .build());
     }
 

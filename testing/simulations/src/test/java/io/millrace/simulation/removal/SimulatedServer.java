@@ -38,6 +38,8 @@ import io.millrace.node.job.erase.ReplicaPurger;
 import io.millrace.node.job.hold.HoldExpiry;
 import io.millrace.node.job.move.MoveApi;
 import io.millrace.node.job.move.MoveSteps;
+import io.millrace.node.job.retention.HoldSource;
+import io.millrace.node.job.retention.ReaderHolds;
 import io.millrace.node.job.retention.RetentionTask;
 import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.job.tier.Tier;
@@ -53,6 +55,7 @@ import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.PackingReplica;
 import io.millrace.node.serving.ServingContext;
+import io.millrace.node.throttle.DiskGuard;
 import io.millrace.node.throttle.DiskWatermarks;
 import io.millrace.node.throttle.ReplicaDisk;
 import io.millrace.node.throttle.Throttles;
@@ -164,7 +167,21 @@ final class SimulatedServer implements ClusterView, MetadataFreshness, Environme
                 JobKind.RETENTION,
                 now,
                 INTERVAL,
-                new RetentionTask(context, reader.positions(), this, report -> {}, jobs)::run);
+                new RetentionTask(
+                        context,
+                        reader.positions(),
+                        this,
+                        report -> {},
+                        new ReaderHolds(
+                                self(),
+                                HoldSource.NONE,
+                                reader.positions(),
+                                new DiskGuard(
+                                        () -> DiskWatermarks.DEFAULTS,
+                                        this::disks,
+                                        context.env().random("disk-guard")),
+                                new CollectorRegistry()),
+                        jobs)::run);
         jobs.every(
                 JobKind.HOLDS,
                 now,

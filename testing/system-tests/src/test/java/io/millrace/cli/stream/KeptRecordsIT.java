@@ -1,15 +1,44 @@
 package io.millrace.cli.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.millrace.cli.Commands;
+import io.millrace.client.DeliveryFormat;
+import io.millrace.client.FunctionSettings;
 import io.millrace.client.MillraceClient;
+import io.millrace.client.NewDelivery;
+import io.millrace.client.ObjectCompression;
+import io.millrace.client.ObjectDestination;
+import io.millrace.client.StartPosition;
+import io.millrace.common.hash.HashKeyRange;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -18,6 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** What keeps records beyond the limits of their stream. */
 class KeptRecordsIT {
     private static final Map<String, String> BRIEF = Map.of("retention.ms", "1000");
+
+    private static final Pattern SEQUENCE_NUMBER = Pattern.compile("\"sequenceNumber\":\"\\d+");
 
     private static TestCluster cluster;
     private static MillraceClient client;
@@ -57,6 +88,192 @@ class KeptRecordsIT {
                 .startsWith("0")
                 .doesNotContain("new limits");
         awaitEmpty("typo");
+    }
+
+    @Test
+    void aPausedDeliveryGetsEveryRecordAcrossAReshard() {
+        client.admin().createStream("paused", 1, Duration.ZERO, 0, Map.of());
+        client.admin().awaitActive("paused", Await.LIMIT);
+        deliver(client, "paused");
+        put("paused", 1);
+        Await.until("the first record is delivered", () -> delivered("paused") == 1);
+        client.deliveries().pause("paused");
+        Await.until(
+                "no worker is left",
+                () -> client.groups().describeGroup("delivery.paused").workers().isEmpty());
+        put("paused", 30);
+        client.admin().splitShard("paused", "shardId-000000000000", HashKeyRange.ALL.middle());
+        client.admin().awaitActive("paused", Await.LIMIT);
+        put("paused", 30);
+        client.topics().configure("paused", BRIEF, List.of());
+        client.admin().endRetentionGrace("paused");
+
+        awaitExpiry();
+        assertThat(cluster.streams().texts("paused")).hasSize(60);
+        assertThat(client.admin().listShards("paused")).hasSize(3);
+        Await.until(
+                "the hold is shown",
+                () -> millrace("stream", "describe", "paused").contains("delivery.paused holds 60 expired records"));
+        assertThat(millrace("cluster", "status"))
+                .contains("Stream paused keeps expired records for delivery.paused (60)");
+
+        client.deliveries().resume("paused");
+        Await.until("all records are delivered", () -> delivered("paused") == 61);
+        awaitEmpty("paused");
+        Await.until(
+                "the parent is forgotten",
+                () -> client.admin().listShards("paused").size() == 2);
+    }
+
+    @Test
+    void aFunctionWhoseHandlerIsDownGetsEveryRecordDespiteASizeLimit() throws IOException {
+        create("down", Map.of("retention.bytes", "1"));
+        AtomicBoolean up = new AtomicBoolean();
+        AtomicInteger failures = new AtomicInteger();
+        Set<String> handled = ConcurrentHashMap.newKeySet();
+        HttpServer handler = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        handler.createContext("/", exchange -> {
+            try (exchange) {
+                String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+                boolean works = up.get();
+                if (works) {
+                    SEQUENCE_NUMBER.matcher(body).results().forEach(found -> handled.add(found.group()));
+                } else {
+                    failures.incrementAndGet();
+                }
+                exchange.sendResponseHeaders(works ? 200 : 503, -1);
+            }
+        });
+        handler.start();
+        try {
+            client.functions()
+                    .create(
+                            "down",
+                            FunctionSettings.ofStream("down")
+                                    .url("http://127.0.0.1:"
+                                            + handler.getAddress().getPort())
+                                    .build());
+            client.functions().pause("down");
+            for (int i = 0; i < 3; i++) {
+                put("down", 100);
+            }
+            awaitExpiry();
+            client.functions().resume("down");
+            Await.until("a call has failed", () -> failures.get() > 0);
+            awaitExpiry();
+            assertThat(cluster.streams().texts("down")).hasSize(300);
+
+            up.set(true);
+            Await.until("all records are handled", () -> handled.size() == 300, () -> "only " + handled.size());
+            Await.until(
+                    "the size limit applies",
+                    () -> cluster.streams().texts("down").size() <= 100);
+        } finally {
+            client.functions().delete("down");
+            handler.stop(0);
+        }
+    }
+
+    @Test
+    void erasuresAndDeletionsPassAHold() throws Exception {
+        create("erased", BRIEF);
+        deliver(client, "erased");
+        client.deliveries().pause("erased");
+        put("erased", 10);
+        cluster.streams().put("erased", "gone", "{}");
+        awaitExpiry();
+
+        try (Admin admin = cluster.kafka().admin(Map.of())) {
+            admin.deleteRecords(Map.of(new TopicPartition("erased", 0), RecordsToDelete.beforeOffset(4)))
+                    .all()
+                    .get();
+        }
+        assertThat(millrace("stream", "erase", "erased", "--key", "gone", "--yes"))
+                .startsWith("0");
+        assertThat(cluster.streams().texts("erased")).hasSize(6);
+
+        // No checkpoint passes the erased record at the end.
+        client.deliveries().resume("erased");
+        Await.until("the rest is delivered", () -> delivered("erased") == 6);
+        awaitExpiry();
+        Await.until("nothing is held", () -> !cluster.metrics(0).contains("holder=\"delivery.erased\""));
+
+        client.deliveries().pause("erased");
+        put("erased", 1);
+        client.deliveries().delete("erased");
+        awaitEmpty("erased");
+    }
+
+    @Test
+    void onAFillingDiskOnlyTheHeldStreamRejectsWritesUntilItsHoldIsGivenUp(@TempDir Path directory) {
+        try (TestCluster filling = TestCluster.builder(directory)
+                .setting("retention.interval", "200ms")
+                .setting("data.slow-at-percent", "10")
+                .start()) {
+            MillraceClient own = filling.client();
+            own.topics().create("held", 1, BRIEF);
+            own.admin().awaitActive("held", Await.LIMIT);
+            filling.streams().create("other");
+            deliver(own, "held");
+            own.deliveries().pause("held");
+            filling.streams().put("held", "key", "{}");
+            Await.until(
+                    "writes are rejected",
+                    () -> own.admin().describeRetention("held").rejectsWrites());
+
+            try (KafkaProducer<String, String> kafka = new KafkaProducer<>(
+                    Map.of("bootstrap.servers", filling.bootstrap(), "retries", 0, "enable.idempotence", false),
+                    new StringSerializer(),
+                    new StringSerializer())) {
+                assertThatThrownBy(() ->
+                                kafka.send(new ProducerRecord<>("held", "{}")).get())
+                        .hasMessageContaining("millrace stream hold held delivery.held off");
+            }
+            assertThat(filling.kinesis()
+                            .call(
+                                    "Kinesis_20131202.PutRecord",
+                                    "{\"StreamName\":\"held\",\"PartitionKey\":\"k\",\"Data\":\"e30=\"}"))
+                    .contains("millrace stream hold held delivery.held off");
+            assertThat(own.admin().clusterStatus().problems())
+                    .anyMatch(problem -> problem.startsWith("Stream held rejects writes"));
+            filling.streams().put("other", "key", "{}");
+
+            assertThat(Commands.millrace(filling, "stream", "hold", "held", "delivery.typo", "off", "--yes"))
+                    .contains("Choose one of delivery.held");
+            assertThat(Commands.millrace(filling, "stream", "hold", "held", "delivery.held", "off", "--yes"))
+                    .containsPattern("delivery.held +off");
+            Await.until(
+                    "the record has expired",
+                    () -> filling.streams().texts("held").isEmpty());
+            filling.streams().put("held", "key", "{}");
+        }
+    }
+
+    private static void deliver(MillraceClient to, String stream) {
+        String keys = ObjectDestination.bucket(stream).keyTemplate();
+        to.deliveries()
+                .create(new NewDelivery(
+                        stream,
+                        stream,
+                        StartPosition.trimHorizon(),
+                        DeliveryFormat.JSON,
+                        "",
+                        new ObjectDestination(stream, keys, "", ObjectCompression.NONE, Duration.ofSeconds(1)),
+                        Optional.empty(),
+                        Map.of()));
+    }
+
+    private static long delivered(String bucket) {
+        long lines = 0;
+        try (Stream<Path> files =
+                Files.walk(Files.createDirectories(cluster.delivered().resolve(bucket)))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                lines += Files.readAllLines(file).size();
+            }
+            return lines;
+        } catch (IOException | UncheckedIOException beingRenamed) {
+            return -1;
+        }
     }
 
     private static void create(String topic, Map<String, String> configs) {

@@ -1,0 +1,68 @@
+package io.millrace.controller.hold;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.common.id.ShardId;
+import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.command.World;
+import io.millrace.controller.coordination.CoordinationState;
+import io.millrace.proto.api.v1.FunctionSpec;
+import io.millrace.proto.api.v1.StartType;
+import io.millrace.proto.storage.v1.DefinitionState;
+import io.millrace.proto.storage.v1.StartOffsets;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The holds of a function that no worker has started yet. */
+class HoldPositionsTest {
+    private final World world = World.withGroups().stream("s", 1);
+    private final FunctionSpec.Builder spec = FunctionSpec.newBuilder();
+    private final DefinitionState.Builder function =
+            DefinitionState.newBuilder().setKind("function").setName("f").setStreamName("s");
+
+    @BeforeEach
+    void split() {
+        world.accept(MetadataCommands.splitShard(
+                "s", new ShardId(0), world.shard("s", 0).range().middle()));
+        world.finishReshard("s").wait(Duration.ofHours(1));
+    }
+
+    @Test
+    void aStartAtLatestHoldsWhatFollowsTheCreation() {
+        long created = world.nowMillis();
+        function.setCreatedMillis(created);
+        assertThat(holds()).containsExactly("1 0 " + created, "2 0 " + created);
+
+        function.setStartOffsets(StartOffsets.newBuilder()
+                .addClosedShards(world.shard("s", 0).uid())
+                .putOpenShards(world.shard("s", 1).uid(), 7));
+        assertThat(holds()).containsExactly("1 7 0", "2 0 0");
+    }
+
+    @Test
+    void aMaximumAgeLimitsTheHoldAndAReleaseEndsIt() {
+        spec.getStartBuilder().setType(StartType.TRIM_HORIZON);
+        assertThat(holds()).containsExactly("0 0 0", "1 0 0", "2 0 0");
+
+        spec.setMaxAgeSeconds(60);
+        long oldest = world.nowMillis() - 60_000;
+        assertThat(holds()).containsExactly("1 0 " + oldest, "2 0 " + oldest);
+
+        function.setHoldReleased(true);
+        assertThat(holds()).isEmpty();
+    }
+
+    private List<String> holds() {
+        return HoldPositions.of(
+                        function.setSpec(spec.build().toByteString()).build(),
+                        world.image(),
+                        CoordinationState.EMPTY,
+                        world.nowMillis())
+                .stream()
+                .map(held -> held.shard().id().number() + " " + held.hold().getFromOffset() + " "
+                        + held.hold().getFromMillis())
+                .toList();
+    }
+}

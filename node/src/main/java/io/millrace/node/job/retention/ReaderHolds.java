@@ -1,0 +1,236 @@
+package io.millrace.node.job.retention;
+
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.id.NodeId;
+import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.RetentionHolders;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.node.reader.ShardPositions;
+import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.replica.state.ShardView;
+import io.millrace.node.throttle.DiskGuard;
+import io.millrace.proto.internal.v1.ExchangeHoldsRequest;
+import io.millrace.proto.internal.v1.ExchangeHoldsResponse;
+import io.millrace.proto.internal.v1.HeldRecords;
+import io.millrace.proto.internal.v1.ShardHold;
+import io.millrace.proto.internal.v1.ShardMeasure;
+import io.millrace.proto.internal.v1.ShardPosition;
+import io.prometheus.client.CollectorRegistry;
+import io.prometheus.client.Gauge;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Stops the trims of {@link RetentionTask} at the positions of deliveries and functions. It reports the expired records that stay,
+ * and has the {@link DiskGuard} keep them from filling a disk. One thread.
+ */
+public final class ReaderHolds {
+    private final NodeId self;
+    private final HoldSource source;
+    private final ShardPositions positions;
+    private final DiskGuard disks;
+    private final Gauge gauge;
+    private ExchangeHoldsRequest report = ExchangeHoldsRequest.getDefaultInstance();
+    private Set<List<String>> shownLabels = Set.of();
+
+    private record Holder(long streamUid, String name) {}
+
+    private record Position(String holder, ShardHold hold) {}
+
+    public ReaderHolds(
+            NodeId self, HoldSource source, ShardPositions positions, DiskGuard disks, CollectorRegistry registry) {
+        this.self = self;
+        this.source = source;
+        this.positions = positions;
+        this.disks = disks;
+        gauge = Gauge.build(
+                        "millrace_held_records",
+                        "Records beyond a stream's retention limits that stay for a delivery or function, in the shards that this node leads.")
+                .labelNames("stream", "holder")
+                .register(registry);
+    }
+
+    /**
+     * Learns the positions in the streams of some replicas, and blocks meanwhile. The controller's metadata is at least as new as
+     * the image, so it knows all of the image's shards.
+     */
+    Run begin(MetadataImage image, List<GroupReplica> led) {
+        Set<Long> withHolders = RetentionHolders.all(image)
+                .filter(holder -> !holder.getHoldReleased())
+                .flatMap(holder -> image.stream(holder.getStreamName()).stream())
+                .map(StreamInfo::uid)
+                .collect(Collectors.toSet());
+        Set<Long> streams = led.stream()
+                .flatMap(replica -> replica.shards().stream())
+                .map(ShardView::streamUid)
+                .filter(withHolders::contains)
+                .collect(Collectors.toSet());
+        Run run = new Run(image, led, streams);
+        var response = source.exchange(report.toBuilder()
+                .setNodeId(self.value())
+                .addAllStreamUids(streams)
+                .build());
+        if (!streams.isEmpty()) {
+            try {
+                run.learn(response.join());
+            } catch (CompletionException e) {
+                run.failure = Optional.of(e);
+            }
+        }
+        return run;
+    }
+
+    /** The holds during one run. */
+    final class Run {
+        private final MetadataImage image;
+        private final List<GroupReplica> led;
+        private final Set<Long> streams;
+        private final Map<Long, List<Position>> byShard = new HashMap<>();
+        private final Map<Holder, HeldRecords.Builder> held = new HashMap<>();
+        private List<HeldRecords> elsewhere = List.of();
+        private Optional<CompletionException> failure = Optional.empty();
+
+        private Run(MetadataImage image, List<GroupReplica> led, Set<Long> streams) {
+            this.image = image;
+            this.led = led;
+            this.streams = streams;
+        }
+
+        private void learn(ExchangeHoldsResponse response) {
+            elsewhere = response.getHeldElsewhereList();
+            response.getHoldersList()
+                    .forEach(holder -> holder.getShardsList()
+                            .forEach(hold -> byShard.computeIfAbsent(hold.getShardUid(), uid -> new ArrayList<>())
+                                    .add(new Position(holder.getHolder(), hold))));
+        }
+
+        /** Returns whether a holder may still need a shard, even an empty one, to find its children and keep their order. */
+        boolean needs(ShardView shard) {
+            return isUnknown(shard) || byShard.containsKey(shard.uid());
+        }
+
+        /** A child takes records before the metadata lists it. */
+        private boolean isUnknown(ShardView shard) {
+            return streams.contains(shard.streamUid())
+                    && (failure.isPresent()
+                            || image.stream(shard.streamUid())
+                                    .flatMap(stream -> stream.shard(new ShardId(shard.number())))
+                                    .isEmpty());
+        }
+
+        /** Returns the offset up to which a shard may be trimmed whose records below {@code expired} exceed its limits. */
+        long limit(GroupReplica replica, ShardView shard, long expired) {
+            if (isUnknown(shard) || expired <= shard.offsets().first()) {
+                return shard.offsets().first();
+            }
+            long limit = expired;
+            for (Position position : byShard.getOrDefault(shard.uid(), List.of())) {
+                long needed = position.hold().getFromOffset() >= expired
+                        ? expired
+                        : firstNeeded(replica, shard, position.hold());
+                if (needed < expired) {
+                    limit = Math.min(limit, needed);
+                    HeldRecords.Builder records = held.computeIfAbsent(
+                            new Holder(shard.streamUid(), position.holder()),
+                            holder -> HeldRecords.newBuilder()
+                                    .setStreamUid(holder.streamUid())
+                                    .setHolder(holder.name()));
+                    records.setRecords(records.getRecords() + expired - needed)
+                            .setOnDisk(records.getOnDisk()
+                                    || expired > shard.offsets().local());
+                }
+            }
+            return limit;
+        }
+
+        /** No checkpoint ever passes the gaps at the end of a shard, such as aborted or erased records, so this skips them. */
+        private long firstNeeded(GroupReplica replica, ShardView shard, ShardHold hold) {
+            long offset = shard.offsets().startOfRead(hold.getFromOffset());
+            if (hold.getFromMillis() > 0) {
+                offset = Math.max(
+                        offset,
+                        positions
+                                .expiredBelow(replica, shard.uid(), hold.getFromMillis())
+                                .join());
+            }
+            if (offset < shard.offsets().local()) {
+                return offset; // Retention downloads nothing.
+            }
+            ShardPosition position = ShardPosition.newBuilder()
+                    .setShardUid(shard.uid())
+                    .setOffset(offset)
+                    .build();
+            return positions.measure(replica, List.of(position)).join().getShardsList().stream()
+                    .mapToLong(ShardMeasure::getOffset)
+                    .findFirst()
+                    .orElse(offset);
+        }
+
+        /**
+         * Publishes what the run has found.
+         *
+         * @throws MillraceException UNAVAILABLE if the positions were unknown, in which case the earlier findings stay
+         */
+        void end() {
+            if (failure.isPresent()) {
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        "No controller has told the positions of deliveries and functions, so their streams keep all records.",
+                        failure.get());
+            }
+            List<HeldRecords> found =
+                    held.values().stream().map(HeldRecords.Builder::build).toList();
+            disks.holding(Stream.concat(found.stream(), elsewhere.stream())
+                    .filter(HeldRecords::getOnDisk)
+                    .collect(Collectors.groupingBy(
+                            HeldRecords::getStreamUid,
+                            Collectors.mapping(
+                                    HeldRecords::getHolder,
+                                    Collectors.<String, Set<String>>toCollection(TreeSet::new)))));
+            report = ExchangeHoldsRequest.newBuilder()
+                    .addAllHeld(found)
+                    .addAllRejectedStreamUids(led.stream()
+                            .flatMap(this::rejectedStreams)
+                            .distinct()
+                            .toList())
+                    .build();
+            show(found);
+        }
+
+        private Stream<Long> rejectedStreams(GroupReplica replica) {
+            return replica.shards().stream()
+                    .filter(shard -> !shard.sealed())
+                    .map(ShardView::streamUid)
+                    .filter(streams::contains)
+                    .distinct()
+                    .filter(uid -> image.stream(uid)
+                            .flatMap(stream -> disks.holdRefusal(stream, replica.group()))
+                            .isPresent());
+        }
+
+        private void show(List<HeldRecords> found) {
+            Set<List<String>> labels = new HashSet<>();
+            for (HeldRecords records : found) {
+                String stream =
+                        image.stream(records.getStreamUid()).orElseThrow().name();
+                labels.add(List.of(stream, records.getHolder()));
+                gauge.labels(stream, records.getHolder()).set((double) records.getRecords());
+            }
+            shownLabels.stream()
+                    .filter(old -> !labels.contains(old))
+                    .forEach(old -> gauge.remove(old.get(0), old.get(1)));
+            shownLabels = labels;
+        }
+    }
+}
