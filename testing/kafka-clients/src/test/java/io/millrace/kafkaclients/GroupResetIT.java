@@ -120,6 +120,21 @@ class GroupResetIT {
     }
 
     @Test
+    void aCommitFromAConnectionBeforeAResetDoesNotUndoIt() throws Exception {
+        try (RawClient old = new RawClient(cluster.config(0).kafka().port())) {
+            assertThat(old.send(Requests.commit("fenced", ORDERS, 0, 8, ""), 8)).isPresent();
+            reset("fenced --to earliest");
+
+            var late = old.send(Requests.commit("fenced", ORDERS, 0, 9, ""), 8);
+
+            assertThat(committed("fenced")).containsEntry(0, 0L);
+            assertThat(late).as("the response on a closed connection").isEmpty();
+            commit("fenced", orders(0), 5);
+            assertThat(committed("fenced")).containsEntry(0, 5L);
+        }
+    }
+
+    @Test
     void anUndoRestoresMetadataAndRejectsATopicThatWasCreatedAgain() throws Exception {
         TopicPartition partition = new TopicPartition("reset-again", 0);
         Runnable create = () -> {

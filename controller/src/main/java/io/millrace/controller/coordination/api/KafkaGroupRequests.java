@@ -167,6 +167,7 @@ final class KafkaGroupRequests {
 
     static KafkaGroupCommand commit(CommitOffsetsRequest request, MetadataImage image) {
         KafkaMemberState.Builder member = member(request.getMember());
+        boolean fenced = request.getGeneration() < 0 && image.cluster().allows(FeatureLevels.FENCED_RESETS);
         KafkaGroupCommand command = KafkaGroupCommand.newBuilder()
                 .setGroup(groupName(request.getGroupName()))
                 .addAllCopies(CopyFences.allowed(image, request.getCopiesList()))
@@ -175,6 +176,7 @@ final class KafkaGroupRequests {
                         .setInstanceId(member.getInstanceId())
                         .setGeneration(request.getGeneration())
                         .setShare(request.getShare())
+                        .setConnectionMillis(fenced ? TimeUnit.MICROSECONDS.toMillis(request.getConnectionMicros()) : 0)
                         .addAllOffsets(offsets(request.getOffsetsList(), request.getRetentionMillis(), image)))
                 .build();
         if (command.getSerializedSize() > KafkaGroupLimits.MAX_GROUP_BYTES) {

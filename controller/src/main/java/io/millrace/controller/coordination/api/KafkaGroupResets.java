@@ -2,6 +2,7 @@ package io.millrace.controller.coordination.api;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.PartitionInfo;
@@ -220,8 +221,10 @@ final class KafkaGroupResets {
 
     /** A failure between the two commands leaves offsets that should be gone, and repeating the reset removes them. */
     private CompletableFuture<Void> store(List<OffsetChange> changes, String creator) {
-        KafkaOffsetCommit.Builder commit =
-                KafkaOffsetCommit.newBuilder().setGeneration(-1).setShare(group.isShare());
+        KafkaOffsetCommit.Builder commit = KafkaOffsetCommit.newBuilder()
+                .setGeneration(-1)
+                .setShare(group.isShare())
+                .setReset(!group.isShare() && image.cluster().allows(FeatureLevels.FENCED_RESETS));
         KafkaOffsetDeletion.Builder deletion = KafkaOffsetDeletion.newBuilder();
         for (int i = 0; i < chains.size(); i++) {
             OffsetChange change = changes.get(i);

@@ -226,6 +226,7 @@ public final class KafkaGroupHandler {
             throw GroupError.ILLEGAL_GENERATION.because("The group '" + name + "' does not exist. Join it again.");
         }
         existingOrNew(name, false).checkCommitter(commit.getMemberId(), commit.getInstanceId(), commit.getGeneration());
+        fenceResets(existing(name), commit);
         List<GroupError> results = new ArrayList<>();
         Set<StreamPartition> stored = new HashSet<>();
         for (KafkaOffsetState offset : committed(existing(name), commit.getOffsetsList(), image, stamp)) {
@@ -239,6 +240,23 @@ public final class KafkaGroupHandler {
             TransactionOffsets.supersede(state.transactions(), name, stored).forEach(this::write);
         }
         return results;
+    }
+
+    /**
+     * A broker that was frozen can pass on a commit after its consumer has stopped and the group was reset, which would skip the records
+     * that the reset repeats. A reset from ahead of the time counts for nothing, because no connection could follow it.
+     */
+    private void fenceResets(KafkaGroup group, KafkaOffsetCommit commit) {
+        long reset = group.state().getResetMillis();
+        if (commit.getReset()) {
+            write(KafkaGroups.recordOf(group.name())
+                    .setState(group.state().toBuilder().setResetMillis(stamp.nowMillis())));
+        } else if (commit.getConnectionMillis() > 0
+                && commit.getConnectionMillis() < reset
+                && reset <= stamp.nowMillis()) {
+            throw GroupError.STALE_CONNECTION.because(
+                    "The group '" + group.name() + "' was reset after this connection was opened. Connect again.");
+        }
     }
 
     /** Returns offsets as a group stores them: with the time, and with the start that its first commit in their topic has set. */

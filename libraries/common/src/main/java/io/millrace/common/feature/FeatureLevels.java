@@ -353,6 +353,9 @@ public final class FeatureLevels {
     /** The hold of a delivery or function on the records of its stream can be given up. */
     public static final int RELEASED_HOLDS = 11;
 
+    /** A Kafka group rejects commits from connections that are older than its last reset. */
+    public static final int FENCED_RESETS = 11;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 11;
 
