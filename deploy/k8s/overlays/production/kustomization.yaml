@@ -19,7 +19,7 @@ resources:
 images:
   - name: millrace
     newName: registry.example.com/millrace
-    newTag: 0.2.0
+    newTag: 0.3.0-SNAPSHOT
 patches:
   - path: server.yaml
     target:
