@@ -12,7 +12,13 @@ import java.util.Optional;
  * @param rejectsWrites whether writes are rejected because the holds keep records on a disk that is filling
  */
 public record RetentionDescription(Optional<Instant> graceEnd, List<Hold> holds, boolean rejectsWrites) {
-    /** Keeps its own copy of the holds. */
+    /**
+     * Keeps its own copy of the holds.
+     *
+     * @param graceEnd until when the former limits apply
+     * @param holds the holds
+     * @param rejectsWrites whether writes are rejected
+     */
     public RetentionDescription {
         holds = List.copyOf(holds);
     }
