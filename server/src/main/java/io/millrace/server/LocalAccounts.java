@@ -1,34 +1,24 @@
 package io.millrace.server;
 
-import io.millrace.common.file.DurableFiles;
 import io.millrace.server.config.Authentication;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.util.EnumSet;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the other accounts of a machine out of a new server that an operator starts. Development clusters do not use it. */
+/** Keeps the other accounts of a machine out of a new or restored server that an operator starts. Development clusters do not use it. */
 public final class LocalAccounts {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalAccounts.class);
 
-    private static final Set<PosixFilePermission> OTHERS = EnumSet.of(
-            PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE, PosixFilePermission.OTHERS_EXECUTE);
-
     private LocalAccounts() {}
 
     /**
-     * Returns a warning if a server that has data serves every local account, although nobody asked for that. Its clients may
+     * Returns a warning if a server that has run before serves every local account, although nobody asked for that. Its clients may
      * have no keys, so it keeps running.
      *
-     * @throws StartException if a new server would do so
+     * @throws StartException if a new or restored server would do so
      */
     public static Optional<String> check(ServerConfig config) {
         if (config.isExposed() || config.security().authentication() != Authentication.AUTOMATIC) {
@@ -51,22 +41,8 @@ public final class LocalAccounts {
      */
     public static void keepOut(ServerConfig config) {
         check(config).ifPresent(LOG::warn);
-        Path directory = config.data().dir();
-        if (!DataDirectory.isNew(directory)) {
-            return;
-        }
-        try {
-            DurableFiles.createDirectories(directory);
-            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(directory);
-            if (permissions.removeAll(OTHERS)) {
-                Files.setPosixFilePermissions(directory, permissions);
-            }
-        } catch (IOException | UnsupportedOperationException e) {
-            // A mounted volume may belong to another user, or have no modes.
-            LOG.warn(
-                    "data.dir {} cannot be closed to other accounts ({}); check who can read it",
-                    directory,
-                    e.toString());
+        if (DataDirectory.isNew(config.data().dir())) {
+            DataDirectory.closeToOthers(config.data().dir());
         }
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
@@ -53,6 +54,24 @@ class LocalAccountsTest {
         LocalAccounts.keepOut(config(Map.of("security.authentication", "required", "cluster.secret", SECRET)));
 
         assertThat(Files.getPosixFilePermissions(data)).isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
+    }
+
+    @Test
+    void aRestoredServerIsTreatedAsANewOne() throws IOException {
+        ServerConfig config = config(Map.of());
+        Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        try (DataDirectory directory =
+                DataDirectory.openForRestore(data, config.node().id())) {
+            directory.restoreBegins();
+            assertThat(Files.getPosixFilePermissions(data)).isEqualTo(PosixFilePermissions.fromString("rwxr-x---"));
+            directory.joined(RestoreInfo.PROVISIONAL_PREFIX + "1", config.node().id());
+            directory.restoreEnds();
+        }
+
+        assertThatThrownBy(() -> LocalAccounts.keepOut(config))
+                .isInstanceOf(StartException.class)
+                .hasMessageContaining("set it to required");
     }
 
     @Test

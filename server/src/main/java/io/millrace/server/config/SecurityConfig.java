@@ -15,7 +15,7 @@ public record SecurityConfig(
                         + " them. `report` serves them, logs them and counts them in"
                         + " `millrace_anonymous_calls_total`. `optional` serves them. `automatic` means `optional`"
                         + " if the port is reachable only from this machine, `report` in a cluster that was created"
-                        + " by a version without authentication, and `required` otherwise. A new server"
+                        + " by a version without authentication, and `required` otherwise. A new or restored server"
                         + " whose port is reachable only from this machine does not start with `automatic`.",
                 fallback = "automatic",
                 live = true)

@@ -2,7 +2,6 @@ package io.millrace.server.data;
 
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.id.NodeId;
-import io.millrace.common.metadata.RestoreInfo;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -10,7 +9,12 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The one directory of a server, locked while it is open. Its file {@value #LABEL} says which format, node and cluster it
@@ -26,6 +30,11 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Exists while a backup is being restored into the directory. */
     private static final String UNFINISHED = "restore-unfinished";
+
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
+    private static final Set<PosixFilePermission> OTHERS = EnumSet.of(
+            PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE, PosixFilePermission.OTHERS_EXECUTE);
 
     private final Path path;
     private final FileChannel lockFile;
@@ -53,9 +62,29 @@ public final class DataDirectory implements AutoCloseable {
         return open(path, node, true);
     }
 
-    /** Returns whether a directory is known not to belong to a cluster yet. */
+    /** Returns whether a directory is known not to belong to a cluster yet. A restored one does so only after its first start. */
     public static boolean isNew(Path path) {
-        return Files.notExists(path.resolve(LABEL));
+        Path file = path.resolve(LABEL);
+        try {
+            return Files.exists(file) ? !DirectoryLabel.read(file).hasJoined() : Files.notExists(file);
+        } catch (IOException e) {
+            // As for an account that may not read the directory.
+            return false;
+        }
+    }
+
+    /** Makes the directory if need be, and closes it to all but its owner and its group, or logs a warning. */
+    public static void closeToOthers(Path path) {
+        try {
+            DurableFiles.createDirectories(path);
+            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(path);
+            if (permissions.removeAll(OTHERS)) {
+                Files.setPosixFilePermissions(path, permissions);
+            }
+        } catch (IOException | UnsupportedOperationException e) {
+            // A mounted volume may belong to another user, or have no modes.
+            LOG.warn("data.dir {} cannot be closed to other accounts ({}); check who can read it", path, e.toString());
+        }
     }
 
     /** Returns whether a restore into a directory has begun and not finished. */
@@ -102,7 +131,7 @@ public final class DataDirectory implements AutoCloseable {
         if (label.clusterId().equals(clusterId)) {
             return;
         }
-        if (hasJoined()) {
+        if (label.hasJoined()) {
             throw new DataDirectoryException("data.dir " + path + " belongs to cluster " + label.clusterId()
                     + ", but the controllers belong to cluster " + clusterId
                     + ". It may hold the last copy of its cluster's records, so keep it. Correct cluster.controllers, or"
@@ -118,24 +147,21 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * From now on the directory is refused, until {@link #restoreEnds}.
+     * Closes the directory to other accounts. From now on it is refused, until {@link #restoreEnds}.
      *
      * @throws DataDirectoryException if a server has used it, as when its files were moved back after a restore had failed
      */
     public void restoreBegins() throws IOException {
-        if (hasJoined()) {
+        if (label.hasJoined()) {
             throw new DataDirectoryException("data.dir " + path + " has the files of a server of cluster "
                     + label.clusterId() + ". It may hold the last copy of its cluster's records, so keep it, and"
                     + " restore into an empty directory");
         }
+        closeToOthers(path);
         if (!isPartlyRestored(path)) {
             Files.createFile(path.resolve(UNFINISHED));
         }
         DurableFiles.sync(path);
-    }
-
-    private boolean hasJoined() {
-        return !label.clusterId().isEmpty() && !label.clusterId().startsWith(RestoreInfo.PROVISIONAL_PREFIX);
     }
 
     /** The directory may be used again. */

@@ -1,6 +1,7 @@
 package io.millrace.server.data;
 
 import io.millrace.common.file.DurableFiles;
+import io.millrace.common.metadata.RestoreInfo;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +37,11 @@ record DirectoryLabel(int format, String nodeId, String clusterId) {
         } catch (NumberFormatException e) {
             throw new DataDirectoryException(file + " is corrupt: '" + FORMAT_KEY + "' is not a number", e);
         }
+    }
+
+    /** Returns whether a server has used the directory in a cluster. The ID that a restore writes is only provisional. */
+    boolean hasJoined() {
+        return !clusterId.isEmpty() && !clusterId.startsWith(RestoreInfo.PROVISIONAL_PREFIX);
     }
 
     /** Replaces the file in one step; the directory entry is on disk afterwards. */

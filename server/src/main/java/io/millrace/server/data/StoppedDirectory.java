@@ -1,7 +1,6 @@
 package io.millrace.server.data;
 
 import io.millrace.common.id.NodeId;
-import io.millrace.common.metadata.RestoreInfo;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -28,7 +27,7 @@ public final class StoppedDirectory implements AutoCloseable {
      */
     public static StoppedDirectory open(Path path) throws IOException {
         DirectoryLabel label = DirectoryLabel.read(path.resolve(DataDirectory.LABEL));
-        if (label.clusterId().isEmpty() || label.clusterId().startsWith(RestoreInfo.PROVISIONAL_PREFIX)) {
+        if (!label.hasJoined()) {
             throw new DataDirectoryException(path
                     + " is not the data.dir of a server that has run in a cluster; check the path, and that this user can read its "
                     + DataDirectory.LABEL);
