@@ -28,6 +28,12 @@ final class FakeNodes extends NodeServiceGrpc.NodeServiceImplBase {
     /** The end of every shard while nothing is unread. */
     long nextOffset;
 
+    /** The offset of the oldest record of every shard. */
+    long firstOffset;
+
+    /** No shard can be measured. */
+    boolean lacksShards;
+
     long measuredShards;
 
     /** Requests to measure shards are counted, but never answered. */
@@ -59,9 +65,11 @@ final class FakeNodes extends NodeServiceGrpc.NodeServiceImplBase {
             return;
         }
         MeasureShardsResponse.Builder response = MeasureShardsResponse.newBuilder();
-        request.getPositionsList()
+        request.getPositionsList().stream()
+                .filter(position -> !lacksShards)
                 .forEach(position -> response.addShards(ShardMeasure.newBuilder()
                         .setShardUid(position.getShardUid())
+                        .setOffset(firstOffset)
                         .setNextOffset(unreadSinceMillis == 0 ? nextOffset : 1)
                         .setSealed(commands.stream()
                                 .anyMatch(command -> command.getReshard()

@@ -13,8 +13,10 @@ import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.KafkaOffset;
+import io.millrace.proto.api.v1.KafkaStartPosition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,10 +56,14 @@ class KafkaGroupApiTest {
     }
 
     private void createStream() {
+        createStream(1);
+    }
+
+    private void createStream(int shards) {
         var unused = cluster.admin(1)
                 .createStream(CreateStreamRequest.newBuilder()
                         .setStreamName("s")
-                        .setShardCount(1)
+                        .setShardCount(shards)
                         .build());
     }
 
@@ -95,6 +101,71 @@ class KafkaGroupApiTest {
                         .getSampleValue(
                                 "millrace_consumer_group_lag_records", new String[] {"group"}, new String[] {"g"}))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void aGroupThatWouldJumpToTheEndContinuesWithTheOldestRecordAfterItsOwnHasExpired() throws IOException {
+        cluster.ready();
+        createStream();
+        begin("late", KafkaStartPosition.KAFKA_START_LATEST);
+        begin("unknown", KafkaStartPosition.KAFKA_START_OTHER);
+        cluster.nodes.nextOffset = 10;
+        cluster.env.runFor(Duration.ofMinutes(6));
+        assertThat(toRead("late", 0)).containsExactly(3L);
+
+        cluster.nodes.firstOffset = 7;
+        assertThat(toRead("late", 0)).containsExactly(7L);
+        assertThat(toRead("unknown", 0)).containsExactly(3L);
+
+        cluster.nodes.lacksShards = true;
+        assertThat(toRead("late", 0)).containsExactly(3L);
+    }
+
+    @Test
+    void anUnavailablePartitionHoldsUpOnlyGroupsThatCouldSkipItsRecords() throws IOException {
+        cluster.ready();
+        createStream(2);
+        begin("early", KafkaStartPosition.KAFKA_START_EARLIEST);
+        begin("late", KafkaStartPosition.KAFKA_START_LATEST);
+        cluster.nodes.lacksShards = true;
+
+        assertThat(toRead("early", 1)).containsExactly(3L, 0L);
+        assertThat(GrpcErrors.fromStatus(catchThrowable(() -> toRead("late", 1))))
+                .hasMessageContaining("partition 1 of s");
+        assertThat(groups(3)
+                        .fetchOffsets(reading("late", 1).setRequireStable(true).build())
+                        .getUnstableList())
+                .extracting(KafkaOffset::getPartition)
+                .containsExactly(1);
+    }
+
+    /** Commits offset 3 in partition 0. */
+    private void begin(String group, KafkaStartPosition position) {
+        assertThat(groups(2)
+                        .commitOffsets(CommitOffsetsRequest.newBuilder()
+                                .setGroupName(group)
+                                .setGeneration(-1)
+                                .addOffsets(KafkaOffset.newBuilder()
+                                        .setTopicName("s")
+                                        .setOffset(3)
+                                        .setStartMillis(1)
+                                        .setStartPosition(position))
+                                .build())
+                        .getResultsList())
+                .containsExactly("NONE");
+    }
+
+    private static FetchOffsetsRequest.Builder reading(String group, int partition) {
+        return FetchOffsetsRequest.newBuilder()
+                .setGroupName(group)
+                .addTopicNames("s")
+                .addToRead(KafkaOffset.newBuilder().setTopicName("s").setPartition(partition));
+    }
+
+    private List<Long> toRead(String group, int partition) {
+        return groups(3).fetchOffsets(reading(group, partition).build()).getOffsetsList().stream()
+                .map(KafkaOffset::getOffset)
+                .toList();
     }
 
     @Test

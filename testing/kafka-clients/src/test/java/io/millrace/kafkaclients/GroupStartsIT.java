@@ -186,6 +186,27 @@ class GroupStartsIT {
         }
     }
 
+    /** Exporters ask for the offsets of every group in every topic, and look up both ends of the partitions. */
+    @Test
+    void aMonitoringToolDoesNotMoveTheStartBack() throws Exception {
+        String topic = topic("monitored", 2);
+        try (var monitor = consumer(topic, "classic", "assign", LATEST)) {
+            monitor.committed(monitor.assignment());
+            monitor.beginningOffsets(monitor.assignment());
+            monitor.endOffsets(monitor.assignment());
+        }
+        send(topic, "old", 2, 4);
+        try (var first = consumer(topic, "classic", "subscribe", LATEST)) {
+            read(first, 2);
+            first.commitSync(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(2)));
+        }
+        send(topic, "new", 2, 2);
+
+        try (var second = consumer(topic, "classic", "subscribe", LATEST)) {
+            assertThat(read(second, 2)).containsExactlyInAnyOrder("new0", "new1");
+        }
+    }
+
     /** librdkafka commits only the partitions from which it has got a record. */
     @Test
     @Needs(Tool.KCAT)

@@ -12,7 +12,6 @@ import io.millrace.controller.coordination.kafkastate.KafkaGroup;
 import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
 import io.millrace.controller.coordination.kafkastate.StreamPartition;
 import io.millrace.controller.coordination.kafkastate.TopicStart;
-import io.millrace.controller.coordination.lag.ShardMeter;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
 import io.millrace.proto.api.v1.FetchOffsetsResponse;
@@ -22,6 +21,7 @@ import io.millrace.proto.api.v1.ReportOffsetLookupsRequest;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetCommit;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -32,8 +32,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Gives a Kafka consumer group an offset in the partitions in which it has never committed, so that it gets every record since its
@@ -42,12 +42,19 @@ import java.util.function.Predicate;
  */
 final class KafkaGroupStarts {
 
+    /** Newer commits are answered without asking the nodes, so that the rebalances of a running group do not wait for them. */
+    private static final Duration RECENT_COMMIT = Duration.ofMinutes(5);
+
     private final GroupBackend backend;
     private final StartSearches searches;
     private final Caller caller = Callers.current();
 
     /** A partition without an offset. */
     private record Unread(ShardChain chain, TopicStart start) {
+
+        boolean startsAtOldest() {
+            return start.position() == KafkaStartPosition.KAFKA_START_EARLIEST;
+        }
 
         /** Returns whether a reshard or a request for more partitions has added it since the start. */
         boolean isNew() {
@@ -112,23 +119,68 @@ final class KafkaGroupStarts {
         return new StartSearches.Client(caller.getPrincipal(), caller.getSourceIp(), KafkaGroupRequests.printable(id));
     }
 
-    /** Returns a group's offsets and starts. It fails if a start cannot be measured, because "no offset" would skip records. */
+    /** Returns a group's offsets and starts. The client must ask again if a start time cannot be looked up, because "no offset" would skip records. */
     CompletableFuture<FetchOffsetsResponse> fetch(FetchOffsetsRequest request) {
         CoordinationState state = backend.state();
         MetadataImage image = backend.image();
         FetchOffsetsResponse committed = KafkaGroupResponses.offsets(state, request, image);
         KafkaGroup group = KafkaGroupResponses.consumerGroup(state, request.getGroupName());
         List<Unread> unread = unread(group, request, committed, image);
-        return measure(unread, it -> LeasePosition.TRIM_HORIZON)
-                .thenCombine(
-                        measure(
-                                unread,
-                                it -> new LeasePosition.AtTimestamp(it.start().millis())),
-                        (oldest, later) -> {
-                            FetchOffsetsResponse.Builder response = committed.toBuilder();
-                            unread.forEach(it -> start(it, group, oldest, later).ifPresent(response::addOffsets));
-                            return response.build();
-                        });
+        Map<Map.Entry<String, Integer>, ShardChain> idle = idle(group, request, image);
+        var fromOldest = ShardChain.measure(
+                backend.meter(),
+                Stream.concat(unread.stream().map(Unread::chain), idle.values().stream())
+                        .map(chain -> chain.from(LeasePosition.TRIM_HORIZON)));
+        var fromStart = ShardChain.measure(
+                backend.meter(),
+                unread.stream()
+                        .filter(it -> !it.startsAtOldest())
+                        .map(it -> it.chain()
+                                .from(new LeasePosition.AtTimestamp(it.start().millis()))));
+        return fromOldest.thenCombine(fromStart, (oldest, later) -> {
+            FetchOffsetsResponse.Builder response = committed.toBuilder();
+            for (KafkaOffset.Builder offset : response.getOffsetsBuilderList()) {
+                Optional.ofNullable(idle.get(Map.entry(offset.getTopicName(), offset.getPartition())))
+                        .flatMap(chain -> chain.mark(oldest))
+                        .filter(first -> first.offset() > offset.getOffset())
+                        .ifPresent(first -> offset.setOffset(first.offset()).setLeaderEpoch(-1));
+            }
+            for (Unread it : unread) {
+                ShardChain chain = it.chain();
+                Optional<ShardChain.Mark> first = chain.mark(oldest);
+                Optional<ShardChain.Mark> since = it.startsAtOldest() ? first : chain.mark(later);
+                if (first.isPresent() && since.isPresent()) {
+                    start(it, group, first.get(), since.get()).ifPresent(response::addOffsets);
+                } else if (it.startsAtOldest()) {
+                    // If this record has expired, the client looks up the oldest one itself.
+                    response.addOffsets(offset(chain, chain.links().get(0).baseOffset()));
+                } else if (request.getRequireStable()) {
+                    // librdkafka asks again after this answer, but gives up after a failure.
+                    response.addUnstable(offset(chain, 0));
+                } else {
+                    throw chain.unmeasured("partition");
+                }
+            }
+            return response.build();
+        });
+    }
+
+    /** Returns the partitions in which the record at the offset may have expired, and the client would then jump to the end. */
+    private Map<Map.Entry<String, Integer>, ShardChain> idle(
+            KafkaGroup group, FetchOffsetsRequest request, MetadataImage image) {
+        long recent = backend.kafka().clusterMillis() - RECENT_COMMIT.toMillis();
+        Map<Map.Entry<String, Integer>, ShardChain> idle = new HashMap<>();
+        for (KafkaOffset wanted : request.getToReadList()) {
+            StreamPartition.topic(image, wanted.getTopicName())
+                    .ifPresent(stream -> Optional.ofNullable(
+                                    group.offsets().get(new StreamPartition(stream.uid(), wanted.getPartition())))
+                            .filter(offset -> offset.getStartPosition() == KafkaStartPosition.KAFKA_START_LATEST
+                                    && offset.getCommittedMillis() <= recent)
+                            .flatMap(offset -> Partitions.get(stream, offset.getPartition()))
+                            .ifPresent(partition -> idle.put(
+                                    Map.entry(stream.name(), partition.number()), ShardChain.of(stream, partition))));
+        }
+        return idle;
     }
 
     private List<Unread> unread(
@@ -161,20 +213,8 @@ final class KafkaGroupStarts {
         return start;
     }
 
-    private CompletableFuture<Map<Long, ShardMeter.Measure>> measure(
-            List<Unread> unread, Function<Unread, LeasePosition> position) {
-        return ShardChain.measure(
-                backend.meter(), unread.stream().map(it -> it.chain().from(position.apply(it))));
-    }
-
     private static Optional<KafkaOffset> start(
-            Unread unread,
-            KafkaGroup group,
-            Map<Long, ShardMeter.Measure> oldest,
-            Map<Long, ShardMeter.Measure> later) {
-        ShardChain chain = unread.chain();
-        ShardChain.Mark first = chain.mark(oldest).orElseThrow(() -> chain.unmeasured("partition"));
-        ShardChain.Mark since = chain.mark(later).orElseThrow(() -> chain.unmeasured("partition"));
+            Unread unread, KafkaGroup group, ShardChain.Mark first, ShardChain.Mark since) {
         // A record can arrive between the two measurements.
         boolean noneOlder = first.offset() == first.end() || since.offset() <= first.offset();
         OptionalLong offset = unread.start().offset(first.offset(), noneOlder ? first.offset() : since.offset());
@@ -182,11 +222,15 @@ final class KafkaGroupStarts {
         if (offset.isEmpty() || (group.members().isEmpty() && !unread.isNew() && offset.getAsLong() >= first.end())) {
             return Optional.empty();
         }
-        return Optional.of(KafkaOffset.newBuilder()
+        return Optional.of(offset(unread.chain(), offset.getAsLong()));
+    }
+
+    private static KafkaOffset offset(ShardChain chain, long offset) {
+        return KafkaOffset.newBuilder()
                 .setTopicName(chain.stream().name())
                 .setPartition(chain.number())
-                .setOffset(offset.getAsLong())
+                .setOffset(offset)
                 .setLeaderEpoch(-1)
-                .build());
+                .build();
     }
 }

@@ -83,7 +83,12 @@ public final class KafkaCoordinator {
         this.log = log;
         this.settings = settings;
         queue = new WriteQueue<>(log, new KafkaWrites());
-        searches = new StartSearches(() -> settings.time().get().millis());
+        searches = new StartSearches(this::clusterMillis);
+    }
+
+    /** Returns the time with which commits are stamped. */
+    public long clusterMillis() {
+        return settings.time().get().millis();
     }
 
     /** Returns what this controller has seen of groups that have yet to commit. */

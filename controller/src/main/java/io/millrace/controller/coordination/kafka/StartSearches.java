@@ -2,8 +2,10 @@ package io.millrace.controller.coordination.kafka;
 
 import io.millrace.controller.coordination.kafkastate.TopicStart;
 import io.millrace.proto.api.v1.KafkaStartPosition;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,18 +58,19 @@ public final class StartSearches {
 
     /**
      * Returns how a group has begun in a topic, if a client has asked for its offsets. Monitoring tools ask and look up too, so only
-     * the committer's lookups show the position, and only if they agree.
+     * the committer's lookups show the position, and only if they agree. Another client moves the start back only if it has looked
+     * up the same, as an earlier member has.
      */
     public Optional<TopicStart> find(String group, long streamUid, Predicate<Client> isCommitter) {
         Set<KafkaStartPosition> lookups = EnumSet.noneOf(KafkaStartPosition.class);
-        long first = Long.MAX_VALUE;
+        List<Search> ofGroup = new ArrayList<>();
         for (Map.Entry<Key, Search> entry : searches.entrySet()) {
             Key key = entry.getKey();
             Search search = entry.getValue();
             if (key.streamUid() == streamUid
                     && key.group().equals(group)
                     && !search.lookups().isEmpty()) {
-                first = Math.min(first, search.millis());
+                ofGroup.add(search);
                 if (isCommitter.test(key.client())) {
                     lookups.addAll(search.lookups());
                 }
@@ -75,7 +78,11 @@ public final class StartSearches {
         }
         KafkaStartPosition position =
                 lookups.size() == 1 ? lookups.iterator().next() : KafkaStartPosition.KAFKA_START_OTHER;
-        return first == Long.MAX_VALUE ? Optional.empty() : Optional.of(new TopicStart(first, position));
+        return ofGroup.stream()
+                .filter(search -> lookups.containsAll(search.lookups()))
+                .map(Search::millis)
+                .min(Long::compare)
+                .map(first -> new TopicStart(first, position));
     }
 
     /** Forgets the searches whose group and stream UID match. */
