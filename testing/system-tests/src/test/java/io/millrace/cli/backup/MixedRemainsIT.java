@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,13 +41,9 @@ class MixedRemainsIT {
             ask(lost, "queue send mail later");
             ask(lost, "queue create recent");
             ask(lost, "queue send recent later");
+            long early = awaitTiered(lost, 0);
             lost.streams().put("orders", "key", "later");
-            Await.until(
-                    "the records have left the disk",
-                    Duration.ofMinutes(3),
-                    () -> lost.client().operations().tier().streams().stream()
-                            .anyMatch(it -> it.tieredBytes() > 0 && it.localBytes() == 0),
-                    () -> lost.client().operations().tier().toString());
+            awaitTiered(lost, early);
         }
 
         String survivor = "--from-data-dir=" + data;
@@ -62,6 +59,22 @@ class MixedRemainsIT {
         check("baseless", "later");
         check("all", "later");
         check("bucket", "early");
+    }
+
+    /** Returns the tiered bytes of the stream, once they exceed a number. A report may be older than the last write. */
+    private static long awaitTiered(TestCluster cluster, long above) {
+        AtomicLong tiered = new AtomicLong();
+        Await.until(
+                "the records have left the disk",
+                Duration.ofMinutes(3),
+                () -> {
+                    cluster.client().operations().tier().streams().stream()
+                            .filter(it -> it.name().equals("orders") && it.localBytes() == 0)
+                            .forEach(it -> tiered.set(it.tieredBytes()));
+                    return tiered.get() > above;
+                },
+                () -> cluster.client().operations().tier().toString());
+        return tiered.get();
     }
 
     private void check(String name, String firstMessage) throws IOException {
