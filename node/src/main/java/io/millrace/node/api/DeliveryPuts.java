@@ -16,6 +16,7 @@ import io.millrace.proto.api.v1.PutRecordsRequest;
 import io.millrace.proto.api.v1.PutToDeliveryRequest;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Makes puts into a delivery puts into its own stream. Records have no keys, and a shard's records are an object: so they all go to one shard
@@ -61,6 +62,17 @@ final class DeliveryPuts {
                     .setData(data));
         }
         return puts.build();
+    }
+
+    /**
+     * Fails a put if the deletion of its delivery began while it was being stored. A put can wait for seconds, and the deletion may
+     * have found the stream drained meanwhile.
+     */
+    <T> CompletableFuture<T> confirmed(PutToDeliveryRequest request, CompletableFuture<T> put) {
+        return put.thenApply(outcome -> {
+            var unused = stream(request.getDeliveryName());
+            return outcome;
+        });
     }
 
     private String stream(String delivery) {

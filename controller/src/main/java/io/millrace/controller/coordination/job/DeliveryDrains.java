@@ -23,7 +23,7 @@ final class DeliveryDrains {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryDrains.class);
 
-    /** The pause between two rounds. It also lets nodes learn of a deletion, and finish the puts that they have accepted. */
+    /** The pause between two rounds. It also lets nodes learn of a deletion, after which they acknowledge no put. */
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
     private final UndeliveredRecords undelivered;
