@@ -244,6 +244,7 @@ groups:
         expr: >-
           max by (group) (millrace_consumer_group_retention_used_ratio) > 0.75
           unless max by (group) (millrace_consumer_group_abandoned) == 1
+          unless max by (group) (millrace_consumer_group_holding) == 1
         for: 5m
         labels: {severity: page}
         annotations:

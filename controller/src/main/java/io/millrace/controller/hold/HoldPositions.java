@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Finds the records that a delivery or function has yet to read, whether it runs or not. Pure. */
@@ -41,9 +40,7 @@ final class HoldPositions {
                 || (group.isEmpty() && holder.getStage() == DefinitionStage.DEFINITION_STAGE_DELETING)) {
             return List.of();
         }
-        long maxAge = holder.getKind().equals(Functions.KIND)
-                ? TimeUnit.SECONDS.toMillis(Functions.spec(holder).getMaxAgeSeconds())
-                : 0;
+        long maxAge = Functions.maxAgeMillis(holder);
         long oldestMillis = maxAge == 0 ? 0 : Math.max(0, nowMillis - maxAge);
         List<Held> held = new ArrayList<>();
         if (group.isPresent()) {

@@ -1,6 +1,7 @@
 package io.millrace.controller.coordination.job;
 
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.RetentionHolders;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.coordination.command.IdleGroup;
 import io.millrace.controller.coordination.lag.GroupLag;
@@ -54,7 +55,7 @@ public final class GroupMetrics extends Collector {
                     .mapToDouble(gauge -> gauge.value().applyAsDouble(measured))
                     .toArray();
             abandoned = measured.abandoned();
-            losing = measured.retentionUsed() > LOSING_RATIO;
+            losing = !measured.holding() && measured.retentionUsed() > LOSING_RATIO;
         }
     }
 
@@ -63,8 +64,15 @@ public final class GroupMetrics extends Collector {
      *
      * @param retentionUsed age of the oldest unread record as a part of its stream's retention, over all shards the largest
      * @param stalledMillis the duration of the longest stall that no server reports, or 0
+     * @param holding whether the group's unread records cannot expire
      */
-    record Measured(GroupView view, GroupLag lag, double retentionUsed, long stalledMillis, boolean abandoned) {
+    record Measured(
+            GroupView view,
+            GroupLag lag,
+            double retentionUsed,
+            long stalledMillis,
+            boolean abandoned,
+            boolean holding) {
 
         static Measured of(
                 GroupView view, GroupLag lag, MetadataImage image, long stalledMillis, Optional<IdleGroup> idle) {
@@ -81,7 +89,8 @@ public final class GroupMetrics extends Collector {
                     used,
                     stalledMillis,
                     idle.filter(group -> isAbandoned(group, view, image, lag.measuredMillis()))
-                            .isPresent());
+                            .isPresent(),
+                    RetentionHolders.holdsAll(image, view.group().name()));
         }
 
         private static boolean isAbandoned(IdleGroup group, GroupView view, MetadataImage image, long nowMillis) {
@@ -196,6 +205,10 @@ public final class GroupMetrics extends Collector {
                 "abandoned",
                 "1 if the group has no workers, and was used for less than an hour or has been idle for a week beyond the retention period.",
                 it -> it.abandoned() ? 1 : 0));
+        all.add(new Gauge(
+                "holding",
+                "1 for a delivery or function whose unread records cannot expire, because it holds them and has no maximum age.",
+                it -> it.holding() ? 1 : Double.NaN));
         all.addAll(ofShareGroups());
         return List.copyOf(all);
     }

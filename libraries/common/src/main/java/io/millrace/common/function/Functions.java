@@ -112,4 +112,9 @@ public final class Functions {
                 : "arn:aws:lambda:" + region + ":" + account + ":function:"
                         + (handler.isEmpty() ? function.getName() : handler.replaceFirst(".*:function:", ""));
     }
+
+    /** Returns the age beyond which a function skips records, or 0 if it has none or the definition is of another kind. */
+    public static long maxAgeMillis(DefinitionState definition) {
+        return definition.getKind().equals(KIND) ? spec(definition).getMaxAgeSeconds() * 1000L : 0;
+    }
 }

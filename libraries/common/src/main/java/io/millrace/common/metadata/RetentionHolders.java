@@ -12,10 +12,13 @@ public final class RetentionHolders {
 
     /** Returns those that read any stream, including those whose hold is released. */
     public static Stream<DefinitionState> all(MetadataImage image) {
-        return image.definitions().byKey().values().stream()
-                .filter(it ->
-                        it.getKind().equals(Deliveries.KIND) || it.getKind().equals(Functions.KIND))
-                .filter(it -> !it.getStreamName().isEmpty());
+        return image.definitions().byKey().values().stream().filter(RetentionHolders::isHolder);
+    }
+
+    private static boolean isHolder(DefinitionState definition) {
+        return (definition.getKind().equals(Deliveries.KIND)
+                        || definition.getKind().equals(Functions.KIND))
+                && !definition.getStreamName().isEmpty();
     }
 
     /** Returns those that read a stream, including those whose hold is released. */
@@ -26,6 +29,16 @@ public final class RetentionHolders {
     /** Returns the name by which users know a holder, which is that of its consumer group. */
     public static String name(DefinitionState holder) {
         return Definitions.group(holder.getKind(), holder.getName());
+    }
+
+    /** Returns whether a consumer group is that of a holder which loses no record to the retention or to its own maximum age. */
+    public static boolean holdsAll(MetadataImage image, String group) {
+        int dot = group.indexOf('.');
+        return dot > 0
+                && image.definitions()
+                        .find(group.substring(0, dot), group.substring(dot + 1))
+                        .filter(it -> isHolder(it) && !it.getHoldReleased() && Functions.maxAgeMillis(it) == 0)
+                        .isPresent();
     }
 
     /** Returns the sentence that tells users how to end some holds on a stream. */
