@@ -234,7 +234,17 @@ public final class DataPlane implements AutoCloseable {
         auditor = new Auditor(env, view, peers, settings.audits(), threads.audit(), threads.auditRequests(), registry);
         scrubber = new Scrubber(env.timers(), view, peers, threads.audit());
         ShardRewriter rewriter = new ShardRewriter(keys);
-        cleaner = new Cleaner(env, view, freshness, rewriter, settings.cleaner(), auditor::isComparing, jobs, registry);
+        ReaderHolds readers = new ReaderHolds(view.self(), holdSource, reader.positions(), disks, registry);
+        cleaner = new Cleaner(
+                env,
+                view,
+                freshness,
+                rewriter,
+                settings.cleaner(),
+                auditor::isComparing,
+                readers::lastKnown,
+                jobs,
+                registry);
         jobs.repeat(JobKind.CLEANER, threads.cleaner(), settings.cleaner().get().interval(), cleaner::step);
         purges = new PurgeApi(view, keys, env.time());
         moves = new MoveApi(
@@ -255,7 +265,6 @@ public final class DataPlane implements AutoCloseable {
                         registry),
                 threads.erasures());
 
-        ReaderHolds readers = new ReaderHolds(view.self(), holdSource, reader.positions(), disks, registry);
         RetentionTask retention = new RetentionTask(context, reader.positions(), freshness, reporter, readers, jobs);
         HoldExpiry holds = new HoldExpiry(view, freshness, env.time(), settings.watermarks(), jobs, registry);
         jobs.every(JobKind.RETENTION, threads.retention(), settings.retentionInterval(), retention::run);

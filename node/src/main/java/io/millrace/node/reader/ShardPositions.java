@@ -245,7 +245,24 @@ public final class ShardPositions {
     }
 
     private static long hiddenAfter(GroupReplica replica, ShardView shard, long offset) {
-        long end = shard.offsets().end();
+        return hiddenOffsets(replica, shard, offset, shard.offsets().end());
+    }
+
+    /** Moves an offset that is not local past the hidden ranges at it. Downloads nothing. */
+    public static long skipHiddenInTier(GroupReplica replica, ShardView shard, long from) {
+        long offset = from;
+        while (offset < shard.offsets().local()) {
+            List<OffsetRange> hidden = replica.records().hidden(shard.uid(), new OffsetRange(offset, offset + 1), 1);
+            if (hidden.isEmpty()) {
+                break;
+            }
+            offset = hidden.get(0).to();
+        }
+        return offset;
+    }
+
+    /** Counts the offsets from one up to another that are known to have no record, such as aborted ones and the gap of a restore. */
+    public static long hiddenOffsets(GroupReplica replica, ShardView shard, long offset, long end) {
         return replica.records().hidden(shard.uid(), new OffsetRange(offset, end), MAX_HIDDEN_RANGES).stream()
                 .mapToLong(range -> Math.min(end, range.to()) - Math.max(offset, range.from()))
                 .sum();

@@ -27,9 +27,10 @@ public record CleanState(long cleanedBelow, long cleanBytes, List<Mark> marks) {
     /** A pass that had cleaned the offsets below one by a time. The retention of their tombstones counts from then. */
     public record Mark(long offset, long millis) {}
 
-    /** Returns the offset below which tombstones have been kept long enough, or 0 if there is none. */
-    public long tombstonesExpiredBelow(long retentionMillis, long nowMillis) {
+    /** Returns the offset below which tombstones have been kept long enough, or 0 if there is none. It is at most {@code limit}. */
+    public long tombstonesExpiredBelow(long retentionMillis, long nowMillis, long limit) {
         return marks.stream()
+                .filter(mark -> mark.offset() <= limit)
                 .filter(mark -> nowMillis - mark.millis() >= retentionMillis)
                 .mapToLong(Mark::offset)
                 .max()

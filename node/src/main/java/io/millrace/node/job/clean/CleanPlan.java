@@ -24,15 +24,16 @@ record CleanPlan(long dirtyFrom, long dirtyTo, long expiredBelow, long end, doub
     /** The same limit once the dirty records would have filled a segment. */
     private static final long FULL_SEGMENT_MILLIS = 15_000;
 
-    /** Returns the pass that a partition needs now, if any. */
-    static Optional<CleanPlan> of(TopicInfo topic, CleanState state, PartitionLog log, long nowMillis) {
+    /** Returns the pass that a partition needs now, if any. The tombstones from {@code unreadFrom} on stay. */
+    static Optional<CleanPlan> of(
+            TopicInfo topic, CleanState state, PartitionLog log, long unreadFrom, long nowMillis) {
         long end = log.end();
         long from = Math.min(end, Math.max(state.cleanedBelow(), log.start()));
         long to = from == end ? from : Math.max(from, log.offsetAt(nowMillis - lagMillis(topic, log.bytes(from, end))));
         double dirty = to == from ? 0 : Math.max(1, (double) log.bytes(from, to));
         double clean = log.start() < state.cleanedBelow() ? (double) state.cleanBytes() : 0;
         double share = dirty == 0 ? 0 : dirty / (dirty + clean);
-        long expiredBelow = state.tombstonesExpiredBelow(topic.deleteRetentionMillis(), nowMillis);
+        long expiredBelow = state.tombstonesExpiredBelow(topic.deleteRetentionMillis(), nowMillis, unreadFrom);
         boolean overdue = expiredBelow > 0
                 || (to > from
                         && topic.maxCompactionLagMillis() < nowMillis

@@ -49,6 +49,7 @@ public final class Cleaner {
     private final ShardRewriter rewriter;
     private final Supplier<CleanerSettings> settings;
     private final LongPredicate isAudited;
+    private final UnreadRecords unread;
     private final RandomSource random;
     private final JobFailures<PartitionKey> failures;
     private final CleanerMetrics metrics;
@@ -69,6 +70,7 @@ public final class Cleaner {
             ShardRewriter rewriter,
             Supplier<CleanerSettings> settings,
             LongPredicate isAudited,
+            UnreadRecords unread,
             JobRunner jobs,
             CollectorRegistry registry) {
         this.env = env;
@@ -77,6 +79,7 @@ public final class Cleaner {
         this.rewriter = rewriter;
         this.settings = settings;
         this.isAudited = isAudited;
+        this.unread = unread;
         random = env.random("cleaner");
         failures = jobs.failures(JobKind.CLEANER);
         metrics = new CleanerMetrics(failures, registry).register(registry);
@@ -138,7 +141,12 @@ public final class Cleaner {
                             || RetentionGrace.postponesCleaning(
                                     chain.stream(), env.time().clusterTime().millis())
                     ? Optional.empty()
-                    : CleanPlan.of(chain.stream().topic(), chain.state(), chain, now);
+                    : CleanPlan.of(
+                            chain.stream().topic(),
+                            chain.state(),
+                            chain,
+                            chain.firstHeld(shard -> unread.holds(view.image(), chain.stream(), shard)),
+                            now);
             if (plan.isEmpty()) {
                 failures.succeeded(PartitionKey.of(chain));
             }

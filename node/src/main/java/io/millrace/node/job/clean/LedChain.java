@@ -14,10 +14,12 @@ import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.CleanState;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.ShardOffsets;
+import io.millrace.proto.internal.v1.ShardHold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The shards of a partition on its leader, which the cleaner treats as one log. It reads from disk on the calling thread. */
@@ -112,6 +114,18 @@ final class LedChain implements PartitionLog {
                         .flatMap(shard -> shard.parents().stream())
                         .anyMatch(parent ->
                                 !own.contains(parent) && stream.shard(parent).isPresent());
+    }
+
+    /** Returns the first offset that any of the holds on the shards covers, or {@link Long#MAX_VALUE} if there is none. */
+    long firstHeld(Function<ShardView, List<ShardHold>> holds) {
+        long first = Long.MAX_VALUE;
+        for (Link link : links) {
+            for (ShardHold hold : replica.shard(link.shardUid()).map(holds).orElse(List.of())) {
+                long byTime = hold.getFromMillis() > 0 ? offsetAt(hold.getFromMillis()) : 0;
+                first = Math.min(first, Math.max(link.base() + hold.getFromOffset(), byTime));
+            }
+        }
+        return first;
     }
 
     /** Returns what the shards retain of the offsets from one up to another, in order. */

@@ -17,6 +17,7 @@ import io.millrace.proto.internal.v1.HeldRecords;
 import io.millrace.proto.internal.v1.ShardHold;
 import io.millrace.proto.internal.v1.ShardMeasure;
 import io.millrace.proto.internal.v1.ShardPosition;
+import io.millrace.proto.storage.v1.DefinitionState;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Gauge;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 
 /**
  * Stops the trims of {@link RetentionTask} at the positions of deliveries and functions. It reports the expired records that stay,
- * and has the {@link DiskGuard} keep them from filling a disk. One thread.
+ * and has the {@link DiskGuard} keep them from filling a disk. Only {@link #lastKnown} may be called concurrently.
  */
 public final class ReaderHolds {
     private final NodeId self;
@@ -43,6 +44,8 @@ public final class ReaderHolds {
     private final Gauge gauge;
     private ExchangeHoldsRequest report = ExchangeHoldsRequest.getDefaultInstance();
     private Set<List<String>> shownLabels = Set.of();
+
+    private volatile Optional<Run> lastAnswered = Optional.empty();
 
     private record Holder(long streamUid, String name) {}
 
@@ -88,7 +91,32 @@ public final class ReaderHolds {
                 run.failure = Optional.of(e);
             }
         }
+        if (run.failure.isEmpty()) {
+            lastAnswered = Optional.of(run);
+        }
         return run;
+    }
+
+    /** Returns the holds on a shard as of the last answer. If that does not cover the shard and its holders, all records are held. */
+    public List<ShardHold> lastKnown(MetadataImage image, StreamInfo stream, ShardView shard) {
+        Set<String> holders = holderIds(image, stream);
+        if (holders.isEmpty()) {
+            return List.of();
+        }
+        return lastAnswered
+                .filter(run -> run.covers(stream, shard)
+                        && holderIds(run.image, stream).containsAll(holders))
+                .map(run -> run.byShard.getOrDefault(shard.uid(), List.of()).stream()
+                        .map(Position::hold)
+                        .toList())
+                .orElseGet(() -> List.of(ShardHold.getDefaultInstance()));
+    }
+
+    private static Set<String> holderIds(MetadataImage image, StreamInfo stream) {
+        return RetentionHolders.of(image, stream.name())
+                .filter(holder -> !holder.getHoldReleased())
+                .map(DefinitionState::getId)
+                .collect(Collectors.toSet());
     }
 
     /** The holds during one run. */
@@ -113,6 +141,10 @@ public final class ReaderHolds {
                     .forEach(holder -> holder.getShardsList()
                             .forEach(hold -> byShard.computeIfAbsent(hold.getShardUid(), uid -> new ArrayList<>())
                                     .add(new Position(holder.getHolder(), hold))));
+        }
+
+        private boolean covers(StreamInfo stream, ShardView shard) {
+            return streams.contains(stream.uid()) && !isUnknown(shard);
         }
 
         /** Returns whether a holder may still need a shard, even an empty one, to find its children and keep their order. */
@@ -146,7 +178,8 @@ public final class ReaderHolds {
                             holder -> HeldRecords.newBuilder()
                                     .setStreamUid(holder.streamUid())
                                     .setHolder(holder.name()));
-                    records.setRecords(records.getRecords() + expired - needed)
+                    long hidden = ShardPositions.hiddenOffsets(replica, shard, needed, expired);
+                    records.setRecords(records.getRecords() + expired - needed - hidden)
                             .setOnDisk(records.getOnDisk()
                                     || expired > shard.offsets().local());
                 }
@@ -164,6 +197,7 @@ public final class ReaderHolds {
                                 .expiredBelow(replica, shard.uid(), hold.getFromMillis())
                                 .join());
             }
+            offset = ShardPositions.skipHiddenInTier(replica, shard, offset);
             if (offset < shard.offsets().local()) {
                 return offset; // Retention downloads nothing.
             }

@@ -48,6 +48,7 @@ import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
 import io.millrace.node.shard.ShardOffsets;
+import io.millrace.proto.internal.v1.ShardHold;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.prometheus.client.CollectorRegistry;
 import java.nio.ByteBuffer;
@@ -86,6 +87,9 @@ final class CleanedWorld implements AutoCloseable {
 
     /** Runs after a command of the cleaner was applied, and may throw to lose the response. */
     Runnable afterLog = () -> {};
+
+    /** The holds of deliveries and functions, by the UID of the shard. */
+    final Map<Long, List<ShardHold>> holds = new HashMap<>();
 
     boolean audited;
     int leader;
@@ -174,6 +178,7 @@ final class CleanedWorld implements AutoCloseable {
                 new ShardRewriter(keys),
                 () -> new CleanerSettings(1 << 30, mapBytes, Duration.ofSeconds(15)),
                 uid -> audited,
+                (image, stream, shard) -> holds.getOrDefault(shard.uid(), List.of()),
                 new JobRunner(env),
                 registry);
     }

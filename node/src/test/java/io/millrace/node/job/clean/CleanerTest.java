@@ -21,6 +21,7 @@ import io.millrace.common.record.BatchBlocks;
 import io.millrace.common.record.KplAggregates;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.replica.Commands;
+import io.millrace.proto.internal.v1.ShardHold;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.BackupPhase;
 import io.millrace.proto.storage.v1.FormerLimits;
@@ -29,6 +30,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -108,6 +110,33 @@ class CleanerTest {
 
         world.clean(SECOND);
         assertThat(world.texts()).containsExactly("b=");
+    }
+
+    @Test
+    void aTombstoneStaysUntilItsHoldersHaveReadIt() {
+        world.configure(Map.of("delete.retention.ms", "0"), true);
+        world.append("a=1", "b=1");
+        world.addShard();
+        world.append("a", "c=1");
+        holdLastShard(ShardHold.newBuilder());
+        world.clean(SECOND);
+        world.clean(SECOND);
+        world.append("b", "d=1");
+        world.clean(SECOND);
+        world.clean(SECOND);
+        assertThat(world.texts()).containsExactly("a", "c=1", "b", "d=1");
+
+        holdLastShard(ShardHold.newBuilder().setFromOffset(2));
+        world.clean(SECOND);
+        assertThat(world.texts()).containsExactly("c=1", "b", "d=1");
+
+        holdLastShard(ShardHold.newBuilder().setFromMillis(world.now()));
+        world.clean(SECOND);
+        assertThat(world.texts()).containsExactly("c=1", "d=1");
+    }
+
+    private void holdLastShard(ShardHold.Builder hold) {
+        world.holds.put(world.lastUid(), List.of(hold.build()));
     }
 
     @Test

@@ -85,6 +85,8 @@ class RetentionTest {
     private final DiskGuard disks = new DiskGuard(
             () -> DiskWatermarks.DEFAULTS, group -> List.of(new ReplicaDisk(self, 0.8, 0)), env.random("disks"));
     private HoldSource holds = HoldSource.NONE;
+    private final ReaderHolds readers = new ReaderHolds(
+            self, request -> holds.exchange(request), new ShardPositions(RemoteBlocks.NONE), disks, registry);
     private final RetentionTask task = new RetentionTask(
             context(),
             new ShardPositions(RemoteBlocks.NONE),
@@ -93,8 +95,7 @@ class RetentionTest {
                 drained.addAll(report.drained());
                 orphans.addAll(report.orphans());
             },
-            new ReaderHolds(
-                    self, request -> holds.exchange(request), new ShardPositions(RemoteBlocks.NONE), disks, registry),
+            readers,
             jobs);
 
     @BeforeEach
@@ -354,6 +355,25 @@ class RetentionTest {
             task.run();
             assertThat(disks.refusal(stream(), Samples.GROUP).isPresent()).isEqualTo(onDisk);
         }
+    }
+
+    @Test
+    void theCleanerLearnsOfAWholeShardBeingHeldUntilAllItsHoldersAreKnown() {
+        assertThat(readers.lastKnown(cluster.image(), stream(), view(LOW))).isEmpty();
+        hold(at(LOW).setFromOffset(7));
+        assertThat(readers.lastKnown(cluster.image(), stream(), view(LOW)))
+                .containsExactly(ShardHold.getDefaultInstance());
+
+        task.run();
+        assertThat(readers.lastKnown(cluster.image(), stream(), view(LOW)))
+                .containsExactly(at(LOW).setFromOffset(7).build());
+
+        cluster.learn(
+                MetadataRecords.definition(cluster.image().definitions().find("delivery", "d").orElseThrow().toBuilder()
+                        .setId("namesake")
+                        .build()));
+        assertThat(readers.lastKnown(cluster.image(), stream(), view(LOW)))
+                .containsExactly(ShardHold.getDefaultInstance());
     }
 
     private void hold(ShardHold.Builder... shards) {

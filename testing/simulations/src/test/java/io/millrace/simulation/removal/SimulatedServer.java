@@ -138,7 +138,16 @@ final class SimulatedServer implements ClusterView, MetadataFreshness, Environme
         ShardRewriter rewriter = new ShardRewriter(keys);
         Auditor auditor = new Auditor(
                 this, this, peers, () -> new AuditSettings(1 << 20, Duration.ofSeconds(30)), soon, soon, registry);
-        cleaner = new Cleaner(this, this, this, rewriter, () -> CLEANER, auditor::isComparing, jobs, registry);
+        cleaner = new Cleaner(
+                this,
+                this,
+                this,
+                rewriter,
+                () -> CLEANER,
+                auditor::isComparing,
+                (image, stream, shard) -> List.of(),
+                jobs,
+                registry);
         moves = new MoveSteps(new FrozenPeers(this, peers), group -> true, time(), now);
         purges = new PurgeApi(this, keys, time());
         erasures = new ErasureApi(

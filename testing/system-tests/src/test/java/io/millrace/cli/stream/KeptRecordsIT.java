@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.millrace.cli.Commands;
 import io.millrace.client.DeliveryFormat;
 import io.millrace.client.FunctionSettings;
@@ -11,8 +14,12 @@ import io.millrace.client.MillraceClient;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectCompression;
 import io.millrace.client.ObjectDestination;
+import io.millrace.client.ShardDescription;
 import io.millrace.client.StartPosition;
 import io.millrace.common.hash.HashKeyRange;
+import io.millrace.proto.internal.v1.DescribeTierRequest;
+import io.millrace.proto.internal.v1.ShardTier;
+import io.millrace.proto.internal.v1.TierServiceGrpc;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -34,6 +41,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -57,6 +65,7 @@ class KeptRecordsIT {
     static void start(@TempDir Path directory) {
         cluster = TestCluster.builder(directory)
                 .defaultRetentionGrace()
+                .setting("cleaner.interval", "200ms")
                 .setting("retention.interval", "200ms")
                 .start();
         client = cluster.client();
@@ -175,6 +184,49 @@ class KeptRecordsIT {
     }
 
     @Test
+    void aPausedDeliveryKeepsItsTombstonesAndDoesNotPage() {
+        Map<String, String> eager = Map.of(
+                "cleanup.policy",
+                "compact",
+                "segment.ms",
+                "1",
+                "min.cleanable.dirty.ratio",
+                "0",
+                "delete.retention.ms",
+                "0");
+        create("table", eager);
+        create("unread-table", eager);
+        deliver(client, "table");
+        put("table", 1);
+        Await.until("the value is delivered", () -> delivered("table") == 1);
+        client.deliveries().pause("table");
+        Await.until(
+                "no worker is left",
+                () -> client.groups().describeGroup("delivery.table").workers().isEmpty());
+        for (String topic : List.of("table", "unread-table", "unread-table")) {
+            cluster.streams().put(topic, "key", new String[] {null});
+            cluster.streams().put(topic, "other", "{}");
+            Await.until(
+                    "the value is removed",
+                    () -> !cluster.streams().texts(topic).contains("{\"n\":0}"));
+            if (!topic.equals("table")) {
+                Await.until(
+                        "another tombstone has expired",
+                        () -> cluster.streams().read(topic).size() == 1);
+            }
+        }
+        assertThat(cluster.streams().read("table")).hasSize(2);
+
+        String holding = "millrace_consumer_group_holding{group=\"delivery.table\"";
+        Await.until("the alert is suppressed", () -> cluster.metrics(0).contains(holding));
+        client.admin().setRetentionHold("table", "delivery.table", false);
+        Await.until(
+                "the tombstone has expired",
+                () -> cluster.streams().read("table").size() == 1);
+        Await.until("the alert applies", () -> !cluster.metrics(0).contains(holding));
+    }
+
+    @Test
     void erasuresAndDeletionsPassAHold() throws Exception {
         create("erased", BRIEF);
         deliver(client, "erased");
@@ -202,6 +254,70 @@ class KeptRecordsIT {
         put("erased", 1);
         client.deliveries().delete("erased");
         awaitEmpty("erased");
+    }
+
+    @Test
+    void abortedRecordsInTheTierAreNeitherCountedNorHeld(@TempDir Path directory) throws Exception {
+        Path tier = Files.createDirectory(directory.resolve("tier"));
+        try (TestCluster tiered = TestCluster.builder(directory.resolve("data"))
+                        .setting("retention.interval", "200ms")
+                        .setting("tier.place", tier.toString())
+                        .setting("tier.local-retention", "1s")
+                        .start();
+                KafkaProducer<String, String> producer = tiered.kafka().producer(Map.of("transactional.id", "clerk"))) {
+            MillraceClient own = tiered.client();
+            tiered.streams().createTopic("aborted", 1);
+            deliver(own, "aborted");
+            own.deliveries().pause("aborted");
+            tiered.streams().put("aborted", "key", "{}");
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("aborted", "{}")).get();
+            producer.abortTransaction();
+            TopicPartition partition = new TopicPartition("aborted", 0);
+            try (Admin admin = tiered.kafka().admin(Map.of())) {
+                Await.until("both records are evicted", () -> localOffset(tiered, "aborted") == 2);
+                own.topics().configure("aborted", BRIEF, List.of());
+                Await.until(
+                        "one record is held",
+                        () -> own.admin()
+                                        .describeRetention("aborted")
+                                        .holds()
+                                        .get(0)
+                                        .heldRecords()
+                                == 1);
+                own.deliveries().resume("aborted");
+                Await.until("both have expired", () -> firstOffset(admin, partition) == 2);
+            }
+        }
+    }
+
+    private static long localOffset(TestCluster on, String stream) {
+        ShardDescription shard = on.client().admin().listShards(stream).get(0);
+        ManagedChannel channel = Grpc.newChannelBuilder(on.endpoint(), InsecureChannelCredentials.create())
+                .build();
+        try {
+            return TierServiceGrpc.newBlockingStub(channel)
+                    .describeTier(DescribeTierRequest.newBuilder()
+                            .setGroup(shard.group())
+                            .build())
+                    .getShardsList()
+                    .stream()
+                    .filter(it -> it.getShardUid() == shard.uid())
+                    .mapToLong(ShardTier::getLocalOffset)
+                    .sum();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static long firstOffset(Admin admin, TopicPartition partition) {
+        return admin.listOffsets(Map.of(partition, OffsetSpec.earliest()))
+                .partitionResult(partition)
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join()
+                .offset();
     }
 
     @Test
