@@ -63,8 +63,7 @@ final class SalvageOptions {
     }
 
     /** Returns the place of the earlier backup, or null if there is none. The caller closes it. */
-    @Nullable
-    BackupPlace openBase(PlaceOptions places) throws IOException {
+    @Nullable BackupPlace openBase(PlaceOptions places) throws IOException {
         return base.isEmpty() ? null : places.open(base);
     }
 

@@ -127,8 +127,7 @@ public final class MirrorCommand {
                             converter = GapConverter.class,
                             description = "With --force, skip N offsets in each open shard, instead of 68 billion."
                                     + GapConverter.RISK)
-                    @Nullable
-                    Long gap,
+                    @Nullable Long gap,
             @Option(
                             names = "--leave-behind",
                             description = "Promote although queues, deliveries or functions stay at the source.")
