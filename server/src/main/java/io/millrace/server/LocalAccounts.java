@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.common.error.SafeText;
 import io.millrace.server.config.Authentication;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
@@ -40,7 +41,7 @@ public final class LocalAccounts {
      * @throws StartException if the check fails
      */
     public static void keepOut(ServerConfig config) {
-        check(config).ifPresent(LOG::warn);
+        check(config).ifPresent(warning -> LOG.warn("{}", SafeText.of(warning)));
         if (DataDirectory.isNew(config.data().dir())) {
             DataDirectory.closeToOthers(config.data().dir());
         }
