@@ -201,6 +201,8 @@ class MetadataEntryCodecTest {
                 CommandCase.STREAM_FENCED,
                 CommandCase.ANNOUNCE_BACKUP,
                 CommandCase.EXPECT_BACKUPS,
+                CommandCase.END_RETENTION_GRACE,
+                CommandCase.SET_RETENTION_HOLD,
                 CommandCase.TOPIC,
                 CommandCase.REGISTRY,
                 CommandCase.FOLLOW_SOURCE,
