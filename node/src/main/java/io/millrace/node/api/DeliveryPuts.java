@@ -70,7 +70,12 @@ final class DeliveryPuts {
      */
     <T> CompletableFuture<T> confirmed(PutToDeliveryRequest request, CompletableFuture<T> put) {
         return put.thenApply(outcome -> {
-            var unused = stream(request.getDeliveryName());
+            try {
+                var unused = stream(request.getDeliveryName());
+            } catch (MillraceException e) {
+                throw new MillraceException(
+                        ErrorCode.OUTCOME_UNKNOWN, "The records may or may not be delivered. " + e.getMessage(), e);
+            }
             return outcome;
         });
     }

@@ -126,6 +126,10 @@ class DeliveryPutsTest {
                         .setDeliveryStream(DeliveryStreamOptions.newBuilder().setDraining(true)));
         assertThatThrownBy(() -> shards(1, 1)).hasMessageContaining("is being deleted");
         slow.complete("late");
-        assertThatThrownBy(response::join).hasMessageContaining("is being deleted");
+        assertThatThrownBy(response::join)
+                .hasMessageContaining("is being deleted")
+                .cause()
+                .isInstanceOfSatisfying(
+                        MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN));
     }
 }
