@@ -180,16 +180,16 @@ class SqsIT {
     }
 
     @Test
-    void onlyQueuesThatSqsDidNotCreateHaveAReceiveLimitByDefault() {
-        create("unlimited", Map.of());
-        operator.queues().create("limited", QueueSettings.defaults());
-        assertThat(Stream.of("unlimited", "limited"))
+    void noQueueHasAReceiveLimitByDefault() {
+        create("from-sqs", Map.of());
+        operator.queues().create("from-sdk", QueueSettings.defaults());
+        assertThat(Stream.of("from-sqs", "from-sdk"))
                 .map(name -> operator.queues()
                         .describe(name)
                         .settings()
                         .maxReceiveCount()
                         .orElseThrow())
-                .containsExactly(0, 20);
+                .containsExactly(0, 0);
     }
 
     @Test
