@@ -147,10 +147,11 @@ final class ClockWorld implements AutoCloseable {
         private ClusterClock clock = new ClusterClock(machine);
         private NodeLiveness liveness = new NodeLiveness(machine, Duration.ofSeconds(5), () -> 0.85);
         private TimeKeeper keeper = keeper();
-        private RetentionTask retention = retention();
+        private RetentionTask retention;
 
         Server(NodeId id) {
             this.id = id;
+            retention = retention();
         }
 
         /** A new process knows nothing. */
