@@ -356,6 +356,9 @@ public final class FeatureLevels {
     /** A Kafka group rejects commits from connections that are older than its last reset. */
     public static final int FENCED_RESETS = 11;
 
+    /** The level of the previous release, and the lowest at which a cluster runs. A lower one is raised to it at the start. */
+    public static final int FLOOR = 10;
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 11;
 
