@@ -80,6 +80,11 @@ public record ClusterInfo(
         this(clusterId, tokenKeyHex, nextUid, featureLevel, ClusterTime.UNKNOWN, 0);
     }
 
+    /** Returns false for {@link #NONE}, which a server has until it has loaded the metadata. */
+    public boolean isLoaded() {
+        return !equals(NONE);
+    }
+
     /** Returns whether the version that created the cluster already authenticated callers. */
     public boolean isMadeWithAuthentication() {
         return madeAtLevel >= FeatureLevels.CALLERS;
@@ -101,7 +106,7 @@ public record ClusterInfo(
      */
     public void require(int level, String what) {
         if (!allows(level)) {
-            if (equals(NONE)) {
+            if (!isLoaded()) {
                 throw notLoaded();
             }
             throw new MillraceException(
