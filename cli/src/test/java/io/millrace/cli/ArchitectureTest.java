@@ -59,6 +59,7 @@ class ArchitectureTest {
         "io.millrace.common.limits..",
         "io.millrace.common.metadata",
         "io.millrace.common.removal",
+        "io.millrace.common.text",
         "io.millrace.query",
         "io.millrace.functions.plan",
         "io.millrace.client.internal.lease..",

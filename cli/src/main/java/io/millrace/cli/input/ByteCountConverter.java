@@ -1,6 +1,6 @@
 package io.millrace.cli.input;
 
-import io.millrace.cli.terminal.ByteCounts;
+import io.millrace.common.text.ByteCounts;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.common.text.DurationText;
 import java.time.Duration;
 
 /** The cleaner of compacted streams. */

@@ -1,6 +1,7 @@
 package io.millrace.server.config;
 
 import io.millrace.common.id.NodeId;
+import io.millrace.common.text.DurationText;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -20,8 +20,10 @@ public final class ConfigDocs {
             with `_` in place of `.` and `-`. For example, `MILLRACE_LISTEN_GRPC_PORT` overrides `listen.grpc-port`.
             Separate list items with commas. An unknown key is rejected, and the error suggests the closest known key.
 
-            A duration is an integer with the unit ms, s, m, h or d (`500ms`, `24h`). A size is an integer with the
-            unit B, KiB, MiB or GiB (`64MiB`). A path can begin with `~`, which stands for the home directory. YAML
+            A duration is one or more integers with the units ms, s, m, h, d or w (`500ms`, `1h30m`). A size is a number
+            with the unit B, a binary unit from KiB to TiB, or a decimal unit from kB to TB: `1GiB` is 1,073,741,824
+            bytes, and `1GB` is 1,000,000,000. Units ignore case, so `1M` is a minute.
+            A path can begin with `~`, which stands for the home directory. YAML
             aliases and merge keys are supported. A second document after `---` is rejected.
 
             Settings that are marked as live can be changed on a running server: edit the file and run

@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.common.text.EditDistance;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
@@ -18,26 +19,9 @@ final class Nearest {
 
     /** Levenshtein distance, but a key without its section is as near as one with it. */
     static int distance(String text, String candidate) {
-        int whole = edits(text, candidate);
+        int whole = EditDistance.between(text, candidate);
         int dot = candidate.lastIndexOf('.');
         boolean lastPartOnly = dot >= 0 && text.indexOf('.') < 0;
-        return lastPartOnly ? Math.min(whole, 1 + edits(text, candidate.substring(dot + 1))) : whole;
-    }
-
-    private static int edits(String left, String right) {
-        int[] previous = new int[right.length() + 1];
-        for (int j = 0; j <= right.length(); j++) {
-            previous[j] = j;
-        }
-        for (int i = 1; i <= left.length(); i++) {
-            int[] current = new int[right.length() + 1];
-            current[0] = i;
-            for (int j = 1; j <= right.length(); j++) {
-                int replaced = previous[j - 1] + (left.charAt(i - 1) == right.charAt(j - 1) ? 0 : 1);
-                current[j] = Math.min(replaced, 1 + Math.min(previous[j], current[j - 1]));
-            }
-            previous = current;
-        }
-        return previous[right.length()];
+        return lastPartOnly ? Math.min(whole, 1 + EditDistance.between(text, candidate.substring(dot + 1))) : whole;
     }
 }

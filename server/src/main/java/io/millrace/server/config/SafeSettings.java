@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.common.text.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

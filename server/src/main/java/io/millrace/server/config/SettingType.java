@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import io.millrace.common.file.UserPath;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.text.DurationText;
 import io.millrace.objectstore.Place;
 import io.millrace.workers.http.AllowedHost;
 import io.millrace.workers.http.NamedFunction;

@@ -40,9 +40,9 @@ class ConfigErrorsTest {
             delivery.iceberg.managed: true  | m.yaml: delivery.iceberg.managed: is true, but only a REST catalog can maintain tables; remove the setting
             data.slow-at-percent: 92        | m.yaml: data.slow-at-percent: 92 is not below refuse-at-percent, which is 92
             data.dir: [a, b]                | m.yaml: data.dir: a list of 2 values was given; specify a single value
-            retention.interval: 5 minutes   | m.yaml: retention.interval: '5 minutes' is not a duration; use a whole number with ms, s, m, h or d, such as 500ms
+            retention.interval: 5 minutes   | m.yaml: retention.interval: '5 minutes' is not a duration; use a number with ms, s, m, h, d or w, such as 7d or 1h30m
             retention.interval: 1ms         | m.yaml: retention.interval: 1ms is not between 100ms and 1h
-            memory.tail-cache: 64MB         | m.yaml: memory.tail-cache: '64MB' is not a size; use a whole number with B, KiB, MiB or GiB, such as 64MiB
+            memory.tail-cache: 64M          | m.yaml: memory.tail-cache: '64M' is not a size; use a number with a unit, such as 64MiB or 1.5GB
             limits.profile: aws             | m.yaml: limits.profile: 'aws' is not a valid value; use aws-2026, classic or unlimited
             limits.call-rates: [PutRecord:5] | m.yaml: limits.call-rates: 'PutRecord' has no rate limit; use one of AddTagsToStream
             limits.call-rates: [CreateStream] | m.yaml: limits.call-rates: 'CreateStream' is not a rate; use Operation:callsPerSecond

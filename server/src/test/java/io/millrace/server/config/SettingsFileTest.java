@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,6 +40,17 @@ class SettingsFileTest {
         ServerConfig config = ConfigLoader.load(file, Map.of());
         assertThat(config.node()).isEqualTo(new NodeConfig(new NodeId("n7"), "K\u00f6ln"));
         assertThat(config.cluster().secret().value()).isEqualTo(SECRET);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1GiB, 1073741824", "1GB, 1000000000", "64 MiB, 67108864", "1.1gb, 1100000000", "70000001B, 70000001"})
+    void readsSizesAndDurationsAsCommandsDo(String size, long bytes) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("m.yaml"),
+                "cluster.secret: " + SECRET + "\nretention.interval: 1m30s\ndelivery.memory: " + size);
+        ServerConfig config = ConfigLoader.load(file, Map.of());
+        assertThat(config.retention().interval()).isEqualTo(Duration.ofSeconds(90));
+        assertThat(config.delivery().memory().bytes()).isEqualTo(bytes);
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.millrace.bench.storage;
 
-import io.millrace.cli.terminal.ByteCounts;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.Human;
 import io.millrace.client.MillraceClient;
+import io.millrace.common.text.ByteCounts;
 import io.millrace.local.LocalCluster;
 import io.millrace.local.LocalClusterBuilder;
 import io.millrace.local.LocalServer;

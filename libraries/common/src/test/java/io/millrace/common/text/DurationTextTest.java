@@ -1,4 +1,4 @@
-package io.millrace.cli.input;
+package io.millrace.common.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,23 +7,20 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine.TypeConversionException;
 
-class DurationConverterTest {
-
-    private final DurationConverter converter = new DurationConverter();
+class DurationTextTest {
 
     @ParameterizedTest
     @CsvSource({"7d, P7D", "36h, PT36H", "1h30m, PT90M", "1 h 30 m, PT90M", "500ms, PT0.5S", "2W, P14D", "10S, PT10S"})
     void readsWhatPeopleWrite(String text, Duration expected) {
-        assertThat(converter.convert(text)).isEqualTo(expected);
+        assertThat(DurationText.parse(text)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "7", "d", "7 days", "-1h", "1h-30m", "h1", "1.5h", "9999999999999d"})
     void refusesTheRestAndSaysHow(String text) {
-        assertThatThrownBy(() -> converter.convert(text))
-                .isInstanceOf(TypeConversionException.class)
+        assertThatThrownBy(() -> DurationText.parse(text))
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'" + text + "'")
                 .hasMessageContaining("7d");
     }

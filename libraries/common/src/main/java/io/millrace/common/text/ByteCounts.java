@@ -1,4 +1,4 @@
-package io.millrace.cli.terminal;
+package io.millrace.common.text;
 
 import java.util.Locale;
 import java.util.Map;
