@@ -1007,7 +1007,7 @@
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>${japicmp-maven-plugin.version}</version>
-          <!-- Fails the build if a program written for a released version would no longer compile or run. -->
+          <!-- Fails the build if a program written for the latest release would no longer compile or run. -->
           <configuration>
             <newVersion>
               <file>

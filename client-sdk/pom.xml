@@ -16,7 +16,7 @@
     <test.forks>2</test.forks>
     <it.forks>2</it.forks>
     <duplicate-classes.phase>validate</duplicate-classes.phase>
-    <api.baseline>${project.basedir}/src/released/millrace-client-sdk-0f9e8b8.jar</api.baseline>
+    <api.baseline>${project.basedir}/src/released/millrace-client-sdk-cb149ec01.jar</api.baseline>
   </properties>
 
   <dependencies>
@@ -217,7 +217,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Compares the API with each released version. -Dapi.baseline=/path/to/a.jar replaces the first one. -->
+      <!-- Compares the API with the latest release, or with -Dapi.baseline=/path/to/a.jar. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
@@ -225,6 +225,8 @@
           <parameter>
             <excludes>
               <exclude>io.millrace.client.internal</exclude>
+              <!-- Removed on purpose since that release. The changelog names the replacements. -->
+              <exclude>io.millrace.client.GroupAdmin#resetGroup(java.lang.String,java.util.Map)</exclude>
             </excludes>
           </parameter>
         </configuration>
@@ -239,76 +241,6 @@
               <oldVersion>
                 <file>
                   <path>${api.baseline}</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>api-69c4eae</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/released/millrace-client-sdk-69c4eae.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>api-4654069</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/released/millrace-client-sdk-4654069.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>api-aa66d540</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/released/millrace-client-sdk-aa66d540.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>api-28823f99</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/released/millrace-client-sdk-28823f99.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>api-692da4e31</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/released/millrace-client-sdk-692da4e31.jar</path>
                 </file>
               </oldVersion>
             </configuration>

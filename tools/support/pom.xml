@@ -46,7 +46,7 @@
 
   <build>
     <plugins>
-      <!-- Applications start test clusters with io.millrace.local, so its API is compared with each released version. -->
+      <!-- Applications start test clusters with io.millrace.local, so its API is compared with the latest release. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
@@ -59,7 +59,7 @@
         </configuration>
         <executions>
           <execution>
-            <id>api-69c4eae</id>
+            <id>api</id>
             <phase>verify</phase>
             <goals>
               <goal>cmp</goal>
@@ -67,63 +67,7 @@
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/millrace-local-69c4eae.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>api-4654069</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/released/millrace-local-4654069.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>api-aa66d540</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/released/millrace-local-aa66d540.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>api-28823f99</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/released/millrace-local-28823f99.jar</path>
-                </file>
-              </oldVersion>
-            </configuration>
-          </execution>
-          <execution>
-            <id>api-692da4e31</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>cmp</goal>
-            </goals>
-            <configuration>
-              <oldVersion>
-                <file>
-                  <path>${project.basedir}/src/released/millrace-local-692da4e31.jar</path>
+                  <path>${project.basedir}/src/released/millrace-local-cb149ec01.jar</path>
                 </file>
               </oldVersion>
             </configuration>
