@@ -127,17 +127,11 @@ public final class FakeGroups implements GroupAdmin {
     }
 
     @Override
-    public int resetGroup(String group, Map<String, StartPosition> streams) {
-        stopped(group);
-        resetTo = new TreeMap<>(streams);
-        return 2;
-    }
-
-    /** These servers are too old to report offsets. GroupResetIT has current ones. */
-    @Override
     public GroupReset resetOffsets(
             String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
-        throw new MillraceException(ErrorCode.UNSUPPORTED, "Method not found");
+        stopped(group);
+        resetTo = new TreeMap<>(streams);
+        return new GroupReset(Optional.empty(), List.of(), 2, List.of());
     }
 
     @Override

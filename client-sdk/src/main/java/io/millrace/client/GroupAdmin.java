@@ -51,26 +51,16 @@ public interface GroupAdmin {
     List<ShardExplanation> explainGroup(String group);
 
     /**
-     * Resets the position of a group that has no workers, discarding its progress in the given streams.
+     * Resets the position of a group that has no workers, discarding its progress in the given streams, and reports the old and
+     * new offsets.
      *
      * @param group the name of the group
      * @param streams the streams that the group reads, each with its new start position: {@code TRIM_HORIZON},
      *     {@code LATEST} or a timestamp
-     * @return the number of checkpoints that were discarded
-     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has workers or held leases
-     */
-    int resetGroup(String group, Map<String, StartPosition> streams);
-
-    /**
-     * Resets a group as {@link #resetGroup} does, and reports the old and new offsets.
-     *
-     * @param group the name of the group
-     * @param streams the streams, each with its new start position
      * @param clock what a time refers to. For {@code TIMESTAMP}, the caller also needs {@code kinesis:GetShardIterator}.
      * @param dryRun true to check the reset and report its changes without making them
      * @return the changes
-     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has workers or held leases, and
-     *     with UNSUPPORTED if the servers are too old
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has workers or held leases
      */
     default GroupReset resetOffsets(
             String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
@@ -85,8 +75,7 @@ public interface GroupAdmin {
      * @param clock what a time refers to
      * @param dryRun true to check the reset and report its changes without making them
      * @return the changes
-     * @throws io.millrace.common.error.MillraceException as {@link #resetOffsets} does, and with RESOURCE_NOT_FOUND if the
-     *     servers are too old to create the group
+     * @throws io.millrace.common.error.MillraceException as {@link #resetOffsets} does
      */
     default GroupReset resetOrCreate(
             String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {

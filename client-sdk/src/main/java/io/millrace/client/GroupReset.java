@@ -35,7 +35,7 @@ public record GroupReset(
      *     nothing else is known.
      * @param skipped the unread records that the group will not read. In a compacted topic, it is an upper bound.
      * @param repeated the records that the group will read again, counted in the same way
-     * @param streamId tells the stream from others that had or will have its name; empty if the server is too old
+     * @param streamId tells the stream from others that had or will have its name
      * @param oldMetadata what a Kafka consumer had stored with the old offset, or empty
      */
     public record Change(

@@ -25,7 +25,7 @@ import io.millrace.proto.api.v1.GroupStream;
 import io.millrace.proto.api.v1.JoinGroup;
 import io.millrace.proto.api.v1.QueueAdminServiceGrpc;
 import io.millrace.proto.api.v1.QueueSpec;
-import io.millrace.proto.api.v1.ResetGroupRequest;
+import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import io.millrace.proto.api.v1.WorkerMessage;
@@ -76,7 +76,10 @@ class LatestStartTest {
             cluster.env.runFor(Duration.ofSeconds(4));
 
             assertThat(answered).isCompletedWithValue(start + expectedWait);
-            assertThat(cluster.nodes.measuredShards).isZero();
+            // A reset measures the shards for its report.
+            if (!reader.equals("reset")) {
+                assertThat(cluster.nodes.measuredShards).isZero();
+            }
         }
     }
 
@@ -183,8 +186,8 @@ class LatestStartTest {
                                 first(cluster, answered));
             case "reset" ->
                 GroupServiceGrpc.newStub(channel)
-                        .resetGroup(
-                                ResetGroupRequest.newBuilder()
+                        .resetGroupOffsets(
+                                ResetGroupOffsetsRequest.newBuilder()
                                         .setGroupName("g")
                                         .addStreams(LATEST)
                                         .build(),

@@ -1,6 +1,5 @@
 package io.millrace.cli.group;
 
-import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.DocumentFile;
@@ -11,8 +10,6 @@ import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.Json;
 import io.millrace.client.GroupReset;
 import io.millrace.client.StartPosition;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -134,7 +131,9 @@ final class ResetCommand implements Callable<Integer> {
             if (starts.isEmpty()) {
                 throw CommandFailure.refused("Group '" + group.name() + "' has no offsets. Name a topic with --topic.");
             }
-            GroupReset reset = reset(cluster, starts, by);
+            GroupReset reset = create
+                    ? cluster.groups().resetOrCreate(group.name(), starts, by, dryRun)
+                    : cluster.groups().resetOffsets(group.name(), starts, by, dryRun);
             Optional<String> used = isTime ? Optional.of(by.name().toLowerCase(Locale.ROOT)) : Optional.empty();
             int exit = show(
                     reset,
@@ -147,27 +146,6 @@ final class ResetCommand implements Callable<Integer> {
             }
             return exit;
         });
-    }
-
-    /** During an upgrade, a plain reset must keep working on servers that cannot report its changes. */
-    private GroupReset reset(Cluster cluster, Map<String, StartPosition> starts, GroupReset.Clock by) {
-        try {
-            return create
-                    ? cluster.groups().resetOrCreate(group.name(), starts, by, dryRun)
-                    : cluster.groups().resetOffsets(group.name(), starts, by, dryRun);
-        } catch (MillraceException e) {
-            if (e.code() != ErrorCode.UNSUPPORTED) {
-                throw e;
-            }
-            if (dryRun || by == GroupReset.Clock.TIMESTAMP) {
-                throw tooOld(dryRun ? "--dry-run" : "--by timestamp", e);
-            }
-            return new GroupReset(
-                    Optional.empty(),
-                    List.of(),
-                    cluster.groups().resetGroup(group.name(), starts),
-                    List.of("The servers are too old to report the offsets, so this reset cannot be undone."));
-        }
     }
 
     private int restore(String path) throws IOException {
@@ -185,19 +163,9 @@ final class ResetCommand implements Callable<Integer> {
                 .filter(offset -> streams.isEmpty() || streams.contains(offset.stream()))
                 .toList();
         return connection.run(cluster -> {
-            GroupReset reset;
-            try {
-                reset = cluster.groups().restoreOffsets(group.name(), chosen, dryRun);
-            } catch (MillraceException e) {
-                throw e.code() == ErrorCode.UNSUPPORTED ? tooOld("--to-file", e) : e;
-            }
-            boolean isTooOld = reset.changes().stream()
-                    .allMatch(change -> change.streamId().isEmpty());
-            if (isTooOld || chosen.stream().anyMatch(offset -> offset.streamId().isEmpty())) {
-                connection.warn(
-                        isTooOld
-                                ? "The servers are too old to restore metadata, or to notice a stream that was created again."
-                                : "The file has no stream IDs, so a stream that was created again would go unnoticed.");
+            GroupReset reset = cluster.groups().restoreOffsets(group.name(), chosen, dryRun);
+            if (chosen.stream().anyMatch(offset -> offset.streamId().isEmpty())) {
+                connection.warn("The file has no stream IDs, so a stream that was created again would go unnoticed.");
             }
             return show(
                     reset,
@@ -211,11 +179,6 @@ final class ResetCommand implements Callable<Integer> {
         if (clock != null) {
             throw CommandFailure.usage("--by applies only to a time or an age. Remove it, or use for example --to 1h.");
         }
-    }
-
-    private static CommandFailure tooOld(String option, MillraceException cause) {
-        return CommandFailure.refused(
-                "The servers are too old for " + option + ", and nothing was changed. Upgrade them first.", cause);
     }
 
     private int show(GroupReset reset, Set<String> names, String position, Optional<String> by) {

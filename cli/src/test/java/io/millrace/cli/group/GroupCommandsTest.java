@@ -118,12 +118,7 @@ class GroupCommandsTest {
     }
 
     @Test
-    void serversThatCannotPreviewAResetChangeNothing() {
-        assertThat(cli.run("group", "reset", "billing", "--to", "latest", "--dry-run"))
-                .isEqualTo(ExitCode.REFUSED);
-        assertThat(cli.err).contains("too old for --dry-run");
-        assertThat(cli.run("group", "reset", "billing", "--to", "1h", "--by", "timestamp"))
-                .isEqualTo(ExitCode.REFUSED);
+    void aResetWithConflictingOptionsChangesNothing() {
         assertThat(cli.run("group", "reset", "billing", "--to", "earliest", "--by", "timestamp"))
                 .isEqualTo(ExitCode.USAGE);
         assertThat(cli.run("group", "reset", "billing", "--to", "earliest", "--to-file", "-"))

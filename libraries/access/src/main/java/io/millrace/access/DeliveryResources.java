@@ -9,7 +9,6 @@ import io.millrace.proto.api.v1.CheckpointRequest;
 import io.millrace.proto.api.v1.CommitOutputRequest;
 import io.millrace.proto.api.v1.DeleteGroupRequest;
 import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
-import io.millrace.proto.api.v1.ResetGroupRequest;
 import io.millrace.proto.api.v1.WorkerMessage;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.Optional;
@@ -63,9 +62,6 @@ public final class DeliveryResources {
         }
         if (request instanceof CommitOutputRequest commit) {
             return commit.getGroupName();
-        }
-        if (request instanceof ResetGroupRequest reset) {
-            return reset.getGroupName();
         }
         if (request instanceof ResetGroupOffsetsRequest reset) {
             return reset.getGroupName();

@@ -42,7 +42,7 @@ import io.millrace.proto.api.v1.ListStreamsRequest;
 import io.millrace.proto.api.v1.PutResourcePolicyRequest;
 import io.millrace.proto.api.v1.PutToDeliveryRequest;
 import io.millrace.proto.api.v1.ReadItemsRequest;
-import io.millrace.proto.api.v1.ResetGroupRequest;
+import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.Resource;
 import io.millrace.proto.api.v1.RetentionDirection;
 import io.millrace.proto.api.v1.RetryErrorsRequest;
@@ -144,11 +144,12 @@ class ActionsTest {
     }
 
     @Test
-    void theOlderResetRespectsADenyOnItsStreams() {
-        ResetGroupRequest.Builder request = ResetGroupRequest.newBuilder().setGroupName("g");
+    void aResetRespectsADenyOnItsStreams() {
+        ResetGroupOffsetsRequest.Builder request =
+                ResetGroupOffsetsRequest.newBuilder().setGroupName("g");
         request.addStreamsBuilder().setStreamName("payroll");
 
-        assertThat(PublicServices.neededBy("millrace.api.v1.GroupService/ResetGroup", request.build(), NAMES))
+        assertThat(PublicServices.neededBy("millrace.api.v1.GroupService/ResetGroupOffsets", request.build(), NAMES))
                 .contains(Permission.unlessDenied("kinesis:DescribeStreamSummary", NAMES.stream("payroll")));
     }
 

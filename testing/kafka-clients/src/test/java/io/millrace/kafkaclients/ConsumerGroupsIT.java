@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupLag;
+import io.millrace.client.GroupReset;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.PartitionOffsets;
 import io.millrace.client.StartPosition;
@@ -182,7 +183,9 @@ class ConsumerGroupsIT {
                 assertThatThrownBy(() ->
                                 admin.deleteConsumerGroups(List.of(topic)).all().get())
                         .hasCauseInstanceOf(GroupNotEmptyException.class);
-                assertThatThrownBy(() -> client.groups().resetGroup(topic, Map.of(topic, StartPosition.latest())))
+                assertThatThrownBy(() -> client.groups()
+                                .resetOffsets(
+                                        topic, Map.of(topic, StartPosition.latest()), GroupReset.Clock.ARRIVAL, false))
                         .hasMessageContaining("has 2 members");
                 assertThat(bob.values).hasSize(50);
                 read.addAll(bob.values);
@@ -329,11 +332,12 @@ class ConsumerGroupsIT {
                 .extracting(GroupLag.Shard::records)
                 .containsExactly(7L, 1L);
 
-        client.groups().resetGroup(group, Map.of(topic, StartPosition.latest()));
+        client.groups().resetOffsets(group, Map.of(topic, StartPosition.latest()), GroupReset.Clock.ARRIVAL, false);
         assertThat(offsets(group).values())
                 .extracting(OffsetAndMetadata::offset)
                 .containsExactly(10L, 10L);
-        client.groups().resetGroup(group, Map.of(topic, StartPosition.trimHorizon()));
+        client.groups()
+                .resetOffsets(group, Map.of(topic, StartPosition.trimHorizon()), GroupReset.Clock.ARRIVAL, false);
         assertThat(client.groups().groupLag(group).records()).isEqualTo(20);
 
         admin.deleteConsumerGroupOffsets(group, Set.of(second)).all().get();
@@ -423,7 +427,8 @@ class ConsumerGroupsIT {
                 .offset();
         assertThat(positions("elastic").get(0)).isEqualTo("4 of " + end + ": " + (end - 4));
 
-        client.groups().resetGroup("elastic", Map.of("elastic", StartPosition.latest()));
+        client.groups()
+                .resetOffsets("elastic", Map.of("elastic", StartPosition.latest()), GroupReset.Clock.ARRIVAL, false);
 
         awaitCommitted("elastic", 20);
         assertThat(client.groups().groupLag("elastic").records()).isZero();

@@ -26,7 +26,6 @@ import io.millrace.proto.api.v1.ListIdleGroupsRequest;
 import io.millrace.proto.api.v1.ListIdleGroupsResponse;
 import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.ResetGroupOffsetsResponse;
-import io.millrace.proto.api.v1.ResetGroupRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import java.time.Duration;
@@ -104,17 +103,6 @@ public final class GrpcGroupAdmin extends ServiceCalls<GroupServiceStub> impleme
                 .stream()
                 .map(GroupDescriptions::explanation)
                 .toList();
-    }
-
-    @Override
-    public int resetGroup(String group, Map<String, StartPosition> streams) {
-        return call(
-                        ResetGroupRequest.newBuilder()
-                                .setGroupName(group)
-                                .addAllStreams(starts(streams))
-                                .build(),
-                        GroupServiceStub::resetGroup)
-                .getForgottenLeaseCount();
     }
 
     private static List<GroupStream> starts(Map<String, StartPosition> streams) {

@@ -37,11 +37,8 @@ import io.millrace.proto.api.v1.ListGroupsRequest;
 import io.millrace.proto.api.v1.ListGroupsResponse;
 import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.ResetGroupOffsetsResponse;
-import io.millrace.proto.api.v1.ResetGroupRequest;
-import io.millrace.proto.api.v1.ResetGroupResponse;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
-import io.millrace.proto.storage.v1.ResetGroupCommand;
 import io.millrace.proto.storage.v1.StoredCheckpoint;
 import java.util.List;
 import java.util.Optional;
@@ -84,7 +81,6 @@ public final class GroupApi implements BindableService {
                         GroupServiceGrpc.getExplainGroupMethod(),
                         request -> backend.ask(() -> explain(request.getGroupName())))
                 .readLater(GroupServiceGrpc.getGroupLagMethod(), request -> lag(request.getGroupName()))
-                .later(GroupServiceGrpc.getResetGroupMethod(), this::resetGroup)
                 .local(GroupServiceGrpc.getResetGroupOffsetsMethod(), this::resetGroupOffsets)
                 .later(GroupServiceGrpc.getDeleteGroupMethod(), this::deleteGroup)
                 .readLater(GroupServiceGrpc.getListIdleGroupsMethod(), new IdleGroupCalls(backend, time)::list)
@@ -170,27 +166,6 @@ public final class GroupApi implements BindableService {
                         view -> backend.lags().measure(view, lag -> answer.complete(GroupMessages.lag(lag))),
                         () -> answer.completeExceptionally(notFound(group))));
         return answer;
-    }
-
-    private CompletableFuture<ResetGroupResponse> resetGroup(ResetGroupRequest request) {
-        return kafkaGroup(request.getGroupName())
-                .map(group -> reset(group, request))
-                .orElseGet(() -> reset(GroupRequests.groupName(request.getGroupName()), request));
-    }
-
-    private CompletableFuture<ResetGroupResponse> reset(String group, ResetGroupRequest request) {
-        return backend.latest()
-                .addTo(GroupRequests.starts(request.getStreamsList()))
-                .thenCompose(starts -> stopped(
-                        CoordinationEntry.newBuilder()
-                                .setResetGroup(ResetGroupCommand.newBuilder()
-                                        .setGroup(group)
-                                        .addAllStreams(starts))
-                                .build(),
-                        group,
-                        answer -> ResetGroupResponse.newBuilder()
-                                .setForgottenLeaseCount(((Answer.Forgotten) answer).count())
-                                .build()));
     }
 
     private void resetGroupOffsets(ResetGroupOffsetsRequest request, StreamObserver<ResetGroupOffsetsResponse> caller) {
@@ -284,18 +259,6 @@ public final class GroupApi implements BindableService {
         return state.group(name).isPresent()
                 ? Optional.empty()
                 : state.kafkaGroups().group(name);
-    }
-
-    private CompletableFuture<ResetGroupResponse> reset(KafkaGroup group, ResetGroupRequest request) {
-        ResetTargets targets = ResetTargets.of(
-                ResetGroupOffsetsRequest.newBuilder()
-                        .addAllStreams(request.getStreamsList())
-                        .build(),
-                true);
-        return resetPartitions(group, targets)
-                .thenApply(report -> ResetGroupResponse.newBuilder()
-                        .setForgottenLeaseCount(report.getForgottenLeaseCount())
-                        .build());
     }
 
     private CompletableFuture<DeleteGroupResponse> delete(KafkaGroup group) {

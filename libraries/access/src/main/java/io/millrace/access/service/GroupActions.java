@@ -63,17 +63,10 @@ final class GroupActions {
             harmless(GroupServiceGrpc.getExplainGroupMethod())
                     .needsOnGroup("millrace:ExplainGroup", it -> it.getGroupName())
                     .logs("group_name"),
-            harmless(GroupServiceGrpc.getResetGroupMethod())
-                    .needsOnGroup("millrace:ResetGroup", it -> it.getGroupName())
-                    .needsComputed(
-                            List.of(DESCRIBE), (it, names) -> toSeeOffsets(it.getStreamsList(), List.of(), names))
-                    .logs("group_name"),
             harmless(GroupServiceGrpc.getResetGroupOffsetsMethod())
                     .needsOnGroup("millrace:ResetGroup", it -> it.getGroupName())
                     .needsComputed(List.of(SEARCH), GroupActions::toSearchTimestamps)
-                    .needsComputed(
-                            List.of(DESCRIBE),
-                            (it, names) -> toSeeOffsets(it.getStreamsList(), it.getOffsetsList(), names))
+                    .needsComputed(List.of(DESCRIBE), GroupActions::toSeeOffsets)
                     .logs("group_name by_timestamp dry_run create")
                     .logsIn("GroupOffset", "stream_name partition shard offset !metadata !stream_id"),
             harmless(GroupServiceGrpc.getDeleteGroupMethod())
@@ -97,11 +90,10 @@ final class GroupActions {
     }
 
     /** The response, or the group afterward, shows the ends of any stream that the request names. Released callers have only ResetGroup, so only a Deny counts. */
-    private static List<Permission> toSeeOffsets(
-            List<GroupStream> streams, List<GroupOffset> offsets, ResourceNames names) {
+    private static List<Permission> toSeeOffsets(ResetGroupOffsetsRequest request, ResourceNames names) {
         return Stream.concat(
-                        streams.stream().map(GroupStream::getStreamName),
-                        offsets.stream().map(GroupOffset::getStreamName))
+                        request.getStreamsList().stream().map(GroupStream::getStreamName),
+                        request.getOffsetsList().stream().map(GroupOffset::getStreamName))
                 .distinct()
                 .map(stream -> Permission.unlessDenied(DESCRIBE, names.stream(stream)))
                 .toList();

@@ -28,7 +28,7 @@ import io.millrace.proto.api.v1.LeasePosition;
 import io.millrace.proto.api.v1.LeaseState;
 import io.millrace.proto.api.v1.ListGroupsRequest;
 import io.millrace.proto.api.v1.ProcessedRecord;
-import io.millrace.proto.api.v1.ResetGroupRequest;
+import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.ShardEnd;
 import io.millrace.proto.api.v1.ShardExplanation;
 import io.millrace.proto.api.v1.StartType;
@@ -178,7 +178,7 @@ class GroupCoordinationIT {
     @Test
     @Order(5)
     void resetsAndDeletesAGroupOnlyWithoutWorkers() {
-        assertThat(refusal(it -> it.resetGroup(reset()))).isEqualTo(ErrorCode.RESOURCE_IN_USE);
+        assertThat(refusal(it -> it.resetGroupOffsets(reset()))).isEqualTo(ErrorCode.RESOURCE_IN_USE);
         Lease last = ann.leases().get(0);
         ann.leave(RawWorker.uid(last), record(last, 77));
         Await.until("bob has all", () -> bob.held().size() == 5);
@@ -186,7 +186,7 @@ class GroupCoordinationIT {
         assertThat(refusal(it -> it.deleteGroup(delete()))).isEqualTo(ErrorCode.RESOURCE_IN_USE);
         bob.leave(0, end());
         assertThat(describe().getSummary().getState()).isEqualTo(GroupState.GROUP_STOPPED);
-        assertThat(call(1, it -> it.resetGroup(reset())).getForgottenLeaseCount())
+        assertThat(call(1, it -> it.resetGroupOffsets(reset())).getForgottenLeaseCount())
                 .isEqualTo(6);
         call(2, it -> it.deleteGroup(delete()));
         assertThat(refusal(it -> it.describeGroup(
@@ -301,8 +301,8 @@ class GroupCoordinationIT {
                 .build();
     }
 
-    private static ResetGroupRequest reset() {
-        return ResetGroupRequest.newBuilder()
+    private static ResetGroupOffsetsRequest reset() {
+        return ResetGroupOffsetsRequest.newBuilder()
                 .setGroupName(GROUP)
                 .addStreams(GroupStream.newBuilder()
                         .setStreamName(STREAM)

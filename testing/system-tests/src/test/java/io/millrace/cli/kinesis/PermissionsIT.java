@@ -32,7 +32,7 @@ import io.millrace.proto.api.v1.JoinGroup;
 import io.millrace.proto.api.v1.ObjectDestination;
 import io.millrace.proto.api.v1.PutResourcePolicyRequest;
 import io.millrace.proto.api.v1.RecordFormat;
-import io.millrace.proto.api.v1.ResetGroupRequest;
+import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.Resource;
 import io.millrace.proto.api.v1.ResumeDeliveryRequest;
 import io.millrace.proto.api.v1.StartType;
@@ -291,8 +291,9 @@ class PermissionsIT {
         }
         var groups = GroupServiceGrpc.newBlockingStub(new SignedChannel(anonymous, adminKey));
         denied(
-                () -> groups.resetGroup(
-                        ResetGroupRequest.newBuilder().setGroupName(group).build()),
+                () -> groups.resetGroupOffsets(ResetGroupOffsetsRequest.newBuilder()
+                        .setGroupName(group)
+                        .build()),
                 "belongs to");
         denied(
                 () -> groups.deleteGroup(
