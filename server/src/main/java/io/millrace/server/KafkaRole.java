@@ -78,7 +78,6 @@ final class KafkaRole implements AutoCloseable {
         return new KafkaSettings(
                 config.listen().host(),
                 kafka.ports(),
-                kafka.advertised(config.listen()),
                 tls,
                 (int) kafka.maxRequestSize().bytes(),
                 kafka.memory().bytes(),

@@ -64,7 +64,7 @@ public final class KafkaPort implements AutoCloseable {
             Predicate<String> isAccessKey) {
         Handlers handlers = new Handlers();
         TopicDirectory directory = new TopicDirectory();
-        MetadataHandlers.register(handlers, directory, settings.advertised());
+        MetadataHandlers.register(handlers, directory);
         RecordHandlers.register(handlers, responses, sessions, buffers);
         AdminHandlers.register(handlers, settings.topicDefaults());
         AclHandlers.register(handlers, isAccessKey);

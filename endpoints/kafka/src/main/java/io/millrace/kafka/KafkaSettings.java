@@ -11,7 +11,6 @@ import javax.net.ssl.TrustManager;
  *
  * @param host the local address to listen on
  * @param ports the local port of each listener by its name
- * @param advertised the {@code host:port} of this server by the name of the listener
  * @param tls the keys of the listeners that use TLS, by their names
  * @param memoryBytes the budget for requests, and also the one for responses
  * @param topicDefaults the defaults of new topics, which brokers report
@@ -19,7 +18,6 @@ import javax.net.ssl.TrustManager;
 public record KafkaSettings(
         String host,
         Map<String, Integer> ports,
-        Map<String, String> advertised,
         Map<String, Tls> tls,
 
         int maxRequestBytes,

@@ -48,7 +48,7 @@ class ServedRequestsTest {
     }
 
     private static Stream<ApiVersion> offered() {
-        KafkaSettings settings = new KafkaSettings("", Map.of(), Map.of(), Map.of(), 1, 2, 1, Map.of());
+        KafkaSettings settings = new KafkaSettings("", Map.of(), Map.of(), 1, 2, 1, Map.of());
 
         return new ApiVersions(KafkaPort.handlers(
                         settings, new ByteBudget(1), new ByteBudget(1), new BufferPool(0), id -> false))

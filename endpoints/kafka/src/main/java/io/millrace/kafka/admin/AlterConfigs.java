@@ -5,7 +5,6 @@ import io.millrace.common.metadata.TopicConfig;
 import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.kafka.admin.AdminRequest.Distinct;
 import io.millrace.kafka.api.RequestContext;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
 import io.millrace.proto.api.v1.ConfigureTopicRequest;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
@@ -118,7 +117,6 @@ final class AlterConfigs {
 
     private static CompletableFuture<ApiError> ofGroup(
             RequestContext context, AdminRequest request, Change change, ConfigureTopicRequest template) {
-        Upgrade.requireShareGroups(context);
         ConfigureKafkaGroupRequest.Builder configure = ConfigureKafkaGroupRequest.newBuilder()
                 .setGroupName(DescribeConfigs.groupName(change.name()))
                 .setReplace(template.getReplace())

@@ -118,8 +118,7 @@ final class CreateTopics {
                 .setRejection(KafkaErrors.message(invalid))
                 .build();
         return request.call(TopicServiceGrpc.getCreateTopicMethod(), rejected).handle((never, failure) -> {
-            // A controller of an earlier version ignores the reason, and rejects the missing partitions.
-            throw failure == null || AdminRequest.hasCode(failure, ErrorCode.VALIDATION, ErrorCode.INVALID_ARGUMENT)
+            throw failure == null || AdminRequest.hasCode(failure, ErrorCode.VALIDATION)
                     ? invalid
                     : new CompletionException(GrpcErrors.unwrap(failure));
         });

@@ -8,7 +8,6 @@ import io.millrace.common.metadata.TopicConfig.ValueType;
 import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.kafka.api.Backend;
 import io.millrace.kafka.api.RequestContext;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.proto.api.v1.DescribeGroupConfigsResponse;
 import io.millrace.proto.api.v1.KafkaGroupRequest;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
@@ -131,7 +130,6 @@ final class DescribeConfigs {
 
     private static CompletableFuture<DescribeGroupConfigsResponse> ofGroup(
             RequestContext context, AdminRequest request, String name) {
-        Upgrade.requireShareGroups(context);
         return request.call(
                 KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod(),
                 KafkaGroupRequest.newBuilder().setGroupName(groupName(name)).build());

@@ -4,7 +4,6 @@ import io.millrace.common.net.Endpoint;
 import io.millrace.kafka.api.ControllerCalls;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TransactionalIds;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.kafka.metadata.TopicDirectory;
 import io.millrace.proto.api.v1.Broker;
 import io.millrace.proto.api.v1.Brokers;
@@ -35,10 +34,6 @@ public final class CoordinatorLookup {
     static CompletableFuture<FindCoordinatorResponseData> find(
             TopicDirectory directory, RequestContext context, FindCoordinatorRequestData request) {
         boolean transactions = request.keyType() == FindCoordinatorRequest.CoordinatorType.TRANSACTION.id();
-        if (transactions
-                && !Upgrade.allowsTransactions(context.backend().image().get())) {
-            return CompletableFuture.completedFuture(respond(context, request, key -> upgradePending(context)));
-        }
         if (!transactions && request.keyType() != FindCoordinatorRequest.CoordinatorType.GROUP.id()) {
             KafkaGroupError unsupported =
                     GroupCalls.error(Errors.INVALID_REQUEST, "Only groups and transactional IDs have coordinators.");
@@ -54,17 +49,6 @@ public final class CoordinatorLookup {
                         key -> (transactions ? transactionDenial(context, key) : groupDenial(context, key))
                                 .map(CoordinatorLookup::failed)
                                 .orElseGet(found::duplicate)));
-    }
-
-    /**
-     * Chooses an error after which the client gives up at once and shows the message. librdkafka retries everything but a
-     * denied permission, and the Java client shows the message of everything else.
-     */
-    private static FindCoordinatorResponseData.Coordinator upgradePending(RequestContext context) {
-        boolean java = context.caller().getUserAgent().startsWith("apache-kafka-java/");
-        return failed(GroupCalls.error(
-                java ? Errors.INVALID_REQUEST : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-                Upgrade.TRANSACTIONS_PENDING));
     }
 
     private static Optional<KafkaGroupError> groupDenial(RequestContext context, String group) {

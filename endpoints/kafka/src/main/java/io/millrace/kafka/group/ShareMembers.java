@@ -2,7 +2,6 @@ package io.millrace.kafka.group;
 
 import io.millrace.kafka.api.ControllerCalls;
 import io.millrace.kafka.api.RequestContext;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.proto.api.v1.ConsumerHeartbeatRequest;
 import io.millrace.proto.api.v1.ConsumerHeartbeatResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
@@ -30,7 +29,6 @@ final class ShareMembers {
 
     private static CompletableFuture<ConsumerHeartbeatResponse> serve(
             RequestContext context, ShareGroupHeartbeatRequestData request) {
-        Upgrade.requireShareGroups(context);
         if (request.groupId().isEmpty() || request.memberId().isEmpty()) {
             throw new InvalidRequestException("The group ID and the member ID must not be empty.");
         }

@@ -4,7 +4,6 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.kafka.api.ControllerCalls;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicRef;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.DeleteOffsetsRequest;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
@@ -113,7 +112,6 @@ final class ShareOffsets {
 
     static CompletableFuture<AlterShareGroupOffsetsResponseData> alter(
             RequestContext context, AlterShareGroupOffsetsRequestData request) {
-        Upgrade.requireShareGroups(context);
         CommitOffsetsRequest.Builder commit = CommitOffsetsRequest.newBuilder()
                 .setGroupName(request.groupId())
                 .setGeneration(-1)
@@ -156,7 +154,6 @@ final class ShareOffsets {
 
     static CompletableFuture<DeleteShareGroupOffsetsResponseData> delete(
             RequestContext context, DeleteShareGroupOffsetsRequestData request) {
-        Upgrade.requireShareGroups(context);
         DeleteOffsetsRequest.Builder deletion = DeleteOffsetsRequest.newBuilder()
                 .setGroupName(request.groupId())
                 .setShare(true);

@@ -3,11 +3,9 @@ package io.millrace.kafka.metadata;
 import com.google.protobuf.ByteString;
 import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.common.net.Endpoint;
 import io.millrace.kafka.api.Handler;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicNames;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.proto.api.v1.DescribeTopicsRequest;
 import io.millrace.proto.api.v1.DescribeTopicsResponse;
 import io.millrace.proto.api.v1.PartitionDescription;
@@ -33,11 +31,9 @@ import org.apache.kafka.common.protocol.Errors;
 final class MetadataHandler implements Handler<MetadataRequestData> {
 
     private final TopicDirectory directory;
-    private final Map<String, String> advertised;
 
-    MetadataHandler(TopicDirectory directory, Map<String, String> advertised) {
+    MetadataHandler(TopicDirectory directory) {
         this.directory = directory;
-        this.advertised = advertised;
     }
 
     @Override
@@ -62,9 +58,6 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
         List<MetadataRequestTopic> requested = all ? List.of() : request.topics();
         if (context.version() < 12 && requested.stream().anyMatch(it -> it.name() == null || hasId(it))) {
             throw new InvalidRequestException("Topic IDs need version 12 of Metadata.");
-        }
-        if (Upgrade.isPending(context.backend().image().get())) {
-            return CompletableFuture.completedFuture(beforeUpgrade(context, requested));
         }
         if (all) {
             return describeAll(context);
@@ -230,21 +223,6 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
         Map<String, Topic> topics = new HashMap<>();
         found.response().getTopicsList().forEach(topic -> topics.put(topic.getName(), topic));
         return topics;
-    }
-
-    /** Brokers have no IDs yet, so this server presents itself as the only one. */
-    private MetadataResponseData beforeUpgrade(RequestContext context, List<MetadataRequestTopic> requested) {
-        Endpoint self = Endpoint.parse(
-                Objects.requireNonNull(advertised.get(context.client().listener())), Endpoint.KAFKA_PORT);
-        MetadataResponseData response = new MetadataResponseData().setControllerId(0);
-        response.brokers()
-                .add(new MetadataResponseBroker()
-                        .setNodeId(0)
-                        .setHost(self.host())
-                        .setPort(self.port()));
-        requested.forEach(topic -> response.topics()
-                .add(failed(topic.name(), Errors.UNSUPPORTED_VERSION).setTopicId(topic.topicId())));
-        return response;
     }
 
     static boolean mayDescribe(RequestContext context, String name) {

@@ -4,7 +4,6 @@ import io.millrace.common.metadata.NodeInfo;
 import io.millrace.common.net.Endpoint;
 import io.millrace.kafka.api.Handlers;
 import io.millrace.kafka.api.RequestContext;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -22,13 +21,9 @@ public final class MetadataHandlers {
 
     private MetadataHandlers() {}
 
-    /**
-     * Adds the handlers.
-     *
-     * @param advertised the {@code host:port} of this server by the name of the listener
-     */
-    public static void register(Handlers handlers, TopicDirectory directory, Map<String, String> advertised) {
-        MetadataHandler metadata = new MetadataHandler(directory, advertised);
+    /** Adds the handlers. */
+    public static void register(Handlers handlers, TopicDirectory directory) {
+        MetadataHandler metadata = new MetadataHandler(directory);
         handlers.add(ApiKeys.METADATA, 0, 13, MetadataRequestData.class, metadata);
         handlers.add(
                 ApiKeys.DESCRIBE_TOPIC_PARTITIONS,

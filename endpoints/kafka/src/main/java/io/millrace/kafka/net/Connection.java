@@ -4,11 +4,9 @@ import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ConnectionQuota;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.metadata.MetadataImage;
 import io.millrace.kafka.api.Client;
 import io.millrace.kafka.api.KafkaErrors;
 import io.millrace.kafka.api.RequestContext;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.kafka.protocol.BadRequestException;
 import io.millrace.kafka.protocol.Request;
 import io.millrace.kafka.protocol.Response;
@@ -41,7 +39,6 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -382,18 +379,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         Request request = exchange.request;
         caller = authentication.caller();
         quota.admit(caller);
-        MetadataImage image = shared.backend.image().get();
-        if (image.version() == 0) {
+        if (!shared.backend.image().get().cluster().isLoaded()) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "this server is still starting");
-        }
-        if (Upgrade.isPending(image)) {
-            shared.warn(
-                    "upgrade",
-                    "A Kafka request from " + address.getHostAddress() + " was rejected. " + Upgrade.PENDING);
-            // Metadata has no field for a message, so it leads the client on to a request that has one.
-            if (request.key() != ApiKeys.METADATA) {
-                return CompletableFuture.failedFuture(new UnsupportedVersionException(Upgrade.PENDING));
-            }
         }
         RequestContext context = new RequestContext(shared.backend, this, request.version(), request.clientId());
         exchange.context = context;

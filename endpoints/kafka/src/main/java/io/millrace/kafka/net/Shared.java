@@ -2,7 +2,6 @@ package io.millrace.kafka.net;
 
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.kafka.KafkaSettings;
 import io.millrace.kafka.api.Backend;
 import io.millrace.kafka.api.ByteBudget;
@@ -11,7 +10,7 @@ import io.millrace.kafka.protocol.ApiVersions;
 import io.millrace.kafka.sasl.Authenticator;
 import io.millrace.kafka.sasl.Mechanisms;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,7 +38,7 @@ final class Shared {
     final ByteBudget responses;
     final PortMetrics metrics;
 
-    private final Map<String, Long> warnedNanos = new HashMap<>();
+    private final Map<CloseReason, Long> warnedNanos = new EnumMap<>(CloseReason.class);
     private final AtomicLong lastAcceptedMicros = new AtomicLong();
 
     Shared(
@@ -69,29 +68,25 @@ final class Shared {
      */
     long acceptedMicros() {
         long now = TimeUnit.MILLISECONDS.toMicros(backend.environment().time().wallMillis());
-        return lastAcceptedMicros.updateAndGet(last -> followsBack(last - now) ? now : Math.max(last + 1, now));
+        return lastAcceptedMicros.updateAndGet(
+                last -> TimeUnit.MICROSECONDS.toMillis(last - now) > ClockRule.TOLERANCE.toMillis()
+                        ? now
+                        : Math.max(last + 1, now));
     }
 
     long era() {
         return backend.environment().time().clusterTime().era();
     }
 
-    /** Below this level, a coordinator would reject the new connections of a producer until the time had caught up. */
-    private boolean followsBack(long micros) {
-        return TimeUnit.MICROSECONDS.toMillis(micros) > ClockRule.TOLERANCE.toMillis()
-                && backend.image().get().cluster().allows(FeatureLevels.TIME_JUMPS);
-    }
-
     /** Counts and logs that the server closes a connection. */
     void closing(Object client, CloseReason reason, String detail) {
         metrics.closed(reason);
         if (reason != CloseReason.EXPIRED) {
-            warn(reason.name(), "Closing the Kafka connection from " + client + ": " + detail);
+            warn(reason, "Closing the Kafka connection from " + client + ": " + detail);
         }
     }
 
-    /** @param kind one of a fixed number of texts */
-    synchronized void warn(String kind, String message) {
+    private synchronized void warn(CloseReason kind, String message) {
         long now = nanos();
         Long last = warnedNanos.get(kind);
         String line = message.replaceAll("\\p{Cntrl}", " ");

@@ -1,10 +1,8 @@
 package io.millrace.kafka.protocol;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.kafka.api.Backend;
 import io.millrace.kafka.api.Handlers;
-import io.millrace.kafka.api.Upgrade;
 import java.util.EnumMap;
 import java.util.Map;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -19,6 +17,10 @@ public final class ApiVersions {
 
     private static final int MAX_API_VERSIONS = 5;
     private static final int FEATURES_VERSION = 3;
+
+    /** Clients keep the features of the highest epoch that they have seen, so it must rise when the features change. */
+    private static final long FEATURES_EPOCH = 8;
+
     private static final String TRANSACTION_FEATURE = "transaction.version";
     private static final short TRANSACTION_VERSION = 2;
     private static final String SHARE_FEATURE = "share.version";
@@ -56,21 +58,11 @@ public final class ApiVersions {
             return response.setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code());
         }
         if (request.version() >= FEATURES_VERSION
-                && Upgrade.allowsTransactions(backend.image().get())) {
+                && backend.image().get().cluster().isLoaded()) {
+            response.setFinalizedFeaturesEpoch(FEATURES_EPOCH);
             // This tells producers to take a new epoch for each transaction (KIP-890).
-            addFeature(
-                    response.setFinalizedFeaturesEpoch(FeatureLevels.TRANSACTIONS),
-                    request.version(),
-                    TRANSACTION_FEATURE,
-                    TRANSACTION_VERSION);
-        }
-        if (request.version() >= FEATURES_VERSION
-                && Upgrade.allowsShareGroups(backend.image().get())) {
-            addFeature(
-                    response.setFinalizedFeaturesEpoch(FeatureLevels.SHARE_GROUPS),
-                    request.version(),
-                    SHARE_FEATURE,
-                    SHARE_VERSION);
+            addFeature(response, request.version(), TRANSACTION_FEATURE, TRANSACTION_VERSION);
+            addFeature(response, request.version(), SHARE_FEATURE, SHARE_VERSION);
         }
         return response.setApiKeys(offered());
     }

@@ -1,7 +1,6 @@
 package io.millrace.kafka.quota;
 
 import io.millrace.common.error.ErrorCode;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.kafka.admin.AdminRequest;
 import io.millrace.kafka.api.Handlers;
@@ -86,8 +85,6 @@ public final class QuotaHandlers {
                             .setValidateOnly(validateOnly)
                             .build());
         }
-        // The leading controller may be of a version that does not know the call.
-        context.backend().image().get().cluster().require(FeatureLevels.CLIENT_QUOTAS, "quotas of client IDs");
         ClientQuota.Builder quota = ClientQuota.newBuilder();
         if (entity.containsKey(ClientQuotaEntity.USER)) {
             user.ifPresentOrElse(quota::setUser, () -> quota.setDefaultUser(true));

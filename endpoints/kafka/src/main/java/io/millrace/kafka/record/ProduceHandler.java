@@ -10,7 +10,6 @@ import io.millrace.kafka.api.KafkaErrors;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicRef;
 import io.millrace.kafka.api.TransactionalIds;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.kafka.transaction.ProducerRequests;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.AppendBatchesResponse;
@@ -198,7 +197,6 @@ final class ProduceHandler implements Handler<ProduceRequestData> {
         if (!transactional) {
             return AppendBatchesRequest.newBuilder();
         }
-        Upgrade.requireTransactions(context);
         if (request.transactionalId() == null) {
             throw new TransactionalIdAuthorizationException(
                     "The request has a transactional batch but no transactional ID.");

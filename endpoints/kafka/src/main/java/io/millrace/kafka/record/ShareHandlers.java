@@ -3,7 +3,6 @@ package io.millrace.kafka.record;
 import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicRef;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.proto.api.v1.PartitionServiceGrpc;
 import io.millrace.proto.api.v1.ShareRecordsRequest;
 import java.time.Duration;
@@ -42,7 +41,6 @@ final class ShareHandlers {
             RequestContext context, ShareFetchRequestData request, boolean isFetch) {
         ShareSession session;
         try {
-            Upgrade.requireShareGroups(context);
             if (!context.authorize(
                     PartitionServiceGrpc.getShareRecordsMethod(),
                     ShareRecordsRequest.newBuilder()

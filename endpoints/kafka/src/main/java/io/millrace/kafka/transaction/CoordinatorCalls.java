@@ -8,7 +8,6 @@ import io.millrace.kafka.api.KafkaErrors;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.RequestOrders;
 import io.millrace.kafka.api.TransactionalIds;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.proto.api.v1.TransactionError;
 import io.millrace.proto.api.v1.TransactionResponse;
 import io.millrace.proto.api.v1.TransactionalProducer;
@@ -36,7 +35,6 @@ final class CoordinatorCalls {
      * this on the thread of the connection.
      */
     static TransactionalProducer admit(RequestContext context, String id, long producerId, short epoch) {
-        Upgrade.requireTransactions(context);
         TransactionalIds.requireWrite(context, id);
         return TransactionalProducer.newBuilder()
                 .setTransactionalId(id)

@@ -5,7 +5,6 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.kafka.api.ControllerCalls;
 import io.millrace.kafka.api.RequestContext;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.proto.api.v1.AbortTransactionRequest;
 import io.millrace.proto.api.v1.ListTransactionsRequest;
 import io.millrace.proto.api.v1.TransactionDescription;
@@ -28,7 +27,6 @@ final class ForcedAborts {
 
     static CompletableFuture<WriteTxnMarkersResponseData> abort(
             RequestContext context, WriteTxnMarkersRequestData request) {
-        Upgrade.requireTransactions(context);
         if (request.markers().size() > MAX_MARKERS) {
             throw new InvalidRequestException("A request may abort at most " + MAX_MARKERS + " transactions.");
         }

@@ -6,7 +6,6 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.kafka.api.ControllerCalls;
 import io.millrace.kafka.api.NamePatterns;
 import io.millrace.kafka.api.RequestContext;
-import io.millrace.kafka.api.Upgrade;
 import io.millrace.kafka.group.CoordinatorLookup;
 import io.millrace.proto.api.v1.DescribeTopicsRequest;
 import io.millrace.proto.api.v1.DescribeTransactionRequest;
@@ -49,7 +48,6 @@ final class TransactionDescriptions {
      */
     static CompletableFuture<ListTransactionsResponseData> list(
             RequestContext context, ListTransactionsRequestData request) {
-        Upgrade.requireTransactions(context);
         ListTransactionsRequest.Builder query = ListTransactionsRequest.newBuilder()
                 .addAllStates(
                         request.stateFilters().stream().filter(STATES::contains).toList())
@@ -130,7 +128,6 @@ final class TransactionDescriptions {
 
     static CompletableFuture<DescribeTransactionsResponseData> describe(
             RequestContext context, DescribeTransactionsRequestData request) {
-        Upgrade.requireTransactions(context);
         return ControllerCalls.forEach(
                         request.transactionalIds().stream().distinct().toList(),
                         id -> describe(context, id).thenApply(state -> state.setTransactionalId(id)))

@@ -9,9 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.auth.RateUsage;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.kafka.metadata.MetadataHandlers;
-import io.millrace.kafka.metadata.TopicDirectory;
+import io.millrace.common.metadata.ClusterInfo;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -29,12 +27,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -63,11 +62,9 @@ class ConnectionTest {
 
     @Test
     void theNumbersOfConnectionsFollowTheTimeBack() {
-        long first = port.shared.acceptedMicros();
+        var unused = port.shared.acceptedMicros();
         port.environment.skip(Duration.ofDays(-1));
-        assertThat(port.shared.acceptedMicros()).as("before the upgrade").isEqualTo(first + 1);
 
-        port.featureLevel = FeatureLevels.TIME_JUMPS;
         long now = port.environment.time().wallMillis() * 1000;
         assertThat(port.shared.acceptedMicros()).isEqualTo(now);
         port.environment.skip(Duration.ofSeconds(-1));
@@ -382,35 +379,31 @@ class ConnectionTest {
     }
 
     @Test
-    void requestsBeforeTheUpgradeIsFinalizedNameTheCommand() {
-        port.featureLevel = FeatureLevels.TOPICS - 1;
+    void aServerWithoutMetadataAnnouncesNoFeaturesAndServesNothing() {
+        port.cluster = ClusterInfo.NONE;
 
-        send(channel, frame(new DescribeClusterRequestData(), 1, 0));
+        assertThat(apiVersions().finalizedFeatures()).isEmpty();
+        send(channel, frame(new DescribeClusterRequestData(), 1, 1));
 
-        DescribeClusterResponseData response = receive(channel, ApiKeys.DESCRIBE_CLUSTER, 1, 0);
-        assertThat(response.errorMessage()).contains("millrace cluster finalize-upgrade");
+        assertThat(channel.isOpen()).isFalse();
         assertThat(port.started).isEmpty();
     }
 
     @Test
-    void metadataBeforeTheUpgradeIsFinalizedListsThisServerAndRejectsEachTopic() {
-        TestPort old = new TestPort(
-                handlers -> MetadataHandlers.register(handlers, new TopicDirectory(), Map.of("default", "n1:9092")));
-        old.featureLevel = FeatureLevels.TOPICS - 1;
-        EmbeddedChannel client = old.connect();
+    void theFeaturesAndTheirEpochAreThoseOfThePreviousRelease() {
+        ApiVersionsResponseData response = apiVersions();
 
+        assertThat(response.finalizedFeaturesEpoch()).isEqualTo(8);
+        assertThat(response.finalizedFeatures())
+                .extracting(it -> it.name() + "=" + it.maxVersionLevel())
+                .containsExactly("transaction.version=2", "share.version=2");
+    }
+
+    private ApiVersionsResponseData apiVersions() {
         send(
-                client,
-                frame(
-                        new MetadataRequestData()
-                                .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName("t"))),
-                        12,
-                        0));
-
-        MetadataResponseData response = receive(client, ApiKeys.METADATA, 12, 0);
-        assertThat(response.brokers().find(0).host()).isEqualTo("n1");
-        assertThat(response.topics().find("t").errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
-        old.close();
+                channel,
+                frame(new ApiVersionsRequestData().setClientSoftwareName("test").setClientSoftwareVersion("1"), 4, 0));
+        return receive(channel, ApiKeys.API_VERSIONS, 4, 0);
     }
 
     @Test

@@ -58,28 +58,20 @@ final class TestPort implements Authenticator, AutoCloseable {
 
     boolean anonymous = true;
     RateUsage writeUsage = RateUsage.UNLIMITED;
-    int featureLevel = FeatureLevels.TOPICS;
+    ClusterInfo cluster = new ClusterInfo("c", "", 1, FeatureLevels.KNOWN);
 
     private final List<EmbeddedChannel> channels = new ArrayList<>();
 
     record Started(RequestContext context, ApiMessage request, CompletableFuture<ApiMessage> response) {}
 
     TestPort() {
-        this(handlers -> {});
-    }
-
-    /** @param real adds handlers that replace those for Metadata and DescribeCluster */
-    TestPort(java.util.function.Consumer<Handlers> real) {
         Handlers handlers = new Handlers()
                 .add(ApiKeys.PRODUCE, 3, 9, ProduceRequestData.class, this::start)
-                .add(ApiKeys.FETCH, 4, 12, FetchRequestData.class, this::start);
-        real.accept(handlers);
-        if (handlers.find(ApiKeys.METADATA).isEmpty()) {
-            handlers.add(ApiKeys.METADATA, 0, 12, MetadataRequestData.class, this::start);
-            handlers.add(ApiKeys.DESCRIBE_CLUSTER, 0, 1, DescribeClusterRequestData.class, this::start);
-        }
-        KafkaSettings settings = new KafkaSettings(
-                "", Map.of(), Map.of(), Map.of(), MAX_REQUEST_BYTES, 2L * MAX_REQUEST_BYTES, 10, Map.of());
+                .add(ApiKeys.FETCH, 4, 12, FetchRequestData.class, this::start)
+                .add(ApiKeys.METADATA, 0, 12, MetadataRequestData.class, this::start)
+                .add(ApiKeys.DESCRIBE_CLUSTER, 0, 1, DescribeClusterRequestData.class, this::start);
+        KafkaSettings settings =
+                new KafkaSettings("", Map.of(), Map.of(), MAX_REQUEST_BYTES, 2L * MAX_REQUEST_BYTES, 10, Map.of());
         Backend backend = new Backend(
                 new NodeId("n1"),
                 null,
@@ -94,8 +86,7 @@ final class TestPort implements Authenticator, AutoCloseable {
     }
 
     private MetadataImage image() {
-        return MetadataDelta.next(
-                MetadataImage.EMPTY, 1, List.of(MetadataRecords.cluster(new ClusterInfo("c", "", 1, featureLevel))));
+        return MetadataDelta.next(MetadataImage.EMPTY, 1, List.of(MetadataRecords.cluster(cluster)));
     }
 
     private CompletableFuture<ApiMessage> start(RequestContext context, ApiMessage request) {
