@@ -4,13 +4,18 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.limits.Limits;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.Committed;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogStatus;
+import io.millrace.controller.codec.MetadataEntryCodec;
+import io.millrace.controller.command.Quotas;
+import io.millrace.controller.command.Stamp;
 import io.millrace.controller.log.MetadataResult;
 import io.millrace.controller.log.MetadataStateMachine;
+import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.testkit.SimulatedThread;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -18,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +54,16 @@ final class FakeMetadataLogs {
         replicas.values().forEach(replica -> {
             Leadership now = replica.leadership();
             replica.listeners.forEach(listener -> listener.accept(now));
+        });
+    }
+
+    /** Commits entries that no controller of this version would propose, with nothing between them. */
+    void commit(long nowMillis, MetadataEntry... entries) {
+        Stamp stamp = new Stamp(nowMillis, Quotas.of(Limits.UNLIMITED), Optional.empty());
+        inOrder.execute(() -> {
+            for (MetadataEntry entry : entries) {
+                var unused = replicas.get(leader).propose(MetadataEntryCodec.encode(stamp, entry));
+            }
         });
     }
 

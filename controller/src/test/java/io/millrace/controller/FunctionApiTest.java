@@ -6,13 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.EndpointKeys;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
 import io.millrace.proto.api.v1.CoordinatorMessage;
 import io.millrace.proto.api.v1.CreateFunctionRequest;
-import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.FunctionCounts;
 import io.millrace.proto.api.v1.FunctionInfo;
 import io.millrace.proto.api.v1.FunctionRequest;
@@ -24,6 +22,8 @@ import io.millrace.proto.api.v1.ReportFunctionRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.UpdateFunctionRequest;
 import io.millrace.proto.api.v1.WorkerMessage;
+import io.millrace.proto.storage.v1.MetadataEntry;
+import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -94,25 +94,28 @@ class FunctionApiTest {
     }
 
     @Test
-    void anUpgradedClusterSealsUrlsWhenItIsFinalizedAndThenLeavesTheOldLogFile() {
-        cluster.madeAtLevel(FeatureLevels.FUNCTIONS);
+    void urlsThatWereStoredInClearAreSealedAndTheOldLogFileIsLeft() {
         ready();
-        var unused = create("f", SPEC);
-        unused = create("g", SPEC);
-        cluster.env.runFor(Duration.ofSeconds(5));
-        assertThat(storedBytes()).as("the previous version must read it").contains(URL);
-        assertThatThrownBy(() -> create(
-                        "h",
-                        SPEC.toBuilder().addFilters("{\"data.total\": [1]}").build()))
-                .hasMessageContaining("data.total");
         long term = cluster.logs.term();
+        cluster.logs.commit(cluster.env.time().wallMillis(), inClear("f"), inClear("g"));
 
         cluster.heartbeats();
-        var unusedResponse = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         cluster.env.runFor(Duration.ofSeconds(8));
         assertThat(storedBytes()).doesNotContain("s3cr3t");
         assertThat(openedUrl()).isEqualTo(URL);
         assertThat(cluster.logs.term()).as("one new term for both").isEqualTo(term + 1);
+    }
+
+    private static MetadataEntry inClear(String name) {
+        return MetadataEntry.newBuilder()
+                .setFeatureLevel(6)
+                .setPutDefinition(PutDefinitionCommand.newBuilder()
+                        .setKind(Functions.KIND)
+                        .setName(name)
+                        .setId(name)
+                        .setStreamName("s")
+                        .setSpec(SPEC.toByteString()))
+                .build();
     }
 
     @Test

@@ -123,7 +123,7 @@ public final class AccessKeySealer {
     private Optional<MetadataEntry> resealed(DefinitionState delivery, ClusterInfo cluster) {
         String id = delivery.getId();
         DeliverySpec stored = Deliveries.spec(delivery.getSpec());
-        DeliverySpec next = endpointKeys.resealed(id, stored, cluster);
+        DeliverySpec next = endpointKeys.resealed(id, stored);
         return next.equals(stored)
                 ? Optional.empty()
                 : Optional.of(MetadataCommands.putDefinition(PutDefinitionCommand.newBuilder()
@@ -139,13 +139,13 @@ public final class AccessKeySealer {
 
     private Optional<MetadataEntry> functionSecret(MetadataImage image) {
         return defined(image, Functions.KIND)
-                .flatMap(function -> resealedFunction(function, image.cluster()).stream())
+                .flatMap(function -> resealedFunction(function).stream())
                 .findFirst();
     }
 
-    private Optional<MetadataEntry> resealedFunction(DefinitionState function, ClusterInfo cluster) {
+    private Optional<MetadataEntry> resealedFunction(DefinitionState function) {
         FunctionSpec stored = Functions.spec(function);
-        FunctionSpec next = endpointKeys.resealed(function.getId(), stored, cluster);
+        FunctionSpec next = endpointKeys.resealed(function.getId(), stored);
         return next.equals(stored)
                 ? Optional.empty()
                 : Optional.of(FunctionCommands.put(

@@ -251,8 +251,8 @@ public final class DeliveryApi implements BindableService {
             return backend.upToDate().thenApply(current -> hear(request));
         }
         if (!request.getMessage().isEmpty()) {
-            return backend.propose(MetadataCommands.putDefinition(DeliveryRequests.pinMessage(
-                            request, find(request.getName()), backend.image().cluster())))
+            return backend.propose(MetadataCommands.putDefinition(
+                            DeliveryRequests.pinMessage(request, find(request.getName()))))
                     .thenApply(response ->
                             response instanceof Response.Defined ? changed(response) : Delivery.getDefaultInstance());
         }

@@ -82,7 +82,7 @@ final class DeliveryRequests {
         DeliverySpec spec = checked(request.getName(), given, cluster);
         checkQueries(spec, DeliverySpec.getDefaultInstance());
         PutDefinitionCommand.Builder command = put(
-                        request.getName(), keys.sealed(id, spec, DeliverySpec.getDefaultInstance(), cluster))
+                        request.getName(), keys.sealed(id, spec, DeliverySpec.getDefaultInstance()))
                 .setId(id)
                 .putAllTags(AdminCommands.tags(request.getTagsMap()));
         if (spec.getDeliveryStream().getDirectPut()) {
@@ -164,7 +164,7 @@ final class DeliveryRequests {
                             + destination(before).description()
                             + ", and that cannot be changed. Create another delivery.");
         }
-        DeliverySpec sealed = keys.sealed(present.getId(), spec, stored, cluster);
+        DeliverySpec sealed = keys.sealed(present.getId(), spec, stored);
         return put(request.getName(), Deliveries.isDraining(present) ? draining(sealed) : sealed)
                 .setSeenVersion(request.getVersion())
                 .build();
@@ -209,9 +209,8 @@ final class DeliveryRequests {
     }
 
     /** Writes out the default message of a delivery, so that nothing that later happens to its subject can change it. */
-    static PutDefinitionCommand pinMessage(
-            ReportDeliveryRequest request, DefinitionState present, ClusterInfo cluster) {
-        Decodings.check(Decoding.newBuilder().setMessage(request.getMessage()).build(), cluster);
+    static PutDefinitionCommand pinMessage(ReportDeliveryRequest request, DefinitionState present) {
+        Decodings.check(Decoding.newBuilder().setMessage(request.getMessage()).build());
         DeliverySpec.Builder spec = Deliveries.spec(present.getSpec()).toBuilder();
         if (present.getId().equals(request.getId())
                 && present.getVersion() == request.getVersion()
@@ -282,7 +281,7 @@ final class DeliveryRequests {
             throw invalid("orc", spec.getFormat(), "be set only for FORMAT_ORC");
         }
         checkSchema(spec, destination);
-        checkDecoding(spec, cluster);
+        checkDecoding(spec);
         checkEnvelope(spec, destination, cluster);
         if (Stream.of(spec.getObject(), spec.getBackup(), spec.getHttp().getFailed())
                 .anyMatch(object -> object.getNames().getAmazonCompression())) {
@@ -313,14 +312,14 @@ final class DeliveryRequests {
                     .setBackup(BucketChecks.checked(name, spec.getBackup()))
                     .build();
         }
-        return RetryLimits.stored(destination.checked(name, spec, cluster), cluster);
+        return RetryLimits.stored(destination.checked(name, spec), cluster);
     }
 
-    private static void checkDecoding(DeliverySpec spec, ClusterInfo cluster) {
+    private static void checkDecoding(DeliverySpec spec) {
         if (!spec.hasDecoding()) {
             return;
         }
-        Decodings.check(spec.getDecoding(), cluster);
+        Decodings.check(spec.getDecoding());
         if (spec.getProcessorsList().stream().anyMatch(it -> it.getStep() == RecordStep.DECOMPRESS_GZIP)) {
             throw invalid("processors", RecordStep.DECOMPRESS_GZIP, "not decompress records that are decoded to JSON");
         }

@@ -134,8 +134,7 @@ public final class FunctionApi implements BindableService {
         if (request.getName().isEmpty()) {
             requireNoTwin(spec);
         }
-        FunctionSpec sealed = secrets.sealed(
-                id, spec, FunctionSpec.getDefaultInstance(), backend.image().cluster());
+        FunctionSpec sealed = secrets.sealed(id, spec, FunctionSpec.getDefaultInstance());
         return FunctionCommands.put(
                 sealed,
                 definition(name).setId(id).putAllTags(request.getTagsMap()).setPaused(request.getPaused()));
@@ -183,7 +182,7 @@ public final class FunctionApi implements BindableService {
         FunctionSpec spec = FunctionSpecs.checked(given.build(), backend.image(), time.wallMillis());
         FunctionSpecs.requireSameSource(stored, spec);
         return FunctionCommands.put(
-                secrets.sealed(present.getId(), spec, stored, backend.image().cluster()),
+                secrets.sealed(present.getId(), spec, stored),
                 definition(present.getName())
                         .setSeenVersion(request.getVersion() == 0 ? present.getVersion() : request.getVersion()));
     }

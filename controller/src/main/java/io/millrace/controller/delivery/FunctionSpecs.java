@@ -168,7 +168,7 @@ final class FunctionSpecs {
                         ErrorCode.INVALID_ARGUMENT,
                         "Only a delivery can name a Protobuf message; leave decoding.message empty.");
             }
-            Decodings.check(spec.getDecoding(), image.cluster());
+            Decodings.check(spec.getDecoding());
         }
         checkDestination(spec, image);
         return spec.setStart(start(spec.getStart(), nowMillis))

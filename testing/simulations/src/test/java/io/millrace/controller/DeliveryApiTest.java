@@ -70,6 +70,8 @@ import io.millrace.proto.api.v1.TagDeliveryRequest;
 import io.millrace.proto.api.v1.UpdateDeliveryRequest;
 import io.millrace.proto.api.v1.WorkerMessage;
 import io.millrace.proto.internal.v1.HeartbeatRequest;
+import io.millrace.proto.storage.v1.MetadataEntry;
+import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -543,16 +545,31 @@ class DeliveryApiTest {
     }
 
     @Test
-    void finalizingSealsAUrlWithoutChangingItsDelivery() {
-        cluster.madeAtLevel(FeatureLevels.SEALED_DELIVERIES - 1);
+    void aUrlThatWasStoredInClearIsSealedWithoutChangingItsDelivery() {
         ready();
-        Delivery made = create("d", endpoint(it -> it.setUrl("https://hooks.example/token")));
-        assertThat(Deliveries.in(image()).toString()).contains("/token");
+        cluster.logs.commit(
+                cluster.env.time().wallMillis(),
+                MetadataEntry.newBuilder()
+                        .setFeatureLevel(5)
+                        .setPutDefinition(PutDefinitionCommand.newBuilder()
+                                .setKind(Deliveries.KIND)
+                                .setName("d")
+                                .setId("old")
+                                .setStreamName("clicks")
+                                .setSpec(endpoint(it -> it.setUrl("https://hooks.example/token")
+                                                .clearAccessKey())
+                                        .build()
+                                        .toByteString()))
+                        .build());
 
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         cluster.env.runFor(Duration.ofSeconds(5));
         assertThat(Deliveries.in(image()).toString()).doesNotContain("/token");
-        assertThat(describe("d")).isEqualTo(made);
+        assertThat(keys().withUrl(Deliveries.in(image()).get(0))
+                        .getSpec()
+                        .getHttp()
+                        .getUrl())
+                .endsWith("/token");
+        assertThat(describe("d").getVersion()).isOne();
     }
 
     private String openedKey() {
@@ -621,16 +638,6 @@ class DeliveryApiTest {
                 ErrorCode.VALIDATION,
                 "'https://***@registry.example' at 'decoding.registry_url'",
                 () -> create("e", spec().setDecoding(registry.setRegistryUrl("https://u:p@registry.example"))));
-    }
-
-    @Test
-    void decodingWaitsForItsFeatureLevel() {
-        cluster.madeAtLevel(FeatureLevels.DECODING - 1);
-        ready();
-        refused(
-                ErrorCode.RESOURCE_IN_USE,
-                "the decoding of records",
-                () -> create("d", spec().setDecoding(Decoding.getDefaultInstance())));
     }
 
     @Test
@@ -812,24 +819,6 @@ class DeliveryApiTest {
     }
 
     @Test
-    void splunkWithoutAcknowledgmentsWaitsForItsFeatureLevel() {
-        cluster.madeAtLevel(FeatureLevels.SPLUNK_OPTIONAL_ACKS - 1);
-        ready();
-        SplunkCollector.Builder optional = SplunkCollector.newBuilder().setAcksOptional(true);
-        refused(
-                ErrorCode.RESOURCE_IN_USE,
-                "without acknowledgments",
-                () -> create("d", splunk(it -> it.setSplunk(optional))));
-    }
-
-    @Test
-    void splunkWaitsForItsFeatureLevel() {
-        cluster.madeAtLevel(FeatureLevels.SPLUNK - 1);
-        ready();
-        refused(ErrorCode.RESOURCE_IN_USE, "finalize-upgrade", () -> create("d", splunk(it -> it)));
-    }
-
-    @Test
     void typedTablesWaitForTheirFeatureLevel() {
         cluster.madeAtLevel(FeatureLevels.TYPED_TABLES - 1);
         ready();
@@ -853,12 +842,6 @@ class DeliveryApiTest {
                 .setMessage("Order")
                 .build();
         assertThat(old.getSpec().getTypedTables()).isFalse();
-        refused(ErrorCode.RESOURCE_IN_USE, "Protobuf message", () -> create("named", named));
-        refused(
-                ErrorCode.RESOURCE_IN_USE,
-                "Protobuf message",
-                () -> deliveries(1).reportDelivery(pin));
-        refused(ErrorCode.RESOURCE_IN_USE, "key format", () -> create("keyed", keyed));
 
         var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         cluster.env.runFor(Duration.ofSeconds(5));
@@ -891,18 +874,14 @@ class DeliveryApiTest {
     }
 
     @Test
-    void orcAndRedshiftWaitForTheirFeatureLevel() {
-        cluster.madeAtLevel(FeatureLevels.REDSHIFT - 1);
+    void theSettingsOfOrcAndRedshiftAreChecked() {
         ready();
         DeliverySpec.Builder orc =
                 spec().setFormat(RecordFormat.FORMAT_ORC).setSchemaName("s").setDecoding(Decoding.getDefaultInstance());
         DeliverySpec.Builder redshift = endpoint(it -> it.setUrl("redshift://db.example/shop")
                 .setRoleArn("arn:aws:iam::123456789012:role/r")
                 .setRedshift(RedshiftTable.newBuilder().setName("t").setUser("u")));
-        refused(ErrorCode.RESOURCE_IN_USE, "ORC files", () -> create("orc", orc));
-        refused(ErrorCode.RESOURCE_IN_USE, "Redshift", () -> create("redshift", redshift));
 
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         assertThat(create("redshift", redshift).getSpec().getHttp().hasRetrySeconds())
                 .isFalse();
         DeliverySpec.Builder withPassword = redshift.clone();

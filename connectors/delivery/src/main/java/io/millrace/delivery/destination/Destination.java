@@ -12,6 +12,7 @@ import io.millrace.proto.api.v1.Delivery;
  *       redaction, the console and {@code delivery describe} work on those fields and need no change.
  *   <li>Implement this interface and {@link Recipient} or {@link TableSink} in a new subpackage.
  *   <li>List the class in {@code META-INF/services/io.millrace.common.delivery.DestinationRules}.
+ *   <li>Require the next feature level for it in the controller's {@code DeliveryRequests}.
  * </ol>
  *
  * <p>Implementations are stateless and have a public constructor without parameters.

@@ -2,8 +2,6 @@ package io.millrace.common.delivery;
 
 import static io.millrace.common.delivery.FieldChecks.invalid;
 
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.proto.api.v1.Decoding;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -20,13 +18,10 @@ public final class Decodings {
     private Decodings() {}
 
     /** Throws a MillraceException that names the bad value, if there is one. */
-    public static void check(Decoding decoding, ClusterInfo cluster) {
-        cluster.require(FeatureLevels.DECODING, "the decoding of records");
-        if (!decoding.getMessage().isEmpty()) {
-            cluster.require(FeatureLevels.TYPED_TABLES, "the choice of a Protobuf message");
-            if (!MESSAGE.matcher(decoding.getMessage()).matches()) {
-                throw invalid("decoding.message", decoding.getMessage(), "be a name like Order or shop.Order");
-            }
+    public static void check(Decoding decoding) {
+        if (!decoding.getMessage().isEmpty()
+                && !MESSAGE.matcher(decoding.getMessage()).matches()) {
+            throw invalid("decoding.message", decoding.getMessage(), "be a name like Order or shop.Order");
         }
         String url = decoding.getRegistryUrl();
         if (url.isEmpty() ? !(decoding.getUser() + decoding.getPassword()).isEmpty() : !isUrl(url)) {

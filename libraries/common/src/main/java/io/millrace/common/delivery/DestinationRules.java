@@ -1,6 +1,5 @@
 package io.millrace.common.delivery;
 
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.proto.api.v1.DeliverySpec;
 
 /** What the controllers and the console need to know about a kind of destination. {@link Destinations} finds the implementations. */
@@ -46,11 +45,11 @@ public interface DestinationRules {
     }
 
     /**
-     * Validates the destination and fills in its defaults. A new kind also requires its feature level here.
+     * Validates the destination and fills in its defaults.
      *
      * @param name the name of the delivery
      * @return the specification to store, with the access key still unsealed
      * @throws io.millrace.common.error.MillraceException naming the invalid value and the fix
      */
-    DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster);
+    DeliverySpec checked(String name, DeliverySpec spec);
 }

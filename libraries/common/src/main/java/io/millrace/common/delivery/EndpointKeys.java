@@ -7,9 +7,7 @@ import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.OptionCodec;
 import io.millrace.proto.api.v1.Decoding;
 import io.millrace.proto.api.v1.Delivery;
@@ -65,7 +63,7 @@ public final class EndpointKeys {
      * @param stored the current one, or the default instance for a new delivery
      * @throws MillraceException if a stored credential would be sent to another host
      */
-    public DeliverySpec sealed(String id, DeliverySpec given, DeliverySpec stored, ClusterInfo cluster) {
+    public DeliverySpec sealed(String id, DeliverySpec given, DeliverySpec stored) {
         DeliverySpec.Builder spec = given.toBuilder();
         if (given.hasHttp()) {
             ByteString key = credential(
@@ -79,11 +77,11 @@ public final class EndpointKeys {
         if (given.hasDecoding()) {
             spec.setDecoding(sealedDecoding(DELIVERY + id, given.getDecoding(), stored.getDecoding()));
         }
-        return withSealedUrl(id, spec.build(), stored, cluster);
+        return withSealedUrl(id, spec.build(), stored);
     }
 
     /** Does the same for a function. */
-    public FunctionSpec sealed(String id, FunctionSpec given, FunctionSpec stored, ClusterInfo cluster) {
+    public FunctionSpec sealed(String id, FunctionSpec given, FunctionSpec stored) {
         FunctionSpec.Builder spec = given.toBuilder().clearAuthorization().clearSealedUrl();
         if (given.hasDecoding()) {
             spec.setDecoding(sealedDecoding(FUNCTION + id, given.getDecoding(), stored.getDecoding()));
@@ -94,7 +92,7 @@ public final class EndpointKeys {
                 stored.getSealedAuthorization(),
                 () -> recipient(withUrl(id, stored).orElse(stored)).equals(recipient(given)),
                 "The handler is on a different host than before; specify the authorization again."));
-        return withSealedUrl(id, spec.build(), stored, cluster);
+        return withSealedUrl(id, spec.build(), stored);
     }
 
     private Decoding sealedDecoding(String owner, Decoding given, Decoding stored) {
@@ -134,8 +132,8 @@ public final class EndpointKeys {
         return url.getScheme() + "://" + url.getAuthority();
     }
 
-    private DeliverySpec withSealedUrl(String id, DeliverySpec given, DeliverySpec stored, ClusterInfo cluster) {
-        if (!hasClearUrl(given) || !cluster.allows(FeatureLevels.SEALED_DELIVERIES)) {
+    private DeliverySpec withSealedUrl(String id, DeliverySpec given, DeliverySpec stored) {
+        if (!hasClearUrl(given)) {
             return given;
         }
         // The value of an attribute is one line.
@@ -149,8 +147,8 @@ public final class EndpointKeys {
         return spec.build();
     }
 
-    private FunctionSpec withSealedUrl(String id, FunctionSpec given, FunctionSpec stored, ClusterInfo cluster) {
-        if (!hasClearUrl(given) || !cluster.allows(FeatureLevels.SEALED_FUNCTIONS)) {
+    private FunctionSpec withSealedUrl(String id, FunctionSpec given, FunctionSpec stored) {
+        if (!hasClearUrl(given)) {
             return given;
         }
         return given.toBuilder()
@@ -160,7 +158,7 @@ public final class EndpointKeys {
     }
 
     /** Returns a stored delivery's specification sealed with the current key, as far as that is possible. */
-    public DeliverySpec resealed(String id, DeliverySpec stored, ClusterInfo cluster) {
+    public DeliverySpec resealed(String id, DeliverySpec stored) {
         DeliverySpec.Builder spec = withUrl(id, stored).toBuilder();
         if (stored.hasHttp()) {
             spec.getHttpBuilder()
@@ -171,11 +169,11 @@ public final class EndpointKeys {
                     .setSealedPassword(reseal(
                             DELIVERY + id + REGISTRY, stored.getDecoding().getSealedPassword()));
         }
-        return withSealedUrl(id, spec.build(), stored, cluster);
+        return withSealedUrl(id, spec.build(), stored);
     }
 
     /** Does the same for a function. */
-    public FunctionSpec resealed(String id, FunctionSpec stored, ClusterInfo cluster) {
+    public FunctionSpec resealed(String id, FunctionSpec stored) {
         FunctionSpec.Builder spec = stored.toBuilder()
                 .setSealedAuthorization(reseal(FUNCTION + id, stored.getSealedAuthorization()))
                 .setSealedUrl(reseal(FUNCTION + id + URL, stored.getSealedUrl()));
@@ -184,7 +182,7 @@ public final class EndpointKeys {
                     .setSealedPassword(reseal(
                             FUNCTION + id + REGISTRY, stored.getDecoding().getSealedPassword()));
         }
-        return withSealedUrl(id, spec.build(), stored, cluster);
+        return withSealedUrl(id, spec.build(), stored);
     }
 
     public static boolean hasSealedUrl(DeliverySpec spec) {

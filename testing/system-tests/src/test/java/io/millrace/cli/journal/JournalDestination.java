@@ -1,7 +1,6 @@
 package io.millrace.cli.journal;
 
 import io.millrace.common.delivery.EndpointChecks;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.delivery.destination.Destination;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.destination.Route;
@@ -56,7 +55,7 @@ public final class JournalDestination implements Destination {
     }
 
     @Override
-    public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
+    public DeliverySpec checked(String name, DeliverySpec spec) {
         EndpointChecks.requireFormat(spec, io.millrace.proto.api.v1.RecordFormat.FORMAT_JSON, description());
         return spec.toBuilder()
                 .setHttp(EndpointChecks.checked(name, spec.getHttp(), 8))

@@ -3,8 +3,6 @@ package io.millrace.delivery.destination.bucket;
 import io.millrace.common.delivery.BucketChecks;
 import io.millrace.common.delivery.FirehosePrefix;
 import io.millrace.common.delivery.KeyTemplate;
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Destination;
 import io.millrace.delivery.destination.Output;
@@ -38,9 +36,8 @@ public final class BucketDestination implements Destination {
     }
 
     @Override
-    public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
+    public DeliverySpec checked(String name, DeliverySpec spec) {
         if (isOrc(spec)) {
-            cluster.require(FeatureLevels.ORC, "ORC files");
             var unused = OrcLayout.of(spec.getOrc());
         }
         return spec.toBuilder()

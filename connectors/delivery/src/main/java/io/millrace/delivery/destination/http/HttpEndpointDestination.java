@@ -2,7 +2,6 @@ package io.millrace.delivery.destination.http;
 
 import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.delivery.FirehosePrefix;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.delivery.destination.Destination;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.Routes;
@@ -35,7 +34,7 @@ public final class HttpEndpointDestination implements Destination {
     }
 
     @Override
-    public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
+    public DeliverySpec checked(String name, DeliverySpec spec) {
         EndpointChecks.requireFormat(spec, RecordFormat.FORMAT_BYTES, description());
         EndpointChecks.requireWebUrl(spec.getHttp(), true, "a URL like https://hooks.example.com/records");
         return spec.toBuilder()

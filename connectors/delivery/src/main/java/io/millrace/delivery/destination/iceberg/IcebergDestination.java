@@ -6,8 +6,6 @@ import static io.millrace.common.delivery.FieldChecks.invalid;
 import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.delivery.EndpointUrls;
 import io.millrace.common.delivery.FirehosePrefix;
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.Destination;
@@ -74,8 +72,7 @@ public final class IcebergDestination implements Destination {
     }
 
     @Override
-    public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
-        cluster.require(FeatureLevels.ICEBERG, "deliveries to Iceberg tables");
+    public DeliverySpec checked(String name, DeliverySpec spec) {
         HttpDestination http = spec.getHttp();
         EndpointChecks.requireFormat(spec, RecordFormat.FORMAT_JSON, description());
         EndpointChecks.requireNoRequestOptions(http, description());

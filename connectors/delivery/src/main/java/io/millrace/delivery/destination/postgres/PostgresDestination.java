@@ -6,8 +6,6 @@ import io.millrace.client.KeyFormat;
 import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.delivery.EndpointUrls;
 import io.millrace.common.delivery.FirehosePrefix;
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.delivery.destination.Destination;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.Routes;
@@ -48,8 +46,7 @@ public final class PostgresDestination implements Destination {
     }
 
     @Override
-    public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
-        cluster.require(FeatureLevels.POSTGRESQL, "deliveries to PostgreSQL");
+    public DeliverySpec checked(String name, DeliverySpec spec) {
         HttpDestination http = spec.getHttp();
         EndpointChecks.requireFormat(spec, RecordFormat.FORMAT_JSON, description());
         EndpointChecks.requireNoRequestOptions(http, description());
@@ -82,20 +79,19 @@ public final class PostgresDestination implements Destination {
             throw invalid(
                     "http.postgres.user", http.getPostgres().getUser(), "have 1 to 63 bytes and no control characters");
         }
-        checkKey(http.getPostgres().getKeyColumnsList(), cluster);
-        checkKeyFormat(spec, cluster);
+        checkKey(http.getPostgres().getKeyColumnsList());
+        checkKeyFormat(spec);
         return spec.toBuilder()
                 .setHttp(EndpointChecks.checked(name, http, MAX_SIZE_MIB))
                 .build();
     }
 
-    private static void checkKeyFormat(DeliverySpec spec, ClusterInfo cluster) {
+    private static void checkKeyFormat(DeliverySpec spec) {
         PostgresTable table = spec.getHttp().getPostgres();
         RecordKeyFormat format = table.getKeyFormat();
         if (format == RecordKeyFormat.KEY_FORMAT_AUTO) {
             return;
         }
-        cluster.require(FeatureLevels.TYPED_TABLES, "the choice of a key format");
         if (format == RecordKeyFormat.UNRECOGNIZED) {
             throw invalid(
                     "http.postgres.key_format", table.getKeyFormatValue(), "be a value that this version supports");
@@ -108,11 +104,10 @@ public final class PostgresDestination implements Destination {
         }
     }
 
-    private static void checkKey(List<String> columns, ClusterInfo cluster) {
+    private static void checkKey(List<String> columns) {
         if (columns.isEmpty()) {
             return;
         }
-        cluster.require(FeatureLevels.POSTGRESQL_KEYS, "updates and deletes in PostgreSQL");
         if (columns.size() > MAX_KEY_COLUMNS
                 || Set.copyOf(columns).size() < columns.size()
                 || !columns.stream().allMatch(Table::isIdentifier)) {

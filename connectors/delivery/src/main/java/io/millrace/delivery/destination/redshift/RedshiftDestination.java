@@ -5,8 +5,6 @@ import static io.millrace.common.delivery.FieldChecks.invalid;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.delivery.EndpointUrls;
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.delivery.destination.Destination;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Route;
@@ -47,8 +45,7 @@ public final class RedshiftDestination implements Destination {
     }
 
     @Override
-    public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
-        cluster.require(FeatureLevels.REDSHIFT, "deliveries to Redshift");
+    public DeliverySpec checked(String name, DeliverySpec spec) {
         HttpDestination http = spec.getHttp();
         EndpointChecks.requireNoRequestOptions(http, description());
         if (Deliveries.isColumnar(spec.getFormat())) {

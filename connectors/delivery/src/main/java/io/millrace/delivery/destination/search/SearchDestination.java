@@ -5,8 +5,6 @@ import static io.millrace.common.delivery.FieldChecks.matching;
 
 import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.delivery.FirehosePrefix;
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.delivery.destination.Destination;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.Routes;
@@ -42,15 +40,12 @@ public final class SearchDestination implements Destination {
     }
 
     @Override
-    public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
+    public DeliverySpec checked(String name, DeliverySpec spec) {
         EndpointChecks.requireFormat(spec, RecordFormat.FORMAT_JSON, description());
         EndpointChecks.requireWebUrl(
                 spec.getHttp(), false, "the URL of a cluster, like https://search.example.com:9200,");
         HttpDestination.Builder http = EndpointChecks.checked(name, spec.getHttp(), MAX_SIZE_MIB).toBuilder()
                 .setIndex(checkedIndex(spec.getHttp().getIndex()));
-        if (!cluster.allows(FeatureLevels.FIREHOSE_LAYOUT)) {
-            http.getIndexBuilder().clearIdOptionsNamed();
-        }
         return spec.toBuilder().setHttp(http).build();
     }
 

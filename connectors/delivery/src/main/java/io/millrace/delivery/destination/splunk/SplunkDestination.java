@@ -4,8 +4,6 @@ import static io.millrace.common.delivery.FieldChecks.invalid;
 
 import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.delivery.FirehosePrefix;
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.delivery.destination.Destination;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.Routes;
@@ -39,11 +37,7 @@ public final class SplunkDestination implements Destination {
     }
 
     @Override
-    public DeliverySpec checked(String name, DeliverySpec spec, ClusterInfo cluster) {
-        cluster.require(FeatureLevels.SPLUNK, "deliveries to Splunk");
-        if (spec.getHttp().getSplunk().getAcksOptional()) {
-            cluster.require(FeatureLevels.SPLUNK_OPTIONAL_ACKS, "deliveries to Splunk without acknowledgments");
-        }
+    public DeliverySpec checked(String name, DeliverySpec spec) {
         HttpDestination.Builder http = spec.getHttp().toBuilder();
         EndpointChecks.requireFormat(spec, RecordFormat.FORMAT_BYTES, description());
         EndpointChecks.requireWebUrl(

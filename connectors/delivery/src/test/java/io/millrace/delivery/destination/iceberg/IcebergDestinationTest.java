@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.TextFormat;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.EndpointKeys;
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.testkit.SimulatedEnvironment;
@@ -18,18 +16,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class IcebergDestinationTest {
 
-    private static DeliverySpec checked(int featureLevel, String fields) throws TextFormat.ParseException {
+    private static DeliverySpec checked(String fields) throws TextFormat.ParseException {
         DeliverySpec.Builder spec = DeliverySpec.newBuilder().setFormat(RecordFormat.FORMAT_JSON);
         spec.getHttpBuilder().getIcebergBuilder().setName("shop.orders");
         spec.getHttpBuilder().getFailedBuilder().setBucket("failed").getNamesBuilder();
         spec.mergeFrom(TextFormat.parse(fields, DeliverySpec.class));
-        return new IcebergDestination().checked("d", spec.build(), new ClusterInfo("c", "", 1, featureLevel));
+        return new IcebergDestination().checked("d", spec.build());
     }
 
     @Test
-    void aTableIsAcceptedOnlyAfterTheUpgradeIsFinalized() throws Exception {
-        assertThatThrownBy(() -> checked(FeatureLevels.ICEBERG - 1, "")).hasMessageContaining("finalize-upgrade");
-        assertThat(checked(FeatureLevels.ICEBERG, "").getHttp().getSizeMib()).isEqualTo(64);
+    void aTableHasADefaultSize() throws Exception {
+        assertThat(checked("").getHttp().getSizeMib()).isEqualTo(64);
     }
 
     @ParameterizedTest
@@ -50,7 +47,7 @@ class IcebergDestinationTest {
             processors { step: CALL_FUNCTION }|Lambda or MetadataExtraction
             """)
     void whatIsNotSupportedIsNamed(String fields, String message) {
-        assertThatThrownBy(() -> checked(FeatureLevels.ICEBERG, fields)).hasMessageContaining(message);
+        assertThatThrownBy(() -> checked(fields)).hasMessageContaining(message);
     }
 
     @Test
@@ -58,16 +55,11 @@ class IcebergDestinationTest {
         EndpointKeys keys =
                 new EndpointKeys(() -> SealingKeys.of(List.of("key")), new SimulatedEnvironment(1).random("keys"));
         String fields = "http { url: 'https://c' access_key: '%s' iceberg { user: 'u' oauth_url: '%s' } }";
-        ClusterInfo cluster = new ClusterInfo("c", "", 1, FeatureLevels.ICEBERG);
-        DeliverySpec stored = keys.sealed(
-                "d",
-                checked(FeatureLevels.ICEBERG, fields.formatted("secret", "")),
-                DeliverySpec.getDefaultInstance(),
-                cluster);
-        assertThat(keys.sealed("d", checked(FeatureLevels.ICEBERG, fields.formatted("***", "")), stored, cluster))
+        DeliverySpec stored =
+                keys.sealed("d", checked(fields.formatted("secret", "")), DeliverySpec.getDefaultInstance());
+        assertThat(keys.sealed("d", checked(fields.formatted("***", "")), stored))
                 .isEqualTo(stored);
-        DeliverySpec moved = checked(FeatureLevels.ICEBERG, fields.formatted("***", "https://other.example/token"));
-        assertThatThrownBy(() -> keys.sealed("d", moved, stored, cluster))
-                .hasMessageContaining("specify the access key again");
+        DeliverySpec moved = checked(fields.formatted("***", "https://other.example/token"));
+        assertThatThrownBy(() -> keys.sealed("d", moved, stored)).hasMessageContaining("specify the access key again");
     }
 }
