@@ -7,6 +7,7 @@ import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Timers;
+import io.millrace.common.feature.ServerLevels;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -28,6 +29,7 @@ import io.millrace.controller.cluster.ClusterReport;
 import io.millrace.controller.cluster.ControllerApi;
 import io.millrace.controller.cluster.ControllerBackend;
 import io.millrace.controller.cluster.ControllerQuorum;
+import io.millrace.controller.cluster.FloorRaiser;
 import io.millrace.controller.cluster.OperationsApi;
 import io.millrace.controller.cluster.TimeKeeper;
 import io.millrace.controller.command.Quotas;
@@ -90,6 +92,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,12 +126,18 @@ public final class Controller implements AutoCloseable {
     private final RetentionHolds holds;
     private final AtomicBoolean tickQueued = new AtomicBoolean();
     private volatile Optional<Running> running = Optional.empty();
+    /** Only the state machine's listener uses this. */
+    private volatile boolean wasBelowFloor;
+
     private volatile SubjectAccess subjectAccess = SubjectAccess.WITHOUT_POLICIES;
 
     /** The components that exist once the log is available. */
     private record Running(
             ControllerBackend face,
             MetadataProposer proposer,
+            Consumer<Leadership> turn,
+            Supplier<Leadership> leadership,
+            FloorRaiser raiser,
             LeaderDuties duties,
             TimeKeeper time,
             Autoscaler autoscaler,
@@ -212,6 +222,7 @@ public final class Controller implements AutoCloseable {
         MetadataProposer proposer = new MetadataProposer(
                 log,
                 config.members(),
+                () -> image().cluster(),
                 this::nowMillis,
                 this::quotas,
                 new LoadStamps(this::image, liveness, env.time())::of,
@@ -298,6 +309,18 @@ public final class Controller implements AutoCloseable {
         running = Optional.of(new Running(
                 face,
                 proposer,
+                leadership -> {
+                    threads.processes().execute(() -> turns.changed(leadership));
+                    tickSoon();
+                    coordination.turn(leadership);
+                },
+                log::leadership,
+                new FloorRaiser(
+                        config.members(),
+                        new ServerLevels(channels),
+                        proposer::proposeBelowFloor,
+                        duties::finishRestore,
+                        env.time()),
                 duties,
                 time,
                 autoscaler,
@@ -310,12 +333,8 @@ public final class Controller implements AutoCloseable {
                 ticks,
                 metrics));
         metrics.forEach(registry::register);
-        log.onLeadershipChange(leadership -> {
-            turn(turns, leadership);
-            coordination.turn(leadership);
-        });
-        turn(turns, log.leadership());
-        coordination.turn(log.leadership());
+        log.onLeadershipChange(leadership -> turn(() -> leadership));
+        turn(log::leadership);
         LOG.info(
                 "Controller {} of {} has started",
                 config.self(),
@@ -334,9 +353,9 @@ public final class Controller implements AutoCloseable {
         return HeardClocks.of(liveness.view(), env.time().monotonicNanos());
     }
 
-    private void turn(LeaderTurns turns, Leadership leadership) {
-        threads.processes().execute(() -> turns.changed(leadership));
-        tickSoon();
+    /** The lock keeps the turn that follows a raise from overtaking a later loss of leadership. */
+    private synchronized void turn(Supplier<Leadership> ofLog) {
+        running().turn().accept(running().proposer().effective(ofLog.get()));
     }
 
     private Services services(
@@ -542,8 +561,16 @@ public final class Controller implements AutoCloseable {
     }
 
     private void imageChanged(List<MetadataRecord> records, MetadataImage image) {
+        boolean isRaise = wasBelowFloor;
+        wasBelowFloor = image.cluster().isBelowFloor();
+        if (wasBelowFloor) {
+            return;
+        }
         publisher.imageChanged(records, image);
         running.ifPresent(parts -> {
+            if (isRaise) {
+                turn(parts.leadership());
+            }
             parts.runner().imageChanged();
             parts.coordination().lookSoon();
             tickSoon();
@@ -555,6 +582,8 @@ public final class Controller implements AutoCloseable {
         if (tickQueued.compareAndSet(false, true)) {
             threads.processes().execute(() -> {
                 tickQueued.set(false);
+                running.filter(parts -> parts.proposer().mustRaise())
+                        .ifPresent(parts -> parts.raiser().tick(image()));
                 running.filter(parts -> parts.proposer().leads()).ifPresent(parts -> {
                     parts.time().look();
                     parts.duties().tick(config.settings().maxBackupAge().get());

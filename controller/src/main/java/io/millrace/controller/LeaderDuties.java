@@ -103,7 +103,7 @@ final class LeaderDuties {
                     randomHex(CLUSTER_ID_BYTES), randomHex(TOKEN_KEY_BYTES), FeatureLevels.KNOWN));
         }
         if (now.cluster().restore().isPending()) {
-            return Optional.of(MetadataCommands.finishRestore(randomHex(CLUSTER_ID_BYTES), time.wallMillis()));
+            return Optional.of(finishRestore());
         }
         Liveness heard = liveness.view();
         long nanos = time.monotonicNanos();
@@ -116,6 +116,10 @@ final class LeaderDuties {
                 .or(() -> sealer.due(now))
                 .or(() -> new HeardTier(now, heard, nanos).due().map(TierCommands::set))
                 .or(() -> balancing.nextMove(now, heard, nanos));
+    }
+
+    MetadataEntry finishRestore() {
+        return MetadataCommands.finishRestore(randomHex(CLUSTER_ID_BYTES), time.wallMillis());
     }
 
     private void propose(MetadataEntry command) {

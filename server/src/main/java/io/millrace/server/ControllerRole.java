@@ -86,7 +86,9 @@ final class ControllerRole implements AutoCloseable {
     /** A controller is ready while its replica of the metadata keeps up. Thread-safe. */
     Readiness readiness() {
         return log.problem()
-                .map(problem -> Readiness.not("the metadata replica " + problem))
+                .map(problem -> "the metadata replica " + problem)
+                .or(() -> UpgradeCheck.obstacle(image().cluster()))
+                .map(Readiness::not)
                 .orElse(Readiness.READY);
     }
 

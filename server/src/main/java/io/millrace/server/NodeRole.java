@@ -102,8 +102,12 @@ final class NodeRole implements AutoCloseable {
         membership = new MembershipApi(cluster, freshness, replicas);
         incarnation = environment.random("incarnation").nextLong();
         reconciler = new AssignmentReconciler(cluster, freshness, replicas, incarnation, jobs, environment);
-        follower = new ImageFollower(
-                config.node().id(), controllers.controllers(), channels, environment, cluster::imageChanged);
+        follower = new ImageFollower(config.node().id(), controllers.controllers(), channels, environment, image -> {
+            // Only a controller of an older version sends such an image.
+            if (!image.cluster().isBelowFloor()) {
+                cluster.imageChanged(image);
+            }
+        });
         controllers.onLeader(follower::prefer);
         disk = new DiskSampler(directory.path(), dataDisk, storage::recordFileBytes);
         context.metrics().register(new DiskMetrics(disk));
@@ -219,7 +223,9 @@ final class NodeRole implements AutoCloseable {
     }
 
     Readiness readiness() {
-        return readiness.get();
+        return UpgradeCheck.obstacle(follower.image().cluster())
+                .map(Readiness::not)
+                .orElseGet(readiness::get);
     }
 
     /** Tells the controllers that this server stops. Blocks until they have heard it, for two seconds at most. */

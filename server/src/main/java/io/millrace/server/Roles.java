@@ -32,12 +32,21 @@ record Roles(Optional<ControllerRole> controller, Optional<NodeRole> node) {
         };
     }
 
+    /** Is like {@link #image}, but has no metadata while the cluster is below the lowest feature level that the parts of a server know. */
+    Supplier<MetadataImage> usableImage(NodeCluster followed) {
+        Supplier<MetadataImage> latest = image(followed);
+        return () -> {
+            MetadataImage image = latest.get();
+            return image.cluster().isBelowFloor() ? MetadataImage.EMPTY : image;
+        };
+    }
+
     /** A server is ready when all of its roles are. */
     Readiness readiness() {
         List<String> reasons = new ArrayList<>();
         node.ifPresent(role -> reasons.addAll(role.readiness().reasons()));
         controller.ifPresent(role -> reasons.addAll(role.readiness().reasons()));
-        return new Readiness(reasons);
+        return new Readiness(reasons.stream().distinct().toList());
     }
 
     /** Services for everybody. A server that is no controller passes admin calls on. */

@@ -170,8 +170,10 @@ public final class Server implements AutoCloseable {
                 () -> running.controller().filter(ControllerRole::leads).isPresent());
         CallCheck calls = new CallCheck(identity);
         ServerChannels channels =
-                new ServerChannels(config, certificates.ofServers(), executor, endpoint -> List.of(calls.to(endpoint)));
+                new ServerChannels(config, certificates.ofServers(), executor, List.of(calls.stamping()));
         closing.push(channels::close);
+        progress.begin("asking the controllers for their feature level");
+        UpgradeCheck.run(config, channels);
         ClientPorts ports = new ClientPorts(context.fatal());
         DataDisk disk = new DataDisk(
                 () -> SpaceBudget.Disk.of(directory.path()), config.data().sharedDisk());
@@ -184,10 +186,9 @@ public final class Server implements AutoCloseable {
                 new SpaceBudget(disk, () -> live.watermarks().slowAt()),
                 ports);
         raft.useAddresses(ControllerRole.members(config));
-        raft.checkPeers(
-                new RaftCheck(config, identity, channels, context.environment().time()));
+        raft.checkPeers(new RaftCheck(identity, context.environment().time()));
         IdentityWatch watch = new IdentityWatch(
-                config, identity, calls, channels, context.environment().timers(), executor, context.fatal());
+                config, identity, channels, context.environment().timers(), executor, context.fatal());
         context.metrics().register(new IdentityMetrics(watch));
         obstacle = watch::obstacle;
         ControllerCalls controllers = new ControllerCalls(controllerEndpoints(), channels, context.environment());
@@ -216,7 +217,7 @@ public final class Server implements AutoCloseable {
         DeliveryErrorsApi deliveryErrors = new DeliveryErrorsApi();
         open.add(deliveryErrors.bindService());
         PublicServices.verify(open, this::serves);
-        CallerGuard guard = new CallerGuard(config, context, live, roles.image(cluster));
+        CallerGuard guard = new CallerGuard(config, context, live, roles.usableImage(cluster));
         closing.push(guard::close);
         roles.controller().ifPresent(role -> role.useSubjectAccess(guard.subjectAccess()));
         roles.node().ifPresent(role -> role.useDenials(guard.readDenials()));
@@ -269,7 +270,8 @@ public final class Server implements AutoCloseable {
                     new KafkaRole(config, certificates, context, open, guard, cluster::image, node, executor)::close));
         }
         if (config.has(Role.DELIVERY)) {
-            DeliveryRole deliveries = new DeliveryRole(config, context, channels, live::sealing, roles.image(cluster));
+            DeliveryRole deliveries =
+                    new DeliveryRole(config, context, channels, live::sealing, roles.usableImage(cluster));
             closing.push(deliveries::close);
             deliveryErrors.begin(deliveries);
         }

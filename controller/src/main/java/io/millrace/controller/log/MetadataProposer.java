@@ -5,6 +5,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.Leadership;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.controller.codec.MetadataEntryCodec;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Quotas;
@@ -21,11 +22,15 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Stamps commands and puts them in the metadata log while this controller leads. Thread-safe. */
+/**
+ * Stamps commands and puts them in the metadata log while this controller leads. The log's leader does not count as leading until its
+ * cluster has been raised to the lowest feature level that this version runs. Thread-safe.
+ */
 public final class MetadataProposer {
 
     private final CommandLog<MetadataResult> log;
     private final Map<NodeId, String> members;
+    private final Supplier<ClusterInfo> cluster;
     private final LongSupplier now;
     private final Supplier<Quotas> quotas;
     private final Function<MetadataEntry, Optional<Loads>> loads;
@@ -35,6 +40,7 @@ public final class MetadataProposer {
     public MetadataProposer(
             CommandLog<MetadataResult> log,
             Map<NodeId, String> members,
+            Supplier<ClusterInfo> cluster,
             LongSupplier now,
             Supplier<Quotas> quotas,
             Function<MetadataEntry, Optional<Loads>> loads,
@@ -45,6 +51,7 @@ public final class MetadataProposer {
         this.loads = loads;
         this.log = log;
         this.members = members;
+        this.cluster = cluster;
         this.now = now;
         this.quotas = quotas;
     }
@@ -58,6 +65,16 @@ public final class MetadataProposer {
             return CompletableFuture.failedFuture(notLeader());
         }
         return latest.addTo(command).thenCompose(this::append);
+    }
+
+    /** Returns whether this controller leads the log of a cluster that it has yet to raise. */
+    public boolean mustRaise() {
+        return log.leadership().ready() && cluster.get().isBelowFloor();
+    }
+
+    /** Is like {@link #propose(MetadataEntry)}, for the commands that raise a cluster. */
+    public CompletableFuture<Response> proposeBelowFloor(MetadataEntry command) {
+        return mustRaise() ? append(command) : CompletableFuture.failedFuture(notLeader());
     }
 
     private CompletableFuture<Response> append(MetadataEntry command) {
@@ -119,7 +136,12 @@ public final class MetadataProposer {
 
     /** True when this controller led when it last heard, and knows everything that was decided before. */
     public boolean leads() {
-        return log.leadership().ready();
+        return effective(log.leadership()).ready();
+    }
+
+    /** Returns a state of the log's leadership as the rest of the controller must see it. */
+    public Leadership effective(Leadership ofLog) {
+        return cluster.get().isBelowFloor() ? new Leadership(ofLog.term(), ofLog.leader(), false) : ofLog;
     }
 
     /** The leading controller, as far as known. */

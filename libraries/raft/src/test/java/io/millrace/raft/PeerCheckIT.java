@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 class PeerCheckIT {
 
     private final Set<NodeId> rejected = ConcurrentHashMap.newKeySet();
-    private final Set<NodeId> unstamped = ConcurrentHashMap.newKeySet();
 
     @TempDir
     Path dir;
@@ -41,7 +40,6 @@ class PeerCheckIT {
             cluster.host(stranger).checkPeers(check("new"));
             cluster.await(
                     "it catches up", () -> cluster.machine(stranger).commands().contains("private"));
-            assertThat(unstamped).isEmpty();
         }
     }
 
@@ -53,11 +51,8 @@ class PeerCheckIT {
             }
 
             @Override
-            public Optional<String> objection(NodeId sender, Optional<String> stamp) {
-                if (stamp.isEmpty()) {
-                    unstamped.add(sender);
-                }
-                Optional<String> other = stamp.filter(theirs -> !theirs.equals(cluster));
+            public Optional<String> objection(NodeId sender, String stamp) {
+                Optional<String> other = Optional.of(stamp).filter(theirs -> !theirs.equals(cluster));
                 other.ifPresent(theirs -> rejected.add(sender));
                 return other;
             }

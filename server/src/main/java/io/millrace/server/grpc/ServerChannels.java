@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import javax.net.ssl.SSLException;
 
 /** One channel to each other server, with TLS and the cluster's secret as configured. Thread-safe. */
@@ -27,7 +26,7 @@ public final class ServerChannels implements Channels, AutoCloseable {
     private final Optional<TlsFiles> tls;
     private final ClusterSecret secret;
     private final Executor executor;
-    private final Function<String, List<ClientInterceptor>> interceptors;
+    private final List<ClientInterceptor> interceptors;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -38,15 +37,12 @@ public final class ServerChannels implements Channels, AutoCloseable {
      * @param executor runs the callbacks of calls; owned by the caller
      */
     public ServerChannels(ServerConfig config, Optional<TlsFiles> tls, Executor executor) {
-        this(config, tls, executor, endpoint -> List.of());
+        this(config, tls, executor, List.of());
     }
 
-    /** @param interceptors returns further interceptors for the channel to an endpoint */
+    /** @param interceptors further interceptors for each channel */
     public ServerChannels(
-            ServerConfig config,
-            Optional<TlsFiles> tls,
-            Executor executor,
-            Function<String, List<ClientInterceptor>> interceptors) {
+            ServerConfig config, Optional<TlsFiles> tls, Executor executor, List<ClientInterceptor> interceptors) {
         this.interceptors = interceptors;
         this.tls = tls;
         this.secret = new ClusterSecret(config.cluster().secret());
@@ -92,7 +88,7 @@ public final class ServerChannels implements Channels, AutoCloseable {
                 .keepAliveTimeout(GrpcLimits.KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
                 .disableServiceConfigLookUp()
-                .intercept(interceptors.apply(endpoint))
+                .intercept(interceptors)
                 .intercept(secret.add());
         if (tls.isEmpty()) {
             return builder.usePlaintext().build();

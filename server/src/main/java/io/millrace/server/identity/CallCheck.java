@@ -4,7 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
-import io.grpc.ClientInterceptors;
+import io.grpc.ForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -17,7 +17,7 @@ import java.util.Set;
 
 /**
  * Stamps this server's gRPC calls, and rejects those from other clusters. The error is retryable, so that the caller turns to
- * another server. Clients, commands and earlier versions send no stamp. Thread-safe.
+ * another server. Clients and commands send no stamp. Thread-safe.
  */
 public final class CallCheck implements ServerInterceptor {
 
@@ -29,15 +29,9 @@ public final class CallCheck implements ServerInterceptor {
             Set.of(IdentityServiceGrpc.SERVICE_NAME, DiagnosticsServiceGrpc.SERVICE_NAME);
 
     private final ServerIdentity identity;
-    private volatile Set<String> avoided = Set.of();
 
     public CallCheck(ServerIdentity identity) {
         this.identity = identity;
-    }
-
-    /** Sets the endpoints of the strangers that run an earlier version, and would therefore accept this server's calls. */
-    void avoid(Set<String> endpoints) {
-        avoided = endpoints;
     }
 
     @Override
@@ -55,27 +49,24 @@ public final class CallCheck implements ServerInterceptor {
         return new ServerCall.Listener<>() {};
     }
 
-    /** Returns the interceptor for the channel to another server. */
-    public ClientInterceptor to(String endpoint) {
+    /** Returns the interceptor for the channels to other servers. */
+    public ClientInterceptor stamping() {
         return new ClientInterceptor() {
             @Override
             public <Q, A> ClientCall<Q, A> interceptCall(
                     MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
                 ClientCall<Q, A> call = next.newCall(method, options);
-                return UNCHECKED.contains(String.valueOf(method.getServiceName())) ? call : stamped(call, endpoint);
+                return UNCHECKED.contains(String.valueOf(method.getServiceName())) ? call : stamped(call);
             }
         };
     }
 
-    private <Q, A> ClientCall<Q, A> stamped(ClientCall<Q, A> call, String endpoint) {
-        return new ClientInterceptors.CheckedForwardingClientCall<>(call) {
+    private <Q, A> ClientCall<Q, A> stamped(ClientCall<Q, A> call) {
+        return new ForwardingClientCall.SimpleForwardingClientCall<>(call) {
             @Override
-            protected void checkedStart(ClientCall.Listener<A> listener, Metadata headers) {
-                if (avoided.contains(endpoint)) {
-                    throw refusal(endpoint + " belongs to another cluster").asRuntimeException();
-                }
+            public void start(ClientCall.Listener<A> listener, Metadata headers) {
                 headers.put(HEADER, identity.stamp().text());
-                delegate().start(listener, headers);
+                super.start(listener, headers);
             }
         };
     }

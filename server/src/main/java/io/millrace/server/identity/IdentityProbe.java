@@ -3,15 +3,11 @@ package io.millrace.server.identity;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.Retry;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.grpc.Reply;
 import io.millrace.common.id.NodeId;
-import io.millrace.proto.internal.v1.DiagnoseRequest;
-import io.millrace.proto.internal.v1.DiagnoseResponse;
-import io.millrace.proto.internal.v1.DiagnosticsServiceGrpc;
 import io.millrace.proto.internal.v1.IdentifyRequest;
 import io.millrace.proto.internal.v1.IdentifyResponse;
 import io.millrace.proto.internal.v1.IdentityServiceGrpc;
@@ -20,8 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Asks other servers who they are. Thread-safe. */
@@ -30,11 +24,7 @@ final class IdentityProbe {
     /** Stands for a server that rejects this one's secret, or whose version has no way to tell. */
     static final IdentifyResponse WILL_NOT_SAY = IdentifyResponse.getDefaultInstance();
 
-    /** Stands for the node.id of a server of an earlier version, which tells only its cluster. It is no valid ID. */
-    static final String EARLIER_VERSION = "?";
-
     private static final long DEADLINE_SECONDS = 3;
-    private static final Pattern CLUSTER_LINE = Pattern.compile("^cluster-id: (.*)$", Pattern.MULTILINE);
 
     private final IdentifyRequest request;
     private final Channels channels;
@@ -60,33 +50,10 @@ final class IdentityProbe {
         return Reply.<IdentifyResponse>to(reply -> IdentityServiceGrpc.newStub(channel(endpoint))
                         .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
                         .identify(request, reply))
-                .exceptionallyCompose(failure -> GrpcErrors.fromStatus(failure).code() == ErrorCode.UNSUPPORTED
-                        ? askEarlierVersion(endpoint)
-                        : CompletableFuture.failedFuture(failure))
                 .thenApply(Optional::of)
                 .exceptionally(failure -> GrpcErrors.fromStatus(failure).code().retry() == Retry.NEVER
                         ? Optional.of(WILL_NOT_SAY)
                         : Optional.empty());
-    }
-
-    /** Such a server names its cluster only in its part of a support bundle. */
-    private CompletableFuture<IdentifyResponse> askEarlierVersion(String endpoint) {
-        return Reply.<DiagnoseResponse>to(reply -> DiagnosticsServiceGrpc.newStub(channel(endpoint))
-                        .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
-                        .diagnose(
-                                DiagnoseRequest.newBuilder()
-                                        .setPart(DiagnoseRequest.Part.SERVER)
-                                        .build(),
-                                reply))
-                .thenApply(response -> {
-                    Matcher line = CLUSTER_LINE.matcher(response.getText());
-                    return line.find()
-                            ? IdentifyResponse.newBuilder()
-                                    .setNodeId(EARLIER_VERSION)
-                                    .setClusterId(line.group(1))
-                                    .build()
-                            : WILL_NOT_SAY;
-                });
     }
 
     private Channel channel(String endpoint) {

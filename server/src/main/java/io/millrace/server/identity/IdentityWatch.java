@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,6 @@ public final class IdentityWatch implements AutoCloseable {
 
     private final ServerConfig config;
     private final ServerIdentity identity;
-    private final CallCheck calls;
     private final IdentityProbe probe;
     private final Timers timers;
     private final Executor executor;
@@ -55,14 +53,12 @@ public final class IdentityWatch implements AutoCloseable {
     public IdentityWatch(
             ServerConfig config,
             ServerIdentity identity,
-            CallCheck calls,
             Channels channels,
             Timers timers,
             Executor executor,
             FatalHandler fatal) {
         this.config = config;
         this.identity = identity;
-        this.calls = calls;
         this.timers = timers;
         this.executor = executor;
         this.fatal = fatal;
@@ -205,11 +201,6 @@ public final class IdentityWatch implements AutoCloseable {
         if (survey.establishes()) {
             identity.establish();
         }
-        calls.avoid(answers.entrySet().stream()
-                .filter(answer -> answer.getValue().getNodeId().equals(IdentityProbe.EARLIER_VERSION)
-                        && identity.stamp().excludes(answer.getValue()))
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toSet()));
         Optional<String> now = describe(survey);
         if (!now.equals(problem)) {
             // Waiting for a controller is a normal part of a first start.

@@ -359,6 +359,9 @@ public final class FeatureLevels {
     /** The level of the previous release, and the lowest at which a cluster runs. A lower one is raised to it at the start. */
     public static final int FLOOR = 10;
 
+    /** The release whose level is {@link #FLOOR}. */
+    public static final String FLOOR_RELEASE = "0.2.0";
+
     /** Highest level that this version decides. */
     public static final int KNOWN = 11;
 

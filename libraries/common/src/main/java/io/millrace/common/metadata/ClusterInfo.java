@@ -85,6 +85,11 @@ public record ClusterInfo(
         return !equals(NONE);
     }
 
+    /** Returns whether the cluster must be raised to {@link FeatureLevels#FLOOR} before anything may use its metadata. */
+    public boolean isBelowFloor() {
+        return !clusterId.isEmpty() && featureLevel < FeatureLevels.FLOOR;
+    }
+
     /** Returns whether the version that created the cluster already authenticated callers. */
     public boolean isMadeWithAuthentication() {
         return madeAtLevel >= FeatureLevels.CALLERS;

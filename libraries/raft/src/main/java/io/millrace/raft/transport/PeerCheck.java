@@ -14,7 +14,7 @@ public interface PeerCheck {
         }
 
         @Override
-        public Optional<String> objection(NodeId sender, Optional<String> stamp) {
+        public Optional<String> objection(NodeId sender, String stamp) {
             return Optional.empty();
         }
     };
@@ -22,10 +22,6 @@ public interface PeerCheck {
     /** Returns the text that this server adds to each of its requests. This must not block. */
     String stamp();
 
-    /**
-     * Returns why a request is rejected, if it is.
-     *
-     * @param stamp empty if the sender runs an earlier version. Only then may this block, and it is called once for a stream.
-     */
-    Optional<String> objection(NodeId sender, Optional<String> stamp);
+    /** Returns why a request is rejected, if it is. This must not block. */
+    Optional<String> objection(NodeId sender, String stamp);
 }

@@ -16,11 +16,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stamps this server's Raft requests, and rejects those of others that fail the {@link PeerCheck}. Ratis offers no way to add a
- * gRPC header, so the stamp is an additional field of the request, which earlier versions ignore and no log stores. Thread-safe.
+ * gRPC header, so the stamp is an additional field of the request, which no log stores. Thread-safe.
  */
 final class PeerGate implements ServerInterceptor {
 
@@ -66,7 +65,6 @@ final class PeerGate implements ServerInterceptor {
     private final class Requests<Q, A> extends SimpleForwardingServerCallListener<Q> {
 
         private final ServerCall<Q, A> call;
-        private @Nullable NodeId sender;
         private boolean refused;
 
         Requests(ServerCall<Q, A> call, ServerCall.Listener<Q> listener) {
@@ -91,16 +89,10 @@ final class PeerGate implements ServerInterceptor {
         private Optional<String> objection(RaftRpcRequestProto header) {
             List<ByteString> stamps =
                     header.getUnknownFields().getField(STAMP_FIELD).getLengthDelimitedList();
-            if (sender == null) {
-                sender = new NodeId(header.getRequestorId().toStringUtf8());
-            } else if (stamps.isEmpty()) {
-                return Optional.empty();
-            }
-            return check.objection(
-                    sender,
-                    stamps.isEmpty()
-                            ? Optional.empty()
-                            : Optional.of(stamps.get(0).toStringUtf8()));
+            NodeId sender = new NodeId(header.getRequestorId().toStringUtf8());
+            return stamps.isEmpty()
+                    ? Optional.of(sender + " runs a version that does not name its cluster; upgrade it")
+                    : check.objection(sender, stamps.get(0).toStringUtf8());
         }
 
         @Override
