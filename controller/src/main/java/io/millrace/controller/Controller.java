@@ -211,7 +211,7 @@ public final class Controller implements AutoCloseable {
     }
 
     private Quotas quotas() {
-        return Quotas.of(config.limits().get(), image().cluster());
+        return Quotas.of(config.limits().get());
     }
 
     private Optional<NodeId> groupLeader(GroupId group) {

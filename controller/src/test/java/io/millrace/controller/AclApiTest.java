@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
@@ -113,16 +112,6 @@ class AclApiTest {
     }
 
     @Test
-    void nothingIsWrittenBeforeTheUpgradeIsFinalized() {
-        cluster.madeAtLevel(FeatureLevels.ACLS - 1).ready();
-
-        assertThat(failure(() -> create(List.of(READ)))).hasMessageContaining("finalize-upgrade");
-        assertThat(failure(() -> deleteAll(1))).hasMessageContaining("finalize-upgrade");
-        assertThat(failure(() -> setQuota("alice"))).hasMessageContaining("finalize-upgrade");
-        assertThat(all()).isEmpty();
-    }
-
-    @Test
     void aQuotaBelongsToOneUserHoweverItIsSpelled() {
         cluster.ready();
         setQuota("CN=shop");
@@ -135,13 +124,6 @@ class AclApiTest {
         for (String name : List.of("*", "group/shops", "shops*", "")) {
             assertThat(failure(() -> setQuota(name))).hasMessageContaining("'" + name + "' does not name one user");
         }
-    }
-
-    @Test
-    void quotasOfClientIdsWaitForTheUpgrade() {
-        cluster.madeAtLevel(FeatureLevels.CLIENT_QUOTAS - 1).ready();
-
-        assertThat(failure(() -> setQuota(ClientQuota.newBuilder()))).hasMessageContaining("finalize-upgrade");
     }
 
     @Test

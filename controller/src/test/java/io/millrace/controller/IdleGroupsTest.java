@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.clock.ClusterTime;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
@@ -23,7 +22,6 @@ import io.millrace.controller.coordination.job.IdleGroupWatch;
 import io.millrace.controller.coordination.session.GroupReports;
 import io.millrace.controller.memory.RetainedHeap;
 import io.millrace.proto.api.v1.DeleteIdleGroupRequest;
-import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.IdleGroupSummary;
 import io.millrace.proto.api.v1.Lineage;
@@ -180,28 +178,6 @@ class IdleGroupsTest {
             assertThat(IdleGroup.find("sdk", state, image).orElseThrow().lastUsedMillis())
                     .isEqualTo(now);
         }
-    }
-
-    @Test
-    void theIdleTimeOfAnOlderGroupBeginsWhenTheUpgradeIsFinalized() {
-        cluster.madeAtLevel(FeatureLevels.IDLE_GROUPS - 1);
-        start();
-        apps.startWorker("old", "s");
-        letWorkersExpire();
-        apps.commit("kafka", "s", 1, 0);
-        cluster.idleGroupRetention = Optional.of(DAY);
-        cluster.pass(DAY.multipliedBy(3));
-        assertThat(apps.state().group("old").orElseThrow().usedMillis()).isZero();
-        assertThat(apps.state().kafkaGroups().byName()).hasSize(1);
-        assertThatThrownBy(() -> idle(DAY)).hasMessageContaining("finalize-upgrade");
-        assertThat(CoordinationHandlers.featureLevel(CoordinationEntry.newBuilder()
-                        .setDeleteIdleGroups(DeleteIdleGroupsCommand.getDefaultInstance())
-                        .build()))
-                .isEqualTo(FeatureLevels.IDLE_GROUPS);
-
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
-
-        assertThat(idle(DAY)).containsExactly("kafka");
     }
 
     @Test

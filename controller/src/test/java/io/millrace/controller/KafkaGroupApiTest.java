@@ -9,7 +9,6 @@ import io.millrace.controller.coordination.job.Coordination;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
-import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.KafkaOffset;
@@ -65,19 +64,6 @@ class KafkaGroupApiTest {
                         .setStreamName("s")
                         .setShardCount(shards)
                         .build());
-    }
-
-    @Test
-    void nothingIsWrittenBeforeTheUpgradeIsFinalized() throws IOException {
-        cluster.madeByAnEarlierVersion().ready();
-        createStream();
-        assertThat(GrpcErrors.fromStatus(catchThrowable(() -> commit("g")))).hasMessageContaining("finalize-upgrade");
-        assertThat(cluster.controllers.get(0).stateMachine().coordination().toRecords())
-                .isEmpty();
-
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
-
-        assertThat(commit("g").getResultsList()).containsExactly("NONE", "UNKNOWN_TOPIC_OR_PARTITION");
     }
 
     @Test

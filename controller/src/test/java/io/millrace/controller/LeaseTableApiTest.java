@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.limits.Limits;
@@ -17,14 +16,12 @@ import io.millrace.proto.api.v1.AttributeTest;
 import io.millrace.proto.api.v1.AttributeValue;
 import io.millrace.proto.api.v1.Attributes;
 import io.millrace.proto.api.v1.Condition;
-import io.millrace.proto.api.v1.Conditions;
 import io.millrace.proto.api.v1.CreateStreamRequest;
 import io.millrace.proto.api.v1.CreateTableRequest;
 import io.millrace.proto.api.v1.DeleteGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
 import io.millrace.proto.api.v1.DescribeGroupResponse;
 import io.millrace.proto.api.v1.ExplainGroupRequest;
-import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.GroupServiceGrpc.GroupServiceBlockingStub;
 import io.millrace.proto.api.v1.GroupState;
@@ -54,7 +51,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,23 +107,6 @@ class LeaseTableApiTest {
 
     private static MillraceException refusal(Runnable call) {
         return GrpcErrors.fromStatus(catchThrowable(call::run));
-    }
-
-    @Test
-    void nothingOfThemIsWrittenBeforeTheUpgradeIsFinalised() throws IOException {
-        start().madeByAnEarlierVersion().ready();
-        for (Runnable call : List.<Runnable>of(
-                () -> tables(1).createTable(TABLE),
-                () -> put("a", Map.of()),
-                () -> read(ReadItemsRequest.newBuilder()))) {
-            assertThat(refusal(call))
-                    .returns(ErrorCode.RESOURCE_IN_USE, MillraceException::code)
-                    .hasMessageContaining("millrace cluster finalize-upgrade");
-        }
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
-        assertThat(cluster.controllers.get(0).image().cluster().allows(FeatureLevels.LEASE_TABLES))
-                .isTrue();
-        assertThat(tables(1).createTable(TABLE).getTable()).isEqualTo(TABLE);
     }
 
     private ReadItemsResponse read(ReadItemsRequest.Builder request) {
@@ -366,42 +345,6 @@ class LeaseTableApiTest {
 
         Await.until("the expired item is gone", () -> !keys().contains("past"));
         assertThat(keys()).containsExactly("future");
-    }
-
-    @Test
-    void whatAnEarlierVersionWouldDecideOtherwiseWaitsForItsLevel() throws IOException {
-        start().madeAtLevel(FeatureLevels.TABLE_EXPRESSIONS - 1).ready();
-        var unused = tables(1).createTable(TABLE);
-        put("a", Map.of());
-        ItemKey.Builder key = ItemKey.newBuilder().setAttribute("leaseKey").setValue("a");
-        Condition.Builder less = Condition.newBuilder()
-                .setTest(AttributeTest.newBuilder().setAttribute("x").setLess(text("b")));
-        Condition.Builder nested = Condition.newBuilder()
-                .setTest(AttributeTest.newBuilder().addPath("x").addPath("y").setExists(true));
-        Function<AttributeChange.Builder, ItemWrite.Builder> update = change -> ItemWrite.newBuilder()
-                .setUpdate(ItemUpdate.newBuilder().setKey(key).addChanges(change));
-        List<Runnable> calls = List.of(
-                () -> tables(1)
-                        .createTable(CreateTableRequest.newBuilder()
-                                .setTableName("ranged")
-                                .addAllKeyAttributes(List.of("stream", "shard"))
-                                .build()),
-                () -> expireBy("until"),
-                () -> write(expiring("a", 1)
-                        .setCondition(Condition.newBuilder()
-                                .setAny(Conditions.newBuilder().addConditions(less)))),
-                () -> write(expiring("a", 1).setCondition(nested)),
-                () -> write(expiring("a", 1).setCondition(Condition.newBuilder().setNot(nested))),
-                () -> write(update.apply(
-                        AttributeChange.newBuilder().setAttribute("x").setPutIfAbsent(text("b")))),
-                () -> write(update.apply(
-                        AttributeChange.newBuilder().addPath("x").addPath("y").setRemove(true))));
-
-        for (Runnable call : calls) {
-            assertThat(refusal(call)).hasMessageContaining("finalize-upgrade");
-        }
-        var unusedStatus = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
-        calls.forEach(Runnable::run);
     }
 
     @Test

@@ -3,14 +3,11 @@ package io.millrace.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.record.SequenceNumber;
-import io.millrace.controller.coordination.command.CoordinationHandlers;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.CopyFence;
 import io.millrace.proto.api.v1.DescribeGroupRequest;
-import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
@@ -24,7 +21,6 @@ import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.api.v1.ReportMirrorRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StreamLayout;
-import io.millrace.proto.storage.v1.CoordinationEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,39 +87,18 @@ class MirrorApiTest {
     }
 
     @Test
-    void nothingIsStoredUntilTheUpgradeIsFinalized() {
-        cluster.madeAtLevel(FeatureLevels.MIRROR_STREAMS - 1);
-        cluster.ready();
-        assertThat(list()).isEmpty();
-        assertThatThrownBy(this::follow).hasMessageContaining("finalize");
-        assertThatThrownBy(() -> store(new SequenceNumber(1, 0, 0))).hasMessageContaining("finalize");
-
-        cluster.heartbeats();
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
-        assertThat(follow().getReady()).isTrue();
-    }
-
-    @Test
-    void theFenceOfAWriteCountsOnceTheUpgradeIsFinalized() {
-        cluster.madeAtLevel(FeatureLevels.FENCED_POSITIONS - 1);
+    void aWriteMustNameTheCurrentCopy() {
         cluster.ready();
         CopyFence own = CopyFence.newBuilder()
                 .setStreamUid(follow().getStreamUid())
                 .setOwner("mirror dr")
                 .build();
         CopyFence other = own.toBuilder().setOwner("mirror other").build();
-        assertThat(commits(other)).isTrue();
-
-        cluster.heartbeats();
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         assertThat(commits(own)).isTrue();
         assertThat(commits(other)).isFalse();
         assertThat(commits(own.toBuilder().setPromotions(1).build())).isFalse();
         assertThat(commits(own.toBuilder().setStreamUid(own.getStreamUid() + 1).build()))
                 .isFalse();
-        CoordinationEntry.Builder entry = CoordinationEntry.newBuilder();
-        entry.getKafkaGroupsBuilder().addCommandsBuilder().addCopies(own);
-        assertThat(CoordinationHandlers.featureLevel(entry.build())).isEqualTo(FeatureLevels.FENCED_POSITIONS);
     }
 
     private boolean commits(CopyFence fence) {

@@ -6,14 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.access.StoredPasswords;
 import io.millrace.common.auth.ScramMechanism;
 import io.millrace.common.auth.SealingKeys;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AlterPasswordsRequest;
 import io.millrace.proto.api.v1.Identity;
 import io.millrace.proto.api.v1.PutIdentityRequest;
-import io.millrace.proto.api.v1.PutPolicyRequest;
-import io.millrace.proto.api.v1.PutRoleRequest;
 import io.millrace.proto.api.v1.ScramCredential;
 import io.millrace.proto.storage.v1.PasswordState;
 import java.io.IOException;
@@ -74,48 +71,6 @@ class PasswordApiTest {
         assertThatThrownBy(() ->
                         set("alice", CREDENTIAL.toBuilder().clearStoredKey().build()))
                 .hasMessageContaining("32 bytes");
-    }
-
-    @Test
-    void nothingIsWrittenBeforeTheUpgradeIsFinalized() {
-        cluster.madeAtLevel(FeatureLevels.PASSWORDS - 1).ready();
-        assertThatThrownBy(() -> set("alice", CREDENTIAL)).hasMessageContaining("finalize-upgrade");
-        assertThatThrownBy(() -> access().putIdentity(PutIdentityRequest.newBuilder()
-                        .setIdentity(Identity.newBuilder().setName("role/reader"))
-                        .build()))
-                .hasMessageContaining("finalize-upgrade");
-    }
-
-    @Test
-    void aTrustPolicyWaitsUntilTheUpgradeIsFinalized() {
-        cluster.madeAtLevel(FeatureLevels.TRUST_POLICIES - 1).ready();
-        Identity role = Identity.newBuilder()
-                .setName("role/reader")
-                .setTrustPolicy("{\"Statement\": {\"Effect\": \"Allow\", \"Principal\": \"*\", \"Action\": \"sts:*\"}}")
-                .build();
-
-        assertThatThrownBy(() -> access().putRole(
-                                PutRoleRequest.newBuilder().setRole(role).build()))
-                .hasMessageContaining("finalize-upgrade");
-        assertThatThrownBy(() -> access().putIdentity(PutIdentityRequest.newBuilder()
-                        .setIdentity(role)
-                        .build()))
-                .hasMessageContaining("use PutRole");
-    }
-
-    @Test
-    void aPolicyThatLimitsDestinationsWaitsUntilTheUpgradeIsFinalized() {
-        cluster.madeAtLevel(FeatureLevels.DESTINATION_CONDITIONS - 1).ready();
-        String document = """
-                {"Version": "2012-10-17", "Statement": {"Effect": "Deny", "Action": "*", "Resource": "*",
-                 "Condition": {"ForAnyValue:StringNotLike": {"%s": "s3://team-*"}}}}""";
-        PutPolicyRequest.Builder request = PutPolicyRequest.newBuilder().setName("limited");
-
-        var unused = access().putPolicy(
-                        request.setDocument(document.formatted("aws:TagKeys")).build());
-        assertThatThrownBy(() -> access().putPolicy(request.setDocument(document.formatted("Millrace:DESTINATIONS"))
-                        .build()))
-                .hasMessageContaining("finalize-upgrade");
     }
 
     private PasswordState stored() {

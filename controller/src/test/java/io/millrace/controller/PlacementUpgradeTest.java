@@ -30,7 +30,7 @@ class PlacementUpgradeTest {
 
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);
     private final NodeLiveness liveness = new NodeLiveness(env.time(), Duration.ofSeconds(5), () -> 0.85);
-    private final World world = World.withGroups();
+    private final World world = World.withGroups(1);
 
     @Test
     void streamsAreSpreadOnlyAfterTheUpgradeIsFinalized() {

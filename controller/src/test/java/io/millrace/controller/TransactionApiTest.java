@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.env.ClusterClock;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.StreamInfo;
@@ -31,7 +30,6 @@ import io.millrace.proto.api.v1.TransactionalProducer;
 import io.millrace.proto.internal.v1.JoinTransactionRequest;
 import io.millrace.proto.internal.v1.JoinTransactionResponse;
 import io.millrace.proto.storage.v1.RequestPosition;
-import io.millrace.proto.storage.v1.TransactionState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,17 +81,8 @@ class TransactionApiTest {
     }
 
     @Test
-    void nothingIsWrittenBeforeTheUpgradeIsFinalized() throws IOException {
-        cluster.madeByAnEarlierVersion().ready();
-        assertThat(GrpcErrors.fromStatus(catchThrowable(() -> init("app", Duration.ofMinutes(1)))))
-                .hasMessageContaining("finalize-upgrade");
-        assertThat(cluster.controllers.get(0).stateMachine().coordination().toRecords())
-                .isEmpty();
-    }
-
-    @Test
-    void lateWritesAreRecognizedBeforeTheUpgradeIsFinalizedAndNothingNewIsStored() throws IOException {
-        cluster.madeAtLevel(FeatureLevels.TRANSACTION_SCOPES - 1).ready();
+    void lateWritesOfAnAbortedTransactionAreRecognized() throws IOException {
+        cluster.ready();
         cluster.createStream("s", 1);
         TransactionalProducer producer = TransactionalProducer.newBuilder()
                 .setTransactionalId("app")
@@ -116,20 +105,11 @@ class TransactionApiTest {
         assertThat(join(producer, 2).getUnconfirmedAbort())
                 .as("that of the abort")
                 .isZero();
-        TransactionState stored = cluster.controllers
-                .get(0)
-                .stateMachine()
-                .coordination()
-                .transactions()
-                .find("app")
-                .orElseThrow();
-        assertThat(stored.hasScope()).isFalse();
-        assertThat(stored.getLastAbort()).isZero();
     }
 
     @Test
     void aUidKeepsAnOffsetAndADeletionFromAnotherStreamOfTheName() throws IOException {
-        cluster.madeAtLevel(FeatureLevels.FENCED_DELETIONS - 1).ready();
+        cluster.ready();
         cluster.createStream("s", 1);
         long former =
                 cluster.controllers.get(0).image().stream("s").orElseThrow().uid() - 1;

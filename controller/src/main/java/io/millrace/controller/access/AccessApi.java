@@ -10,7 +10,6 @@ import io.millrace.access.RequestTags;
 import io.millrace.access.TagContext;
 import io.millrace.access.acl.KafkaUsers;
 import io.millrace.access.acl.Subjects;
-import io.millrace.access.policy.ConditionKeys;
 import io.millrace.access.policy.Decision;
 import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.policy.PolicyType;
@@ -228,9 +227,6 @@ public final class AccessApi implements BindableService {
             throw invalid("Policy " + request.getName() + " is built in and cannot be changed; choose another name.");
         }
         PolicyDocument.checkNew(PolicyType.IDENTITY, request.getDocument());
-        if (PolicyDocument.parse(PolicyType.IDENTITY, request.getDocument()).uses(ConditionKeys.DESTINATIONS)) {
-            backend.image().cluster().require(FeatureLevels.DESTINATION_CONDITIONS, "policies that limit destinations");
-        }
         return MetadataCommands.putIdentityPolicy(request.getName(), request.getDocument());
     }
 

@@ -5,11 +5,7 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCalls;
-import io.grpc.stub.StreamObserver;
-import io.millrace.access.service.PublicServices;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.controller.command.Response;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.util.Objects;
@@ -25,18 +21,11 @@ public final class ServiceBinder {
     private final ServerServiceDefinition.Builder service;
     private final AdminCalls calls;
     private final AdminBackend backend;
-    private boolean checksLevelsFirst;
 
     ServiceBinder(ServiceDescriptor descriptor, AdminCalls calls, AdminBackend backend) {
         service = ServerServiceDefinition.builder(descriptor);
         this.calls = calls;
         this.backend = backend;
-    }
-
-    /** Makes followers check the declared levels too, before they forward a call. */
-    public ServiceBinder checkingLevelsFirst() {
-        checksLevelsFirst = true;
-        return this;
     }
 
     /** Responds once the leader's image holds everything that was acknowledged before the call. */
@@ -78,11 +67,7 @@ public final class ServiceBinder {
 
     /** Runs a handler on the controller that got the call. Its level is checked only if it passes the call to {@link AdminCalls}. */
     public <Q, A> ServiceBinder local(MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> handler) {
-        service.addMethod(method, ServerCalls.asyncUnaryCall((request, caller) -> {
-            if (!checksLevelsFirst || isAllowed(method, caller)) {
-                handler.invoke(request, caller);
-            }
-        }));
+        service.addMethod(method, ServerCalls.asyncUnaryCall(handler));
         return this;
     }
 
@@ -95,19 +80,5 @@ public final class ServiceBinder {
     /** @throws IllegalStateException if a method of the service has no handler */
     public ServerServiceDefinition build() {
         return service.build();
-    }
-
-    /** A controller that does not know its cluster yet lets the leader decide. */
-    private boolean isAllowed(MethodDescriptor<?, ?> method, StreamObserver<?> caller) {
-        ClusterInfo cluster = backend.image().cluster();
-        try {
-            if (!cluster.clusterId().isEmpty()) {
-                PublicServices.requireLevel(method.getFullMethodName(), cluster);
-            }
-            return true;
-        } catch (MillraceException refusal) {
-            caller.onError(GrpcErrors.toStatus(refusal));
-            return false;
-        }
     }
 }

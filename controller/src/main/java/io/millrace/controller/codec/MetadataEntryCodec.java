@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
-import io.millrace.controller.coordination.command.CoordinationHandlers;
 import io.millrace.controller.placement.Loads;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.MetadataEntry;
@@ -37,14 +36,10 @@ public final class MetadataEntryCodec {
 
     /** As {@link #encode(Stamp, MetadataEntry)}, for a command about consumer groups. */
     public static ByteBuffer encode(Stamp stamp, CoordinationEntry command) {
-        int level = CoordinationHandlers.featureLevel(command);
-        if (stamp.quotas().separatesGroups() && (command.hasJoinGroup() || command.hasKafkaGroups())) {
-            level = Math.max(level, FeatureLevels.SEPARATE_GROUP_LIMITS);
-        }
         return encode(
                 stamp,
                 MetadataEntry.newBuilder()
-                        .setFeatureLevel(level)
+                        .setFeatureLevel(FeatureLevels.FLOOR)
                         .setCoordination(command)
                         .build());
     }

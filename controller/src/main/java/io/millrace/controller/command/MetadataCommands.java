@@ -21,6 +21,7 @@ import io.millrace.common.metadata.StreamOptions;
 import io.millrace.controller.autoscale.ScalePlan;
 import io.millrace.proto.storage.v1.AccessKeyGone;
 import io.millrace.proto.storage.v1.ConsumerCommand;
+import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.CreateClusterCommand;
 import io.millrace.proto.storage.v1.CreateGroupsCommand;
 import io.millrace.proto.storage.v1.CreateStreamCommand;
@@ -409,5 +410,10 @@ public final class MetadataCommands {
         return entry().setFeatureLevel(FeatureLevels.DEFINITIONS)
                 .setDeleteDefinition(DefinitionGone.newBuilder().setKind(kind).setName(name))
                 .build();
+    }
+
+    /** Returns the entry for a command about consumer groups, lease tables or transactions. */
+    public static MetadataEntry coordination(CoordinationEntry command) {
+        return entry().setCoordination(command).build();
     }
 }

@@ -1,15 +1,13 @@
 package io.millrace.controller.command;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
-import io.millrace.common.metadata.ClusterInfo;
 import java.time.Duration;
 
 /**
  * The part of the leader's limit profile that commands are checked against. It travels in the log, so that every replica
  * decides alike whatever its own configuration says. Members as in {@link Limits}.
  *
- * @param kafkaGroups 0 if all groups share the limit {@code consumerGroups}
+ * @param kafkaGroups 0 in the entries of earlier versions, in which all groups share the limit {@code consumerGroups}
  */
 public record Quotas(
         Duration minRetention,
@@ -29,17 +27,7 @@ public record Quotas(
         int kafkaGroups,
         int leasesPerCluster) {
 
-    /** Returns the quotas of a cluster that has the highest feature level. */
     public static Quotas of(Limits limits) {
-        return of(limits, limits.kafkaGroups());
-    }
-
-    /** Returns the quotas that every controller of the cluster understands. */
-    public static Quotas of(Limits limits, ClusterInfo cluster) {
-        return of(limits, cluster.allows(FeatureLevels.SEPARATE_GROUP_LIMITS) ? limits.kafkaGroups() : 0);
-    }
-
-    private static Quotas of(Limits limits, int kafkaGroups) {
         return new Quotas(
                 limits.minRetention(),
                 limits.maxRetention(),
@@ -55,7 +43,7 @@ public record Quotas(
                 limits.modeChangesPerDay(),
                 limits.encryptionChangesPerDay(),
                 limits.consumerGroups(),
-                kafkaGroups,
+                limits.kafkaGroups(),
                 limits.leasesPerCluster());
     }
 

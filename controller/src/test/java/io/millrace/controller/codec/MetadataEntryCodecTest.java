@@ -13,7 +13,6 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.AccessKeyInfo;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
@@ -34,9 +33,7 @@ import io.millrace.controller.command.World;
 import io.millrace.controller.log.command.CommandHandlers;
 import io.millrace.controller.placement.Loads;
 import io.millrace.proto.api.v1.ClientQuota;
-import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.EndedSessionState;
-import io.millrace.proto.storage.v1.JoinGroupCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataEntry.CommandCase;
 import io.millrace.proto.storage.v1.MetricNames;
@@ -152,10 +149,7 @@ class MetadataEntryCodecTest {
             MetadataCommands.endMove(-4, MovePhase.JOINING),
             MetadataCommands.endMove(4, MovePhase.ABANDONED));
 
-    private static final Stamp STAMP = new Stamp(
-            1_700_000_000_123L,
-            Quotas.of(Limits.AWS_2026, new ClusterInfo("c", "", 1, FeatureLevels.SEPARATE_GROUP_LIMITS - 1)),
-            LOADS);
+    private static final Stamp STAMP = new Stamp(1_700_000_000_123L, World.withOneGroupLimit(Limits.AWS_2026), LOADS);
 
     private static List<String> released() throws IOException {
         try (InputStream in =
@@ -237,22 +231,6 @@ class MetadataEntryCodecTest {
         Quotas quotas = Quotas.of(Limits.UNLIMITED);
         assertThat(level(new Stamp(1, quotas, LOADS), command)).isEqualTo(FeatureLevels.LOADS);
         assertThat(level(new Stamp(1, quotas, Optional.empty()), command)).isEqualTo(FeatureLevels.BASE);
-    }
-
-    @Test
-    void aJoinNeedsTheNewerLevelOnlyIfGroupsAreCountedSeparately() {
-        CoordinationEntry join = CoordinationEntry.newBuilder()
-                .setJoinGroup(JoinGroupCommand.getDefaultInstance())
-                .build();
-        Stamp separate = new Stamp(1, Quotas.of(Limits.AWS_2026), Optional.empty());
-        Stamp shared = new Stamp(1, STAMP.quotas(), Optional.empty());
-
-        assertThat(MetadataEntryCodec.parse(MetadataEntryCodec.encode(separate, join))
-                        .getFeatureLevel())
-                .isEqualTo(FeatureLevels.SEPARATE_GROUP_LIMITS);
-        assertThat(MetadataEntryCodec.parse(MetadataEntryCodec.encode(shared, join))
-                        .getFeatureLevel())
-                .isEqualTo(FeatureLevels.BASE);
     }
 
     /** A controller that does not know the level would go on without the rules that the others follow from there. */

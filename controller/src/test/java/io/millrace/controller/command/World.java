@@ -20,6 +20,7 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamMode;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.metadata.StreamStatus;
+import io.millrace.controller.codec.MetadataEntryCodec;
 import io.millrace.controller.log.command.CommandHandlers;
 import io.millrace.controller.placement.Loads;
 import io.millrace.proto.storage.v1.MetadataEntry;
@@ -41,8 +42,13 @@ public final class World {
 
     /** Three nodes, three groups of three replicas. */
     public static World withGroups() {
+        return withGroups(FeatureLevels.KNOWN);
+    }
+
+    /** Is like {@link #withGroups()} at another feature level. One below the floor serves to replay old entries. */
+    public static World withGroups(int level) {
         World world = new World();
-        world.accept(MetadataCommands.createCluster("cluster-1", "00".repeat(32), FeatureLevels.BASE));
+        world.accept(MetadataCommands.createCluster("cluster-1", "00".repeat(32), level));
         List<NodeId> nodes =
                 IntStream.rangeClosed(1, 3).mapToObj(i -> new NodeId("n" + i)).toList();
         nodes.forEach(node -> world.accept(MetadataCommands.registerNode(node(node.value(), "zone-" + node, 1))));
@@ -50,6 +56,15 @@ public final class World {
                 .mapToObj(group -> new GroupInfo(new GroupId(group), nodes, 0))
                 .toList()));
         return world;
+    }
+
+    /** Returns the quotas that entries had before Kafka groups got a limit of their own. */
+    public static Quotas withOneGroupLimit(Limits limits) {
+        MetadataEntry.Builder entry = MetadataEntryCodec.parse(MetadataEntryCodec.encode(
+                        new Stamp(0, Quotas.of(limits), Optional.empty()), MetadataEntry.getDefaultInstance()))
+                .toBuilder();
+        entry.getQuotasBuilder().clearKafkaGroups();
+        return MetadataEntryCodec.stamp(entry.build()).quotas();
     }
 
     public static NodeInfo node(String id, String zone, long incarnation) {

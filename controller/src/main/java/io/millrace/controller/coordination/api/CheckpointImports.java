@@ -1,12 +1,10 @@
 package io.millrace.controller.coordination.api;
 
 import io.millrace.common.env.TimeSource;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.command.CoordinationHandlers;
 import io.millrace.controller.coordination.command.CoordinationOutcome;
-import io.millrace.controller.coordination.command.CopyFences;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
 import io.millrace.proto.api.v1.ImportCheckpointsResponse;
 import io.millrace.proto.api.v1.ImportedCheckpoint;
@@ -31,10 +29,9 @@ public final class CheckpointImports {
 
     /** Stores checkpoints. Mirrors call this every few seconds, so a command that changes nothing does not enter the log. */
     public CompletableFuture<ImportCheckpointsResponse> store(ImportCheckpointsRequest request) {
-        backend.image().cluster().require(FeatureLevels.MIRROR_STREAMS, "mirror streams");
         ImportCheckpointsCommand.Builder command = ImportCheckpointsCommand.newBuilder()
                 .setGroup(GroupRequests.groupName(request.getGroupName()))
-                .addAllCopies(CopyFences.allowed(backend.image(), request.getCopiesList()))
+                .addAllCopies(request.getCopiesList())
                 .setStream(GroupRequests.starts(List.of(request.getStream()))
                         .iterator()
                         .next());

@@ -140,10 +140,10 @@ final class GatheredWrites {
         }
     }
 
-    /** One call that cannot be read, or that needs a higher feature level, has the whole request refused: then each goes by itself. */
+    /** One call that cannot be read has the whole request refused: then each goes by itself. */
     private void failed(List<Call> calls, MillraceException reason) {
         ended();
-        if (calls.size() > 1 && (reason.code() == ErrorCode.VALIDATION || reason.code() == ErrorCode.RESOURCE_IN_USE)) {
+        if (calls.size() > 1 && reason.code() == ErrorCode.VALIDATION) {
             calls.forEach(call -> {
                 begun();
                 send(List.of(call));

@@ -9,7 +9,6 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.Creators;
@@ -39,7 +38,6 @@ import io.millrace.proto.api.v1.ResetGroupOffsetsRequest;
 import io.millrace.proto.api.v1.ResetGroupOffsetsResponse;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.KafkaGroupCommand;
-import io.millrace.proto.storage.v1.StoredCheckpoint;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -92,9 +90,6 @@ public final class GroupApi implements BindableService {
         var entries = GroupRequests.checkpoints(
                 request,
                 Functions.ownerOfGroup(backend.image(), request.getGroupName()).isPresent());
-        if (entries.stream().anyMatch(StoredCheckpoint::hasPrepared)) {
-            backend.image().cluster().require(FeatureLevels.PREPARED_RANGES, "prepared ranges");
-        }
         CompletableFuture<CheckpointResponse> answer = new CompletableFuture<>();
         backend.execute(() -> backend.checkpoints()
                 .offer(new CheckpointWrites.Write(request.getGroupName(), entries), new WriteQueue.Reply<>() {

@@ -51,7 +51,6 @@ record GroupOutputs(GroupBackend backend) {
     }
 
     private CompletableFuture<OutputProducer> submit(TransactionCommand command) {
-        TransactionApi.requireLevel(backend);
         return backend.askTransactions(coordinator -> coordinator.submit(command))
                 .thenApply(result -> OutputProducer.newBuilder()
                         .setTransactionalId(command.getTransactionalId())

@@ -4,7 +4,6 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Answer;
 import io.millrace.controller.coordination.command.GroupRefusals;
@@ -90,8 +89,7 @@ final class IdleGroupCalls {
                         ErrorCode.RESOURCE_IN_USE, "Consumer group " + name + " has not been idle for that long.");
     }
 
-    private Duration idleTime(long millis) {
-        backend.image().cluster().require(FeatureLevels.IDLE_GROUPS, "deletions of idle groups");
+    private static Duration idleTime(long millis) {
         if (millis <= 0) {
             throw new MillraceException(
                     ErrorCode.VALIDATION, ConstraintMessages.violation("idleMillis", millis, "be at least 1"));

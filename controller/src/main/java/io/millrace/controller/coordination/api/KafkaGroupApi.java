@@ -187,14 +187,8 @@ public final class KafkaGroupApi implements BindableService {
 
     private CompletableFuture<KafkaGroupResponse> configure(ConfigureKafkaGroupRequest request) {
         KafkaGroupCommand command = KafkaGroupRequests.configuration(
-                request,
-                groups().configsOf(request.getGroupName()),
-                Optional.of(Callers.current())
-                        .filter(any -> backend.image().cluster().allows(FeatureLevels.CONFIG_AUTHORS)));
+                request, groups().configsOf(request.getGroupName()), Callers.current());
         KafkaConfigChange change = command.getConfigure();
-        if (change.getSetMap().keySet().stream().anyMatch(GroupConfigs::isOfConsumers)) {
-            backend.image().cluster().require(FeatureLevels.CONSUMER_GROUP_CONFIGS, "configs of consumer groups");
-        }
         if (Integer.toString(GroupConfigs.UNLIMITED)
                 .equals(change.getSetMap().get(GroupConfigs.DELIVERY_COUNT_LIMIT))) {
             backend.image().cluster().require(FeatureLevels.UNLIMITED_DELIVERIES, "a delivery limit above 25");
@@ -277,9 +271,6 @@ public final class KafkaGroupApi implements BindableService {
     /** @param complete runs on the thread of the coordinator */
     private CompletableFuture<KafkaGroupResponse> write(
             KafkaGroupCommand command, RequestPosition position, UnaryOperator<KafkaGroupCommand.Builder> complete) {
-        if (command.getCommit().getShare() || command.getDeleteOffsets().getShare()) {
-            requireShareGroups();
-        }
         String creator = creator();
         return backend.askKafka(coordinator -> coordinator.write(
                         complete.apply(command.toBuilder())
@@ -350,10 +341,6 @@ public final class KafkaGroupApi implements BindableService {
 
     private static String groupName(String name) {
         return KafkaGroupRequests.groupName(name);
-    }
-
-    private void requireShareGroups() {
-        backend.image().cluster().require(FeatureLevels.SHARE_GROUPS, "share groups");
     }
 
     private static ConsumerHeartbeatResponse failedHeartbeat(KafkaGroupError error) {

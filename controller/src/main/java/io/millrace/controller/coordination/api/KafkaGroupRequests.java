@@ -7,7 +7,6 @@ import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TopicIds;
-import io.millrace.controller.coordination.command.CopyFences;
 import io.millrace.controller.coordination.kafka.ClassicGroup;
 import io.millrace.controller.coordination.kafka.ServerAssignedGroup;
 import io.millrace.controller.coordination.kafkastate.GroupError;
@@ -170,7 +169,7 @@ final class KafkaGroupRequests {
         boolean fenced = request.getGeneration() < 0 && image.cluster().allows(FeatureLevels.FENCED_RESETS);
         KafkaGroupCommand command = KafkaGroupCommand.newBuilder()
                 .setGroup(groupName(request.getGroupName()))
-                .addAllCopies(CopyFences.allowed(image, request.getCopiesList()))
+                .addAllCopies(request.getCopiesList())
                 .setCommit(KafkaOffsetCommit.newBuilder()
                         .setMemberId(member.getId())
                         .setInstanceId(member.getInstanceId())
@@ -195,14 +194,12 @@ final class KafkaGroupRequests {
                         .setPartition(offset.getPartition()));
         return KafkaGroupCommand.newBuilder()
                 .setGroup(groupName(request.getGroupName()))
-                .addAllCopies(CopyFences.allowed(image, request.getCopiesList()))
+                .addAllCopies(request.getCopiesList())
                 .setDeleteOffsets(deletion)
                 .build();
     }
 
-    /** @param author the caller, if the cluster can store it */
-    static KafkaGroupCommand configuration(
-            ConfigureKafkaGroupRequest request, GroupConfigs current, Optional<Caller> author) {
+    static KafkaGroupCommand configuration(ConfigureKafkaGroupRequest request, GroupConfigs current, Caller caller) {
         KafkaConfigChange.Builder change = KafkaConfigChange.newBuilder();
         try {
             request.getSetMap().forEach((name, value) -> change.putSet(name, GroupConfigs.checked(name, value)));
@@ -222,10 +219,8 @@ final class KafkaGroupRequests {
             change.putSet(GroupConfigs.DEAD_LETTER_COPIES, "true");
         }
         // The caller chooses its user agent, which may be long.
-        author.map(caller ->
-                        caller.toBuilder().clearUserAgent().clearSessionToken().build())
-                .ifPresent(caller ->
-                        ConfigEffects.copying(change.getSetMap()).forEach(name -> change.putAuthors(name, caller)));
+        Caller author = caller.toBuilder().clearUserAgent().clearSessionToken().build();
+        ConfigEffects.copying(change.getSetMap()).forEach(name -> change.putAuthors(name, author));
         return KafkaGroupCommand.newBuilder()
                 .setGroup(groupName(request.getGroupName()))
                 .setConfigure(change)

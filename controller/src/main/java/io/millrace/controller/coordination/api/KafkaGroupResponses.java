@@ -88,17 +88,9 @@ final class KafkaGroupResponses {
         return response.build();
     }
 
-    /** Returns an empty group if there is no consumer group of this name. */
-    static KafkaGroup consumerGroup(CoordinationState state, String name) {
-        return state.kafkaGroups()
-                .group(name)
-                .filter(found -> !found.isShare())
-                .orElseGet(() -> KafkaGroup.empty(name));
-    }
-
     static FetchOffsetsResponse offsets(CoordinationState state, FetchOffsetsRequest request, MetadataImage image) {
         String name = request.getGroupName();
-        KafkaGroup group = consumerGroup(state, name);
+        KafkaGroup group = state.kafkaGroups().consumerGroupOrEmpty(name);
         if (group.header().getServerAssigned() && !request.getMemberId().isEmpty() && request.getEpoch() >= 0) {
             group.checkEpoch(request.getMemberId(), request.getEpoch());
         }

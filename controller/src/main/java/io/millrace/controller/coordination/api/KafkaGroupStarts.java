@@ -89,7 +89,7 @@ final class KafkaGroupStarts {
         if (commit.getShare() || !backend.image().cluster().allows(FeatureLevels.TOPIC_STARTS)) {
             return commit;
         }
-        KafkaGroup group = backend.state().kafkaGroups().group(name).orElseGet(() -> KafkaGroup.empty(name));
+        KafkaGroup group = backend.state().kafkaGroups().groupOrEmpty(name);
         Predicate<StartSearches.Client> isCommitter = committer(group, commit, clientId);
         Map<Long, Optional<TopicStart>> starts = new HashMap<>();
         KafkaOffsetCommit.Builder started = commit.toBuilder();
@@ -124,7 +124,7 @@ final class KafkaGroupStarts {
         CoordinationState state = backend.state();
         MetadataImage image = backend.image();
         FetchOffsetsResponse committed = KafkaGroupResponses.offsets(state, request, image);
-        KafkaGroup group = KafkaGroupResponses.consumerGroup(state, request.getGroupName());
+        KafkaGroup group = state.kafkaGroups().consumerGroupOrEmpty(request.getGroupName());
         List<Unread> unread = unread(group, request, committed, image);
         Map<Map.Entry<String, Integer>, ShardChain> idle = idle(group, request, image);
         var fromOldest = ShardChain.measure(

@@ -33,10 +33,7 @@ public final class NodeTransactionCalls {
                         .addReplicaGroups(request.getGroup())
                         .setVerifyOnly(!request.getMayAdd()))
                 .build();
-        return backend.askTransactions(coordinator -> {
-                    TransactionApi.requireLevel(backend);
-                    return coordinator.submit(command);
-                })
+        return backend.askTransactions(coordinator -> coordinator.submit(command))
                 .thenApply(result -> response(request, result.state()))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         GrpcErrors.unwrap(failure) instanceof GroupException rejection

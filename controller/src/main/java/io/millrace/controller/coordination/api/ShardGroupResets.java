@@ -2,7 +2,6 @@ package io.millrace.controller.coordination.api;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
@@ -67,7 +66,6 @@ final class ShardGroupResets {
 
     private CompletableFuture<Plan> restore(
             ResetGroupCommand.Builder command, List<ShardStanding> standings, Map<Long, ShardChain.Mark> before) {
-        image.cluster().require(FeatureLevels.RESTORED_CHECKPOINTS, "restoring the offsets of shards");
         return marks(standings, standing -> LeasePosition.TRIM_HORIZON).thenCompose(oldest -> {
             List<String> warnings = new ArrayList<>();
             targets.offsets().forEach((streamName, named) -> {

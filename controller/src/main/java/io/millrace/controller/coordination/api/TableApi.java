@@ -6,7 +6,6 @@ import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.command.Creators;
@@ -15,7 +14,6 @@ import io.millrace.controller.coordination.command.ItemResult;
 import io.millrace.controller.coordination.command.TableRefusals;
 import io.millrace.controller.coordination.session.WriteQueue;
 import io.millrace.controller.coordination.table.LeaseTable;
-import io.millrace.controller.coordination.table.TableFeatures;
 import io.millrace.proto.api.v1.CreateTableRequest;
 import io.millrace.proto.api.v1.TableDescription;
 import io.millrace.proto.api.v1.TableServiceGrpc;
@@ -45,8 +43,6 @@ public final class TableApi implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return calls.bind(TableServiceGrpc.getServiceDescriptor())
-                // A server of an earlier version may lead, and would not know these calls.
-                .checkingLevelsFirst()
                 .later(TableServiceGrpc.getCreateTableMethod(), this::createTable)
                 .later(
                         TableServiceGrpc.getUpdateTableMethod(),
@@ -92,8 +88,7 @@ public final class TableApi implements BindableService {
     }
 
     private CompletableFuture<WriteItemsResponse> write(WriteItemsRequest request) {
-        List<WrittenItem> writes = TableRequests.writes(request, backend.image());
-        requireLevel(TableFeatures.areUsed(writes));
+        List<WrittenItem> writes = TableRequests.writes(request);
         CompletableFuture<WriteItemsResponse> answer = new CompletableFuture<>();
         backend.execute(() -> backend.itemWrites().offer(writes, new WriteQueue.Reply<>() {
             @Override
@@ -110,18 +105,11 @@ public final class TableApi implements BindableService {
     }
 
     private CompletableFuture<TableDescription> change(TableCommand command) {
-        requireLevel(TableFeatures.areUsed(command));
         CompletableFuture<TableDescription> result = new CompletableFuture<>();
         backend.execute(() -> backend.propose(
                 CoordinationEntry.newBuilder().setTable(command).build(),
                 new DecidedAnswer<>(result, answer -> TableMessages.description(((Answer.Table) answer).table()))));
         return result;
-    }
-
-    private void requireLevel(boolean isNeeded) {
-        if (isNeeded) {
-            backend.image().cluster().require(FeatureLevels.TABLE_EXPRESSIONS, TableFeatures.NAME);
-        }
     }
 
     private LeaseTable table(String name) {

@@ -4,8 +4,6 @@ import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
-import io.millrace.common.metadata.MetadataImage;
-import io.millrace.controller.coordination.command.CopyFences;
 import io.millrace.proto.api.v1.AttributeChange;
 import io.millrace.proto.api.v1.AttributeTest;
 import io.millrace.proto.api.v1.AttributeValue;
@@ -116,18 +114,17 @@ final class TableRequests {
         return command.build();
     }
 
-    static List<WrittenItem> writes(WriteItemsRequest request, MetadataImage image) {
+    static List<WrittenItem> writes(WriteItemsRequest request) {
         if (request.getWritesCount() < 1 || request.getWritesCount() > MAX_WRITES) {
             throw invalid("writes has " + request.getWritesCount() + " entries; it must have 1 to " + MAX_WRITES + ".");
         }
         return request.getWritesList().stream()
-                .map(write -> write(request.getTableName(), write, image))
+                .map(write -> write(request.getTableName(), write))
                 .toList();
     }
 
-    private static WrittenItem write(String table, ItemWrite write, MetadataImage image) {
-        WrittenItem.Builder written =
-                WrittenItem.newBuilder().setTable(table).addAllCopies(CopyFences.allowed(image, write.getCopiesList()));
+    private static WrittenItem write(String table, ItemWrite write) {
+        WrittenItem.Builder written = WrittenItem.newBuilder().setTable(table).addAllCopies(write.getCopiesList());
         if (write.hasCondition()) {
             written.setCondition(condition(write.getCondition()));
         }

@@ -6,7 +6,6 @@ import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.coordination.kafkastate.GroupError;
@@ -65,8 +64,7 @@ public final class TransactionApi implements BindableService {
                 .later(TransactionServiceGrpc.getAddPartitionsToTransactionMethod(), rejecting(this::add))
                 .later(
                         TransactionServiceGrpc.getAddOffsetsToTransactionMethod(),
-                        rejecting(request ->
-                                submit(request.getProducer(), TransactionRequests.add(request, backend.image()))))
+                        rejecting(request -> submit(request.getProducer(), TransactionRequests.add(request))))
                 .later(TransactionServiceGrpc.getCommitOffsetsInTransactionMethod(), rejecting(this::commitOffsets))
                 .later(
                         TransactionServiceGrpc.getEndTransactionMethod(),
@@ -83,7 +81,7 @@ public final class TransactionApi implements BindableService {
     private CompletableFuture<TransactionResponse> add(AddPartitionsToTransactionRequest request) {
         List<Optional<Integer>> groups = TransactionRequests.groups(request, backend.image());
         TransactionCommand command = TransactionRequests.add(
-                request, groups.stream().flatMap(Optional::stream).toList(), backend.image());
+                request, groups.stream().flatMap(Optional::stream).toList());
         if (groups.contains(Optional.<Integer>empty())) {
             TransactionResponse.Builder response = TransactionResponse.newBuilder();
             groups.forEach(group -> response.addResults(
@@ -175,11 +173,6 @@ public final class TransactionApi implements BindableService {
 
     private CompletableFuture<Transactions> view() {
         return backend.ask(() -> backend.transactions().view());
-    }
-
-    /** Checks the level for calls of other services that use transactions. */
-    static void requireLevel(GroupBackend backend) {
-        backend.image().cluster().require(FeatureLevels.TRANSACTIONS, "Transactions");
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.millrace.controller.coordination.api;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.Partitions;
 import io.millrace.controller.coordination.kafkastate.GroupError;
@@ -56,34 +55,25 @@ final class TransactionRequests {
     }
 
     /** @param groups the replica groups of the request's partitions */
-    static TransactionCommand add(
-            AddPartitionsToTransactionRequest request, Collection<Integer> groups, MetadataImage image) {
+    static TransactionCommand add(AddPartitionsToTransactionRequest request, Collection<Integer> groups) {
         TransactionScope.Builder scope = TransactionScope.newBuilder();
         request.getPartitionsList()
                 .forEach(added ->
                         scope.addTopicsBuilder().setName(added.getTopicName()).addPartitions(added.getPartition()));
-        return add(request.getProducer(), groups, scope, image);
+        return add(request.getProducer(), groups, scope);
     }
 
-    static TransactionCommand add(AddOffsetsToTransactionRequest request, MetadataImage image) {
+    static TransactionCommand add(AddOffsetsToTransactionRequest request) {
         return add(
-                request.getProducer(),
-                List.of(),
-                TransactionScope.newBuilder().addGroups(request.getGroupName()),
-                image);
+                request.getProducer(), List.of(), TransactionScope.newBuilder().addGroups(request.getGroupName()));
     }
 
     private static TransactionCommand add(
-            TransactionalProducer producer,
-            Collection<Integer> groups,
-            TransactionScope.Builder scope,
-            MetadataImage image) {
+            TransactionalProducer producer, Collection<Integer> groups, TransactionScope.Builder scope) {
         TransactionAddition.Builder addition =
                 TransactionAddition.newBuilder().addAllReplicaGroups(new TreeSet<>(groups));
-        if (image.cluster().allows(FeatureLevels.TRANSACTION_SCOPES)) {
-            TransactionScopes.union(scope.build(), TransactionScope.getDefaultInstance())
-                    .ifPresent(addition::setScope);
-        }
+        TransactionScopes.union(scope.build(), TransactionScope.getDefaultInstance())
+                .ifPresent(addition::setScope);
         return command(producer, true).setAdd(addition).build();
     }
 

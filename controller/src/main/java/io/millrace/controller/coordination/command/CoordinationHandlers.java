@@ -1,13 +1,9 @@
 package io.millrace.controller.coordination.command;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.CoordinationState;
-import io.millrace.controller.coordination.table.TableFeatures;
 import io.millrace.proto.storage.v1.CoordinationEntry;
-import io.millrace.proto.storage.v1.LeaseMove;
-import io.millrace.proto.storage.v1.StoredCheckpoint;
 
 /** Which handler decides which command. */
 public final class CoordinationHandlers {
@@ -58,65 +54,5 @@ public final class CoordinationHandlers {
                 throw new IllegalArgumentException(
                         "a consumer group command was written by a newer version; upgrade this server");
         };
-    }
-
-    /** The level that a command needs: a controller that does not know of what is in it would decide otherwise. */
-    public static int featureLevel(CoordinationEntry command) {
-        if (CopyFences.areUsed(command)) {
-            return FeatureLevels.FENCED_POSITIONS;
-        }
-        if (command.hasDeleteIdleGroups()) {
-            return FeatureLevels.IDLE_GROUPS;
-        }
-        if (command.getResetGroup().getCheckpointsCount() > 0) {
-            return FeatureLevels.RESTORED_CHECKPOINTS;
-        }
-        if (TableFeatures.areUsed(command.getTable())
-                || TableFeatures.areUsed(command.getWriteItems().getWritesList())) {
-            return FeatureLevels.TABLE_EXPRESSIONS;
-        }
-        if (command.getKafkaGroups().getCommandsList().stream()
-                .anyMatch(it -> it.getConfigure().getAuthorsCount() > 0)) {
-            return FeatureLevels.CONFIG_AUTHORS;
-        }
-        if (command.getKafkaGroups().getCommandsList().stream()
-                .anyMatch(it -> it.hasConfigure()
-                        || it.getMembership().getHeader().getShare()
-                        || it.getCommit().getShare()
-                        || it.getDeleteOffsets().getShare())) {
-            return FeatureLevels.SHARE_GROUPS;
-        }
-        if (command.hasImportCheckpoints()) {
-            return FeatureLevels.MIRROR_STREAMS;
-        }
-        if (command.hasTransactions()) {
-            return command.getTransactions().getCommandsList().stream()
-                            .anyMatch(it -> it.getAdd().hasScope())
-                    ? FeatureLevels.TRANSACTION_SCOPES
-                    : FeatureLevels.TRANSACTIONS;
-        }
-        if (!command.getJoinGroup().getCreator().isEmpty()
-                || !command.getTable().getCreate().getCreator().isEmpty()
-                || command.getKafkaGroups().getCommandsList().stream()
-                        .anyMatch(it -> !it.getCreator().isEmpty())) {
-            return FeatureLevels.CREATORS;
-        }
-        if (command.hasAddCounts()
-                || command.getStoreCheckpoints().getEntriesList().stream()
-                        .anyMatch(entry -> entry.getPrepared().getKept())) {
-            return FeatureLevels.FUNCTIONS;
-        }
-        if (command.getStoreCheckpoints().getEntriesList().stream().anyMatch(StoredCheckpoint::hasPrepared)) {
-            return FeatureLevels.PREPARED_RANGES;
-        }
-        if (command.hasKafkaGroups()) {
-            return FeatureLevels.KAFKA_GROUPS;
-        }
-        if (command.hasTable() || command.hasWriteItems()) {
-            return FeatureLevels.LEASE_TABLES;
-        }
-        return command.getMoveLeases().getMovesList().stream().anyMatch(LeaseMove::hasReturned)
-                ? FeatureLevels.RETURNED_LEASES
-                : FeatureLevels.BASE;
     }
 }

@@ -1,30 +1,17 @@
 package io.millrace.controller.coordination.command;
 
 import io.millrace.common.error.ErrorCode;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Refused;
 import io.millrace.proto.api.v1.CopyFence;
-import io.millrace.proto.storage.v1.CoordinationEntry;
 import java.util.List;
 import java.util.Optional;
 
 /** Keeps a late mirror from changing the positions of consumers in a stream that is no longer its copy. Pure. */
-public final class CopyFences {
+final class CopyFences {
 
     private CopyFences() {}
-
-    /** Returns the fences of a request that may enter the log. Below their feature level, the write takes place without them. */
-    public static List<CopyFence> allowed(MetadataImage image, List<CopyFence> copies) {
-        return image.cluster().allows(FeatureLevels.FENCED_POSITIONS) ? copies : List.of();
-    }
-
-    static boolean areUsed(CoordinationEntry command) {
-        return command.getImportCheckpoints().getCopiesCount() > 0
-                || command.getWriteItems().getWritesList().stream().anyMatch(it -> it.getCopiesCount() > 0)
-                || command.getKafkaGroups().getCommandsList().stream().anyMatch(it -> it.getCopiesCount() > 0);
-    }
 
     static Optional<Refused> refusal(MetadataImage image, List<CopyFence> copies) {
         return copies.stream()

@@ -43,7 +43,7 @@ final class ShareStarts {
             String name,
             Stream<Long> streamUids,
             Map<StreamPartition, Long> chosen) {
-        KafkaGroup group = state.kafkaGroups().group(name).orElseGet(() -> KafkaGroup.empty(name));
+        KafkaGroup group = state.kafkaGroups().groupOrEmpty(name);
         List<CoordinationRecord> records = new ArrayList<>();
         long growth = 0;
         for (StreamInfo stream : streamUids

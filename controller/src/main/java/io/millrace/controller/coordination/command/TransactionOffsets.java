@@ -48,12 +48,7 @@ final class TransactionOffsets {
             TransactionOffsetCommit command) {
         String name = command.getGroup();
         KafkaGroupHandler.checkAvailable(name, "", state, image, stamp.quotas());
-        checkCommitter(
-                state.kafkaGroups()
-                        .group(name)
-                        .orElseGet(() -> KafkaGroup.empty(name))
-                        .requireKind(false),
-                command.getCommit());
+        checkCommitter(state.kafkaGroups().groupOrEmpty(name).requireKind(false), command.getCommit());
 
         List<PendingOffsets> pending = new ArrayList<>();
         Map<StreamPartition, KafkaOffsetState> offsets = new TreeMap<>();
@@ -128,7 +123,7 @@ final class TransactionOffsets {
                 }
                 changes.add(KafkaGroupHandler.creation(name, stamp));
             }
-            KafkaGroup group = state.kafkaGroups().group(name).orElseGet(() -> KafkaGroup.empty(name));
+            KafkaGroup group = state.kafkaGroups().groupOrEmpty(name);
             KafkaGroupHandler.committed(group, pending.getOffsetsList(), image, stamp).stream()
                     .filter(offset -> StreamPartition.of(offset).exists(image)
                             || StreamPartition.of(offset)

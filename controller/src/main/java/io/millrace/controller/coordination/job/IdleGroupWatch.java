@@ -2,7 +2,6 @@ package io.millrace.controller.coordination.job;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.controller.cluster.command.LimitUsage;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.coordination.CoordinationState;
@@ -64,8 +63,7 @@ public final class IdleGroupWatch {
     /** @param idle all groups that nobody uses; empty unless this controller leads */
     void look(List<IdleGroup> idle, Quotas quotas) {
         crowding = crowding(idleFor(idle, REPORTED_AFTER).toList(), quotas);
-        if (log.image().cluster().allows(FeatureLevels.IDLE_GROUPS)
-                && time.monotonicNanos() - leadsSinceNanos >= LEADER_GRACE.toNanos()) {
+        if (time.monotonicNanos() - leadsSinceNanos >= LEADER_GRACE.toNanos()) {
             retention
                     .get()
                     .ifPresent(period -> delete(
@@ -87,10 +85,7 @@ public final class IdleGroupWatch {
         LongSummaryStatistics kafka = Objects.requireNonNull(byKind.get(true));
         LongSummaryStatistics others = Objects.requireNonNull(byKind.get(false));
         return Stream.of(
-                        new LimitUsage(
-                                "kafka-groups",
-                                kafka.getCount(),
-                                quotas.separatesGroups() ? quotas.kafkaGroups() : quotas.consumerGroups()),
+                        new LimitUsage("kafka-groups", kafka.getCount(), quotas.kafkaGroups()),
                         new LimitUsage(
                                 "kafka-offset-bytes",
                                 kafka.getSum() * KafkaGroups.bytes(KafkaOffsetState.getDefaultInstance()),

@@ -382,8 +382,7 @@ public final class KafkaCoordinator {
         LiveKafkaGroup group = groups.get(name);
         if (group == null) {
             creator.ifPresent(identity -> checkCreation(name, identity));
-            group = load(
-                    log.state().kafkaGroups().group(name).orElseGet(() -> KafkaGroup.empty(name)), creator.orElse(""));
+            group = load(log.state().kafkaGroups().groupOrEmpty(name), creator.orElse(""));
             groups.put(name, group);
         }
         long before = group.membership().bytes();
@@ -402,9 +401,9 @@ public final class KafkaCoordinator {
         Quotas quotas = settings.quotas().get();
         KafkaGroupHandler.checkAvailable(name, creator, log.state(), log.image(), quotas);
         log.requireRoomForKafkaGroup(name, GroupError.POLICY_VIOLATION);
-        int maxGroups = quotas.separatesGroups() ? quotas.kafkaGroups() : quotas.consumerGroups();
         // Groups whose first member has only asked for an ID are not in the log.
-        if (groups.size() >= maxGroups && log.state().kafkaGroups().group(name).isEmpty()) {
+        if (groups.size() >= quotas.kafkaGroups()
+                && log.state().kafkaGroups().group(name).isEmpty()) {
             throw GroupError.COORDINATOR_NOT_AVAILABLE.because("Too many groups are being created. Try again.");
         }
     }

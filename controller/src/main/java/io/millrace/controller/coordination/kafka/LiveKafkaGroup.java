@@ -1,6 +1,5 @@
 package io.millrace.controller.coordination.kafka;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.coordination.command.TransactionHandler;
 import io.millrace.controller.coordination.kafkastate.CommandResult;
@@ -76,14 +75,13 @@ final class LiveKafkaGroup {
         return membership;
     }
 
-    /** Returns the group for a member of the classic protocol. A group without members changes its protocol. */
+    /** Returns the group for a member of the classic protocol, if it has no {@link #guests}. A group without members changes its protocol. */
     ClassicGroup asClassic(long now) {
         if (membership instanceof ShareGroup) {
             throw GroupError.INCONSISTENT_GROUP_PROTOCOL.because(
                     "The group '" + name + "' is a share group. Choose another group.id.");
         }
         if (!(membership instanceof ClassicGroup)) {
-            requireEmpty(GroupError.INCONSISTENT_GROUP_PROTOCOL, "consumer");
             membership = new ClassicGroup(membership.header.build(), membership.members(), now, events);
         }
         return (ClassicGroup) membership;
@@ -96,9 +94,6 @@ final class LiveKafkaGroup {
         }
         if (membership instanceof ShareGroup) {
             throw GroupException.otherKind(name, true);
-        }
-        if (!image.cluster().allows(FeatureLevels.MIXED_GROUPS)) {
-            requireEmpty(GroupError.GROUP_ID_NOT_FOUND, "classic");
         }
         ServerAssignedGroup converted = new ServerAssignedGroup(
                 membership.header.build().toBuilder().clearPhase().clearLeader().build(),
@@ -132,7 +127,6 @@ final class LiveKafkaGroup {
     Optional<ClassicGuests> guests(MetadataImage image, long now) {
         return membership instanceof ServerAssignedGroup assigned
                         && !assigned.members().isEmpty()
-                        && image.cluster().allows(FeatureLevels.MIXED_GROUPS)
                 ? Optional.of(new ClassicGuests(assigned, image, now))
                 : Optional.empty();
     }
@@ -167,13 +161,6 @@ final class LiveKafkaGroup {
                     "A later offset commit of the same member has overtaken this one.");
         }
         lastCommits.put(memberId, position);
-    }
-
-    private void requireEmpty(GroupError error, String protocol) {
-        if (!membership.members().isEmpty()) {
-            throw error.because("The members of the group '" + name + "' use group.protocol=" + protocol
-                    + ". Stop all of them before you change the protocol, or run 'millrace cluster finalize-upgrade'.");
-        }
     }
 
     /** Returns the answer once there is one and it is stored, or empty at the deadline. */

@@ -32,6 +32,16 @@ public record KafkaGroups(
         return Optional.ofNullable(byName.get(name));
     }
 
+    /** Returns an empty group if there is none of this name. */
+    public KafkaGroup groupOrEmpty(String name) {
+        return group(name).orElseGet(() -> KafkaGroup.empty(name));
+    }
+
+    /** Returns an empty group if there is no consumer group of this name. */
+    public KafkaGroup consumerGroupOrEmpty(String name) {
+        return group(name).filter(found -> !found.isShare()).orElseGet(() -> KafkaGroup.empty(name));
+    }
+
     public Optional<KafkaGroup> shareGroup(String name) {
         return group(name).filter(KafkaGroup::isShare);
     }
@@ -47,7 +57,7 @@ public record KafkaGroups(
      */
     public KafkaGroups with(KafkaGroupRecord change) {
         String name = change.getGroup();
-        KafkaGroup group = group(name).orElseGet(() -> KafkaGroup.empty(name));
+        KafkaGroup group = groupOrEmpty(name);
         KafkaGroupState state = group.state();
         TreePMap<String, KafkaMemberState> members = group.members();
         TreePMap<StreamPartition, KafkaOffsetState> offsets = group.offsets();

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.command.World;
 import io.millrace.controller.coordination.ConsumerGroup;
-import io.millrace.controller.coordination.CoordinationCodec;
+import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.Forgettable;
 import io.millrace.controller.coordination.GroupSettings;
 import io.millrace.controller.coordination.Lease;
@@ -21,6 +23,7 @@ import io.millrace.controller.coordination.ShardStandings;
 import io.millrace.controller.coordination.command.CoordinationOutcome.Answer;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.LeaseMove;
+import io.millrace.proto.storage.v1.MetadataEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -411,22 +414,31 @@ class CoordinationHandlersTest {
     }
 
     @Test
-    void onlyAResetWithCheckpointsNeedsANewFeatureLevel() {
-        CoordinationEntry.Builder entry = CoordinationEntry.newBuilder();
-        entry.getResetGroupBuilder().setGroup(Groups.GROUP).addStreams(trimHorizon("s"));
-        assertThat(CoordinationHandlers.featureLevel(entry.build())).isEqualTo(FeatureLevels.BASE);
-        entry.getResetGroupBuilder().putCheckpoints(1, CoordinationCodec.encode(LeasePosition.SHARD_END));
-        assertThat(CoordinationHandlers.featureLevel(entry.build())).isEqualTo(FeatureLevels.RESTORED_CHECKPOINTS);
-    }
-
-    @Test
     void onlyTheHolderPreparesAndOnlyRecordsOfTheShard() {
         groups.reading(trimHorizon("s")).assign("ann", 0, 1).assign("bob", 0);
         refused(prepare(0, 1, groups.at(0, 1), ""), ErrorCode.LEASE_LOST, "bob holds it");
         refused(prepare(0, 3, groups.at(1, 1), ""), ErrorCode.VALIDATION, "does not belong to shard");
         assertThat(prepared(0)).isEmpty();
-        assertThat(CoordinationHandlers.featureLevel(
-                        Commands.store(Groups.GROUP, Commands.prepare(1, 1, groups.at(0, 1), ""))))
-                .isEqualTo(FeatureLevels.PREPARED_RANGES);
+    }
+
+    @Test
+    void theIdleTimeOfAGroupFromOldEntriesBeginsWithTheRaise() {
+        Groups old = new Groups(FeatureLevels.IDLE_GROUPS - 1).reading(trimHorizon("s"));
+        CoordinationEntry.Builder reset = CoordinationEntry.newBuilder();
+        reset.getResetGroupBuilder().setGroup(Groups.GROUP).addStreams(trimHorizon("s"));
+        old.accept(reset.build());
+        MetadataImage before = old.world.image();
+        assertThat(old.state().group(Groups.GROUP).orElseThrow().usedMillis()).isZero();
+        assertThat(IdleGroup.find(Groups.GROUP, old.state(), before)).isEmpty();
+
+        MetadataEntry raise = MetadataCommands.raiseLevel(FeatureLevels.FLOOR);
+        old.world.wait(World.DAY).accept(raise);
+        CoordinationState raised =
+                IdleGroupHandler.restartIdleTimes(old.state(), raise, before, old.world.image(), old.world.nowMillis());
+
+        assertThat(IdleGroup.find(Groups.GROUP, raised, old.world.image())
+                        .orElseThrow()
+                        .lastUsedMillis())
+                .isEqualTo(old.world.nowMillis());
     }
 }

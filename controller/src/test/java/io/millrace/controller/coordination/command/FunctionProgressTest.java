@@ -2,7 +2,6 @@ package io.millrace.controller.coordination.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.controller.coordination.CoordinationCodec;
 import io.millrace.controller.coordination.LeasePosition;
 import io.millrace.controller.coordination.Prepared;
@@ -66,10 +65,5 @@ class FunctionProgressTest {
         groups.assign("bob", 0).accept(progress(former));
 
         assertThat(total().getRead()).isZero();
-    }
-
-    @Test
-    void progressNeedsItsFeatureLevel() {
-        assertThat(CoordinationHandlers.featureLevel(progress(1))).isEqualTo(FeatureLevels.FUNCTIONS);
     }
 }

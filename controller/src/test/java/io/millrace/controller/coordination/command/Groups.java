@@ -3,6 +3,7 @@ package io.millrace.controller.coordination.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.ProcessInfo;
@@ -34,9 +35,17 @@ public final class Groups {
 
     public static final String GROUP = "g";
 
-    public final World world = World.withGroups().stream("s", 2);
+    public final World world;
     private CoordinationState state = CoordinationState.EMPTY;
     private Limits limits = Limits.AWS_2026;
+
+    public Groups() {
+        this(FeatureLevels.KNOWN);
+    }
+
+    Groups(int featureLevel) {
+        world = World.withGroups(featureLevel).stream("s", 2);
+    }
 
     public CoordinationState state() {
         return state;
@@ -52,7 +61,8 @@ public final class Groups {
     }
 
     CoordinationOutcome apply(CoordinationEntry command) {
-        CoordinationEntry read = MetadataEntryCodec.parse(MetadataEntryCodec.encode(stamp(), command))
+        CoordinationEntry read = MetadataEntryCodec.parse(
+                        MetadataEntryCodec.encode(stamp(), MetadataCommands.coordination(command)))
                 .getCoordination();
         assertThat(read).isEqualTo(command);
         CoordinationOutcome outcome = CoordinationHandlers.decide(state, world.image(), stamp(), read);

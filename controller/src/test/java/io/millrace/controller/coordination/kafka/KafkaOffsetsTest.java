@@ -8,6 +8,7 @@ import io.millrace.common.log.LogPosition;
 import io.millrace.controller.cluster.command.LimitUsage;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.command.World;
 import io.millrace.controller.coordination.CoordinationLimits;
 import io.millrace.controller.coordination.GroupSettings;
 import io.millrace.controller.coordination.LeasePosition;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 class KafkaOffsetsTest {
 
-    private final KafkaRig rig = new KafkaRig();
+    private KafkaRig rig = new KafkaRig();
 
     @Test
     void commitsThatArriveTogetherShareAnEntryAndMayMoveBackward() {
@@ -69,7 +70,6 @@ class KafkaOffsetsTest {
 
     @Test
     void offsetsExpireOnlyIfTheirCommitterAsksForIt() {
-        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.LASTING_OFFSETS));
         rig.commit("", -1, 1);
         KafkaGroupCommand.Builder brief = KafkaRig.commitOf("", -1, rig.partition("b", 0), 1).toBuilder();
         brief.getCommitBuilder().getOffsetsBuilder(0).setRetentionMillis(1000);
@@ -82,6 +82,7 @@ class KafkaOffsetsTest {
 
     @Test
     void untilTheUpgradeIsFinalizedAnUnusedGroupExpiresAfterAWeekOrTheRetentionOfItsTopic() {
+        rig = new KafkaRig(FeatureLevels.FLOOR);
         rig.world.accept(
                 MetadataCommands.updateRetention("b", Duration.ofDays(30), RetentionChange.RETENTION_CHANGE_INCREASE));
         rig.commit("", -1, 1);
@@ -107,7 +108,6 @@ class KafkaOffsetsTest {
 
     @Test
     void aGroupKeepsTheTopicThatItsLastMemberLeftWithoutCommitting() {
-        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.UNCOMMITTED_TOPICS));
         subscribe("a");
         leave();
         leave();
@@ -127,8 +127,8 @@ class KafkaOffsetsTest {
     }
 
     @Test
-    void topicsWithoutOffsetsAreNotStoredUntilTheUpgradeIsFinalized() {
-        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.UNCOMMITTED_TOPICS - 1));
+    void oldEntriesStoreNoTopicsWithoutOffsets() {
+        rig = new KafkaRig(FeatureLevels.UNCOMMITTED_TOPICS - 1);
         subscribe("a");
         leave();
 
@@ -154,7 +154,7 @@ class KafkaOffsetsTest {
 
     @Test
     void aGroupFromBeforeTheUpgradeStartsAtItsOldestCommit() {
-        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.TOPIC_STARTS - 1));
+        rig = new KafkaRig(FeatureLevels.FLOOR);
         rig.commit("", -1, 1);
         long committed = rig.world.nowMillis();
         assertThat(rig.group().offsets().values()).allMatch(offset -> offset.getStartMillis() == 0);
@@ -343,8 +343,8 @@ class KafkaOffsetsTest {
     }
 
     @Test
-    void allGroupsShareOneLimitUntilTheUpgradeIsFinalized() {
-        rig.featureLevel = FeatureLevels.SEPARATE_GROUP_LIMITS - 1;
+    void allGroupsShareOneLimitInOldEntries() {
+        rig.stamped = World::withOneGroupLimit;
         rig.limits = Limits.CLASSIC;
         for (int i = 0; i < Limits.CLASSIC.consumerGroups(); i++) {
             assertThat(rig.write(commitFor("g" + i))).isEqualTo(GroupError.NONE);

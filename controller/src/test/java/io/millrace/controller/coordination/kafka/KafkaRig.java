@@ -9,7 +9,6 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.log.LogPosition;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.Quotas;
@@ -36,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A coordinator over a log that applies entries when the test says so. A failover goes through a snapshot. */
@@ -44,11 +44,13 @@ public final class KafkaRig implements CoordinationLog {
     static final String GROUP = "g";
     static final int MAX_MEMBERS = 6;
 
-    final World world = World.withGroups().stream("a", 4).stream("b", 3);
+    final World world;
     final Deque<Runnable> proposed = new ArrayDeque<>();
     KafkaCoordinator coordinator;
     Limits limits = Limits.UNLIMITED;
-    int featureLevel = FeatureLevels.KNOWN;
+    /** Makes the stamp of an entry that is being applied. */
+    Function<Limits, Quotas> stamped = Quotas::of;
+
     int maxMembers = MAX_MEMBERS;
     SessionTimeouts sessions = SessionTimeouts.DEFAULT;
     boolean failing;
@@ -57,6 +59,11 @@ public final class KafkaRig implements CoordinationLog {
     private long millis;
 
     KafkaRig() {
+        this(FeatureLevels.KNOWN);
+    }
+
+    KafkaRig(int featureLevel) {
+        world = World.withGroups(featureLevel).stream("a", 4).stream("b", 3);
         coordinator = start();
     }
 
@@ -74,7 +81,7 @@ public final class KafkaRig implements CoordinationLog {
     }
 
     Quotas quotas() {
-        return Quotas.of(limits, new ClusterInfo("c", "", 1, featureLevel));
+        return Quotas.of(limits);
     }
 
     private KafkaCoordinator start() {
@@ -115,7 +122,7 @@ public final class KafkaRig implements CoordinationLog {
     CoordinationOutcome apply(CoordinationEntry command) {
         entries++;
         CoordinationOutcome outcome = CoordinationHandlers.decide(
-                state, image(), new Stamp(world.nowMillis(), quotas(), Optional.empty()), command);
+                state, image(), new Stamp(world.nowMillis(), stamped.apply(limits), Optional.empty()), command);
         if (outcome instanceof CoordinationOutcome.Accepted accepted) {
             state = state.apply(accepted.records());
         }

@@ -3,9 +3,7 @@ package io.millrace.controller.coordination.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.coordination.kafkastate.ConsumerProtocol;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.kafkastate.GroupException;
@@ -36,13 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Groups whose members use both protocols. All subscribe to the four partitions of the topic a. */
 class MixedGroupTest {
 
-    private KafkaRig rig = rig();
-
-    private static KafkaRig rig() {
-        KafkaRig rig = new KafkaRig();
-        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.MIXED_GROUPS));
-        return rig;
-    }
+    private KafkaRig rig = new KafkaRig();
 
     private enum Kind {
         EAGER,
@@ -205,7 +197,7 @@ class MixedGroupTest {
     @Test
     void noPartitionHasTwoOwnersWhileAGroupChangesItsProtocolBackAndForth() {
         for (int seed = 0; seed < 200; seed++) {
-            rig = rig();
+            rig = new KafkaRig();
             SplittableRandom random = new SplittableRandom(seed);
             List<Client> clients = new ArrayList<>();
             for (int step = 0; step < 300; step++) {
@@ -272,14 +264,11 @@ class MixedGroupTest {
         assertThat(rig.group().members()).containsOnlyKeys("bob", "cat");
     }
 
-    @ParameterizedTest
-    @CsvSource({"7, consumer", "8, connect"})
-    void aGroupStaysClassicBeforeTheUpgradeOrIfItIsNotOneOfConsumers(int level, String protocolType) {
-        rig = new KafkaRig();
-        rig.world.accept(MetadataCommands.raiseLevel(level));
+    @Test
+    void aGroupStaysClassicIfItIsNotOneOfConsumers() {
         Client ann = new Client("ann", Kind.EAGER);
         Client bob = new Client("bob", Kind.CONSUMER);
-        ann.protocolType = protocolType;
+        ann.protocolType = "connect";
 
         converge(List.of(ann, bob));
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ShareGroupTest {
-    private final KafkaRig rig = new KafkaRig();
+    private KafkaRig rig = new KafkaRig();
 
     @Test
     void everyPartitionHasAMemberAndEveryMemberAPartition() {
@@ -123,7 +123,7 @@ class ShareGroupTest {
     @ParameterizedTest
     @CsvSource({"9, 6", "10, 1"})
     void theChildrenOfARunningReshardAreLaterThanAStart(int level, int firstLaterShard) {
-        rig.world.accept(MetadataCommands.raiseLevel(level));
+        rig = new KafkaRig(level);
         ShardInfo parent = rig.world.shard("a", 0);
         rig.world.accept(
                 MetadataCommands.splitShard("a", parent.id(), parent.range().middle()));

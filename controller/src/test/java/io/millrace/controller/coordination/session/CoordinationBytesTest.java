@@ -8,6 +8,7 @@ import io.millrace.common.id.ShardId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.controller.codec.MetadataEntryCodec;
+import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.command.World;
@@ -27,6 +28,7 @@ import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import io.millrace.proto.storage.v1.GroupStreamStart;
 import io.millrace.proto.storage.v1.LeaseMove;
+import io.millrace.proto.storage.v1.MetadataEntry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,11 +53,15 @@ class CoordinationBytesTest {
     };
 
     private static void stands(CoordinationEntry command, String hex) {
-        ByteBuffer written = MetadataEntryCodec.encode(STAMP, command);
+        MetadataEntry stored =
+                MetadataEntryCodec.parse(ByteBuffer.wrap(HexFormat.of().parseHex(hex)));
+        assertThat(stored.getCoordination()).isEqualTo(command);
+        ByteBuffer written = MetadataEntryCodec.encode(
+                STAMP,
+                MetadataCommands.coordination(command).toBuilder()
+                        .setFeatureLevel(stored.getFeatureLevel())
+                        .build());
         assertThat(HexFormat.of().formatHex(written.array())).isEqualTo(hex);
-        assertThat(MetadataEntryCodec.parse(ByteBuffer.wrap(HexFormat.of().parseHex(hex)))
-                        .getCoordination())
-                .isEqualTo(command);
     }
 
     private static LeaseMove.Builder move(long shardUid, int shard, long seenEpoch) {

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.clock.ClusterTime;
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.coordination.GroupSettings;
 import io.millrace.controller.coordination.LeasePosition;
 import io.millrace.controller.coordination.command.Commands;
@@ -54,7 +52,6 @@ class HandOverTest extends CoordinatorRig {
 
     @Test
     void aHolderWhoseStartMovesBackGetsItsLeaseAgain() {
-        log.world.accept(MetadataCommands.raiseLevel(FeatureLevels.CORRECTED_STARTS));
         FakeSession ann = new FakeSession();
         var join = Commands.join("g", GroupSettings.DEFAULT, Commands.latest("s"));
         coordinator.join(ann, new JoinRequest(join.getJoinGroup(), "ann", "host", 0, List.of()));

@@ -9,6 +9,7 @@ import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.codec.MetadataEntryCodec;
 import io.millrace.controller.codec.MetadataSnapshot;
+import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.CoordinationState;
@@ -219,7 +220,7 @@ final class LeaseRace {
             }
             Stamp stamp = new Stamp(env.time().wallMillis(), Quotas.of(Limits.UNLIMITED), Optional.empty());
             var unused = logs.log(id)
-                    .propose(MetadataEntryCodec.encode(stamp, command))
+                    .propose(MetadataEntryCodec.encode(stamp, MetadataCommands.coordination(command)))
                     .whenComplete((committed, failure) -> later(() -> {
                         if (failure == null) {
                             decision.decided(committed.result().coordination().orElseThrow());

@@ -13,6 +13,7 @@ import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.codec.MetadataEntryCodec;
 import io.millrace.controller.codec.MetadataSnapshot;
+import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.CoordinationState;
@@ -261,7 +262,8 @@ final class SimulatedControllers {
                 return;
             }
             var unused = logs.log(id)
-                    .propose(MetadataEntryCodec.encode(stamp(id, 0), bug.proposed(state(), command)))
+                    .propose(MetadataEntryCodec.encode(
+                            stamp(id, 0), MetadataCommands.coordination(bug.proposed(state(), command))))
                     .whenComplete((committed, failure) -> execute(() -> {
                         if (failure == null) {
                             decision.decided(committed.result().coordination().orElseThrow());

@@ -3,13 +3,9 @@ package io.millrace.controller.coordination.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.MetadataDelta;
-import io.millrace.common.metadata.MetadataImage;
-import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.transactionstate.TransactionLimits;
 import io.millrace.proto.storage.v1.TransactionState;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The IDs of transactional producers, which must differ from those of other clusters. */
@@ -18,10 +14,10 @@ class ProducerIdsTest {
 
     @Test
     void anIdFromAnEarlierLevelIsReplacedWhenItsProducerRestarts() {
-        setLevel(FeatureLevels.MIRRORED_PRODUCERS - 1);
+        rig.setLevel(FeatureLevels.MIRRORED_PRODUCERS - 1);
         TransactionState old = rig.accept(TransactionRig.init(TransactionRig.ID));
         assertThat(old.getProducerId() - TransactionLimits.FIRST_PRODUCER_ID).isBetween(0L, 10L);
-        setLevel(FeatureLevels.MIRRORED_PRODUCERS);
+        rig.setLevel(FeatureLevels.MIRRORED_PRODUCERS);
         rig.accept(TransactionRig.add(old, rig.replicaGroup));
 
         TransactionState next = rig.accept(TransactionRig.init(TransactionRig.ID));
@@ -32,13 +28,5 @@ class ProducerIdsTest {
         assertThat(rig.errorOf(TransactionRig.end(old, true, false))).isNotEqualTo(GroupError.NONE);
         assertThat(rig.accept(TransactionRig.init(TransactionRig.ID)).getProducerId())
                 .isEqualTo(next.getProducerId());
-    }
-
-    private void setLevel(int level) {
-        MetadataImage image = rig.image();
-        rig.world.resume(MetadataDelta.next(
-                image,
-                image.version() + 1,
-                List.of(MetadataRecords.cluster(image.cluster().withFeatureLevel(level)))));
     }
 }

@@ -10,7 +10,6 @@ import static io.millrace.controller.coordination.transaction.TransactionRig.ini
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.coordination.kafkastate.GroupError;
 import io.millrace.controller.coordination.transactionstate.TransactionLimits;
 import io.millrace.controller.coordination.transactionstate.Transactions;
@@ -86,7 +85,6 @@ class TransactionCoordinatorTest {
 
     @Test
     void aLateEndFromBeforeTheTimeWentBackDoesNotEndTheNextTransaction() {
-        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.TIME_JUMPS));
         long first = begin(producer);
         RequestPosition before = connection();
         rig.turnTimeBack(Duration.ofDays(1));
@@ -100,6 +98,7 @@ class TransactionCoordinatorTest {
 
     @Test
     void aProducerThatReconnectsAfterTheTimeHasGoneBackGetsANewEpoch() {
+        rig.setLevel(FeatureLevels.TIME_JUMPS - 1);
         RequestPosition before = connection();
         long aborted =
                 rig.accept(add(producer, rig.replicaGroup).setPosition(before)).getNumber();
@@ -108,9 +107,10 @@ class TransactionCoordinatorTest {
         assertThat(rig.errorOf(end(producer, true, false).setPosition(after))).isEqualTo(GroupError.STALE_CONNECTION);
         rig.accept(end(producer, false, false).setPosition(before));
         assertThat(rig.errorOf(add(producer, rig.replicaGroup).setPosition(after)))
-                .as("before the upgrade")
+                .as("in an old entry")
                 .isEqualTo(GroupError.STALE_CONNECTION);
-        rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.TIME_JUMPS));
+
+        rig.setLevel(FeatureLevels.FLOOR);
 
         rig.accept(end(producer, false, false).setPosition(after));
         assertThat(rig.errorOf(add(producer, rig.replicaGroup).setPosition(after)))

@@ -8,7 +8,9 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.World;
 import io.millrace.controller.coordination.CoordinationState;
@@ -57,6 +59,15 @@ final class TransactionRig implements CoordinationLog {
     private long wentBackMillis;
     private ClusterTime.Followed followed = ClusterTime.Followed.NONE;
     private final Deque<Runnable> timers = new ArrayDeque<>();
+
+    /** Makes the following entries those of a cluster at another feature level. */
+    void setLevel(int level) {
+        MetadataImage image = world.image();
+        world.resume(MetadataDelta.next(
+                image,
+                image.version() + 1,
+                List.of(MetadataRecords.cluster(image.cluster().withFeatureLevel(level)))));
+    }
 
     record Step(int group, EndTransactions ends, CompletableFuture<Void> response) {}
 

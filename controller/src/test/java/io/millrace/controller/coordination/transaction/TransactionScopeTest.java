@@ -32,7 +32,7 @@ class TransactionScopeTest {
     }
 
     @Test
-    void aTransactionThatBeganBeforeTheUpgradeWasFinalizedKeepsItsPartitions() {
+    void aTransactionThatAnOldEntryBeganKeepsItsPartitions() {
         rig.accept(TransactionRig.add(producer, rig.replicaGroup));
 
         assertThat(TransactionScopes.allowedPartitions(rig.accept(add("in", 1, 2)))

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** The shards of a deleted stream get a fence that no earlier image knows, before its name is in use again. */
 class NameFencesTest {
-    private final World world = World.withGroups().stream("s", 3);
+    private final World world = World.withGroups(FeatureLevels.FENCED_DELETIONS - 1).stream("s", 3);
     private final List<Long> shards =
             world.stream("s").allShards().stream().map(ShardInfo::uid).toList();
     private final MetadataImage late = world.image();
@@ -38,7 +38,7 @@ class NameFencesTest {
     }
 
     @Test
-    void beforeTheUpgradeIsFinalizedTheNextStreamOfTheNameFencesThem() {
+    void afterAnOldDeletionTheNextStreamOfTheNameFencesThem() {
         delete(FeatureLevels.FENCED_DELETIONS - 1);
         assertThat(world.image().processes()).isEmpty();
 
@@ -74,7 +74,6 @@ class NameFencesTest {
     @Test
     void noStreamIsUndeletedIntoOrOutOfANameThatIsNotFencedYet() {
         world.stream("other", 1);
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.UNDELETE));
         world.accept(UndeleteCommands.keeping(MetadataCommands.deleteStream("other", false)));
         delete(FeatureLevels.FENCED_DELETIONS);
 

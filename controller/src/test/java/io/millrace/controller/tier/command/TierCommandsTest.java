@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TierInfo;
 import io.millrace.common.metadata.TierPolicy;
-import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.controller.liveness.HeardTier;
 import io.millrace.controller.liveness.Liveness;
@@ -40,10 +38,6 @@ class TierCommandsTest {
 
     @Test
     void theTierStartsOnlyWhenEveryNodeSeesTheSameMarker() {
-        assertThat(heard(TIER, TIER, TIER).due())
-                .as("before the upgrade is finalized")
-                .isEmpty();
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.TIERS));
         TierInfo unshared = new TierInfo(true, TIER.place(), "c/marker/2", DAY, TIER.deleteAfter());
 
         assertThat(heard(TIER, TIER).due()).as("a node is silent").isEmpty();

@@ -47,7 +47,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TopicCommandsTest {
-    private final World world = World.withGroups();
+    private World world = World.withGroups();
 
     @Test
     void createsManyTopicsAtOnceWithLongNames() {
@@ -75,6 +75,7 @@ class TopicCommandsTest {
 
     @Test
     void aTopicThatWasCompactedBeforeTheUpgradeIsCleanedOnlyWhenThatIsConfirmed() {
+        world = World.withGroups(FeatureLevels.COMPACTION - 1);
         Map<String, String> compact = Map.of("cleanup.policy", "compact");
         topic("old", 1, compact);
         topic("plain", 1, Map.of());
@@ -211,8 +212,6 @@ class TopicCommandsTest {
         world.accept(configure("t", Map.of("cleanup.policy", "compact, delete", "max.message.bytes", "2000000")));
         assertThat(world.stream("t").retention()).isEqualTo(Duration.ofSeconds(5));
         assertThat(world.stream("t").maxRecordKib()).isEqualTo(1954);
-        world.refuse(
-                configure("t", Map.of("max.message.bytes", "2147483647")), ErrorCode.VALIDATION, "at most 10485772");
 
         Map.of("0", Duration.ofSeconds(1), "-1", TopicInfo.FOREVER, "9223372036854775807", TopicInfo.FOREVER)
                 .forEach((value, retention) -> {
@@ -248,30 +247,19 @@ class TopicCommandsTest {
     }
 
     @Test
-    void valuesThatEarlierServersRejectWaitForTheEndOfTheUpgrade() {
-        List<Map<String, String>> later = List.of(
-                Map.of("retention.bytes", "1"), Map.of("cleanup.policy", ""), Map.of("remote.copy.lag.ms", "0"));
-        Map<String, String> earlier = Map.of("retention.bytes", "-1", "min.compaction.lag.ms", "5");
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.TOPICS));
-        assertThat(TopicCommands.checked(world.image().cluster(), earlier)).isEqualTo(earlier);
-        assertThat(create("t", 1, earlier).getFeatureLevel()).isEqualTo(FeatureLevels.TOPICS);
-        for (Map<String, String> configs : later) {
-            assertThatThrownBy(() -> TopicCommands.checked(world.image().cluster(), configs))
-                    .hasMessageContaining("finalize-upgrade");
-            assertThat(configure("t", configs).getFeatureLevel()).isEqualTo(FeatureLevels.TOPIC_CONFIGS);
-        }
+    void aRecordSizeAboveTheLimitIsRejectedOnlyInOldEntries() {
+        world = World.withGroups(FeatureLevels.TOPIC_CONFIGS - 1);
+        Map<String, String> large = Map.of("max.message.bytes", "50000000");
+        world.refuse(create("large", 1, large), ErrorCode.VALIDATION, "at most 10485772");
 
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.TOPIC_CONFIGS));
-        later.forEach(configs -> assertThat(TopicCommands.checked(world.image().cluster(), configs))
-                .isEqualTo(configs));
-        topic("large", 1, Map.of("max.message.bytes", "50000000"));
+        world.accept(MetadataCommands.raiseLevel(FeatureLevels.FLOOR));
+        topic("large", 1, large);
         assertThat(world.stream("large").maxRecordKib()).isEqualTo(10_240);
-        assertThat(TopicConfigs.of(world.stream("large"))).containsEntry("max.message.bytes", "50000000");
+        assertThat(TopicConfigs.of(world.stream("large"))).containsAllEntriesOf(large);
     }
 
     @Test
     void aTopicKeepsTheDefaultsWithWhichItWasCreated() {
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.TOPIC_CONFIGS));
         world.accept(TopicCommands.entry(TopicCommand.newBuilder()
                 .setCreate(CreateTopicCommand.newBuilder()
                         .setName("t")

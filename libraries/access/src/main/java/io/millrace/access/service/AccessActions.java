@@ -6,7 +6,6 @@ import static io.millrace.access.service.Call.harmless;
 import io.millrace.access.acl.KafkaUsers;
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.common.auth.Callers;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.AlterPasswordsRequest;
 import java.util.List;
@@ -27,8 +26,7 @@ final class AccessActions {
                     .needsOnUser("millrace:PutIdentity", it -> it.getIdentity().getName())
                     .logsIn("Identity", "name policies groups trust_policy"),
             call(AccessServiceGrpc.getPutRoleMethod(), Effect.GRANTS_ACCESS)
-                    .needsOnUser("millrace:PutIdentity", it -> it.getRole().getName())
-                    .since(FeatureLevels.TRUST_POLICIES, "trust policies"),
+                    .needsOnUser("millrace:PutIdentity", it -> it.getRole().getName()),
             call(AccessServiceGrpc.getDeleteIdentityMethod(), Effect.GRANTS_ACCESS)
                     .needsOnUser("millrace:DeleteIdentity", it -> it.getName())
                     .logs("name"),
@@ -45,24 +43,19 @@ final class AccessActions {
                     .logs("principal action resource !context"),
             call(AccessServiceGrpc.getCreateAclsMethod(), Effect.GRANTS_ACCESS)
                     .needsOnCluster("millrace:CreateAcls")
-                    .since(FeatureLevels.ACLS, "ACLs")
                     .logs("skip_invalid")
                     .logsIn("Acl", "resource_type resource_name pattern_type principal host operation effect"),
             harmless(AccessServiceGrpc.getDescribeAclsMethod())
                     .needsOnCluster("millrace:DescribeAcls")
                     .logsIn("AclFilter", "resource_type resource_name pattern_type principal host operation effect"),
-            call(AccessServiceGrpc.getDeleteAclsMethod(), Effect.GRANTS_ACCESS)
-                    .needsOnCluster("millrace:DeleteAcls")
-                    .since(FeatureLevels.ACLS, "ACLs"),
+            call(AccessServiceGrpc.getDeleteAclsMethod(), Effect.GRANTS_ACCESS).needsOnCluster("millrace:DeleteAcls"),
             harmless(AccessServiceGrpc.getAlterQuotaMethod())
                     .needsOnCluster("millrace:AlterQuota")
-                    .since(FeatureLevels.USER_QUOTAS, "quotas")
                     .logs("validate_only")
                     .logsIn("Quota", "user write_bytes_per_second read_bytes_per_second max_connections max_streams")
                     .logsIn("Quota", "max_groups"),
             harmless(AccessServiceGrpc.getAlterClientQuotaMethod())
                     .needsOnCluster("millrace:AlterQuota")
-                    .since(FeatureLevels.CLIENT_QUOTAS, "quotas of client IDs")
                     .logs("validate_only")
                     .logsIn("ClientQuota", "user default_user client_id write_bytes_per_second read_bytes_per_second"),
             harmless(AccessServiceGrpc.getDescribeQuotasMethod())
@@ -78,14 +71,12 @@ final class AccessActions {
                             (it, names) -> it.getSetCount() == 0
                                     ? List.of()
                                     : IndirectPermissions.credentialsOf(passwordOwner(it), names))
-                    .since(FeatureLevels.PASSWORDS, "passwords")
                     .logs("user remove remove_all")
                     .logsIn("ScramCredential", "mechanism iterations"),
             // Kafka requires Describe on the cluster for both.
             harmless(AccessServiceGrpc.getListPasswordsMethod()).needsOnCluster("millrace:DescribeAcls"),
             harmless(AccessServiceGrpc.getEndSessionMethod())
                     .needsOnCluster("millrace:EndSession")
-                    .since(FeatureLevels.ENDED_SESSIONS, "sign-outs that apply to all servers")
                     .logs("owner !id !expires_millis"));
 
     private AccessActions() {}

@@ -7,7 +7,6 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.millrace.access.Permission;
 import io.millrace.access.RequestTags;
 import io.millrace.access.ResourceNames;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -168,11 +167,6 @@ final class Call<M extends Message> {
         return this;
     }
 
-    /** The level of the service does not apply to this call. */
-    Call<M> atAnyLevel() {
-        return since(FeatureLevels.BASE, "");
-    }
-
     /** The method carries records or accompanies them, so the access log omits its successful calls. */
     Call<M> carriesData() {
         isData = true;
@@ -241,7 +235,7 @@ final class Call<M extends Message> {
     }
 
     void requireLevel(ClusterInfo cluster) {
-        if (level != null && level.number() > FeatureLevels.BASE) {
+        if (level != null) {
             cluster.require(level.number(), level.feature());
         }
     }

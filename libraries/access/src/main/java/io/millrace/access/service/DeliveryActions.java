@@ -6,7 +6,6 @@ import static io.millrace.access.service.IndirectPermissions.UPDATE_DESTINATION;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.DeliveryKind;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
@@ -41,7 +40,6 @@ final class DeliveryActions {
             DeliveryServiceGrpc.getServiceDescriptor(),
             Handler.CONTROLLER,
             call(DeliveryServiceGrpc.getCreateDeliveryMethod(), Effect.READS, Effect.QUOTES)
-                    .since(FeatureLevels.DEFINITIONS, "deliveries")
                     .needsSome(
                             QueueRules.concat(CREATE_CHANNEL, CREATE),
                             it -> it.getSpec().hasDeliveryStream() ? CREATE : CREATE_CHANNEL,
@@ -78,7 +76,6 @@ final class DeliveryActions {
                     .logsIn("OrcOptions", "!bloom_filter_false_positive_probability !dictionary_key_threshold")
                     .logsIn("OrcOptions", "!hive11"),
             call(DeliveryServiceGrpc.getUpdateDeliveryMethod(), Effect.READS, Effect.QUOTES, Effect.OWNED_RECORDS)
-                    .since(FeatureLevels.DEFINITIONS, "deliveries")
                     .needsComputed(UPDATE, (it, names) -> byApi(UPDATE, it.getName(), names))
                     .needsComputed(ON_BEHALF, (it, names) -> withSchemas(updatedSource(it, names), it.getSpec(), names))
                     .logs("name version id"),
@@ -92,18 +89,15 @@ final class DeliveryActions {
                             DeliveryActions::listedDeliveries)
                     .logs("limit exclusive_start_name stream_names id kind"),
             call(DeliveryServiceGrpc.getPauseDeliveryMethod(), Effect.QUOTES)
-                    .since(FeatureLevels.DEFINITIONS, "deliveries")
                     .needs("millrace:PauseDelivery", (it, names) -> names.delivery(it.getName()))
                     .logs("name"),
             call(DeliveryServiceGrpc.getResumeDeliveryMethod(), Effect.READS, Effect.QUOTES)
-                    .since(FeatureLevels.DEFINITIONS, "deliveries")
                     .needs("millrace:ResumeDelivery", (it, names) -> names.delivery(it.getName()))
                     .needsComputed(
                             List.of(IndirectPermissions.READ_SOURCE),
                             (it, names) -> IndirectPermissions.readSourceOf(it.getName(), names))
                     .logs("name"),
             call(DeliveryServiceGrpc.getDeleteDeliveryMethod(), Effect.QUOTES, Effect.OWNED_RECORDS)
-                    .since(FeatureLevels.DEFINITIONS, "deliveries")
                     .needsComputed(DELETE, (it, names) -> byApi(DELETE, it.getName(), names))
                     .logs("name id force"),
             call(DeliveryServiceGrpc.getReportDeliveryMethod(), Effect.QUOTES)
@@ -111,7 +105,6 @@ final class DeliveryActions {
                     .logs("name id version status !reason !message !from_check")
                     .logsIn("DeliveryProgress", "!server !stalled_since_millis !reason"),
             call(DeliveryServiceGrpc.getTagDeliveryMethod(), Effect.QUOTES)
-                    .since(FeatureLevels.DEFINITIONS, "deliveries")
                     .needsSome(TAGS, DeliveryActions::tagging, (it, names) -> names.delivery(it.getName()))
                     .changingTags(it -> it.getTagsMap(), it -> it.getRemovedKeysList())
                     .logs("name tags removed_keys"));

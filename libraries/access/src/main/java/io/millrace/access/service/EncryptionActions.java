@@ -3,7 +3,6 @@ package io.millrace.access.service;
 import static io.millrace.access.service.Call.harmless;
 
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.EncryptionServiceGrpc;
 import java.util.List;
 
@@ -24,7 +23,6 @@ final class EncryptionActions {
                     .logs("key_id"),
             harmless(EncryptionServiceGrpc.getRewrapStreamKeysMethod())
                     .needsOnCluster("millrace:RotateKeys")
-                    .since(FeatureLevels.ENCRYPTION, "encryption at rest")
                     .logs("stream_name"),
             harmless(EncryptionServiceGrpc.getSetDeliveryEncryptionMethod())
                     .needsSome(

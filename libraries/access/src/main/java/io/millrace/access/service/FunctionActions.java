@@ -6,7 +6,6 @@ import static io.millrace.access.service.Call.harmless;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
 import io.millrace.proto.api.v1.FailureDestination;
 import io.millrace.proto.api.v1.FunctionRequest;
@@ -42,7 +41,6 @@ final class FunctionActions {
             FunctionServiceGrpc.getServiceDescriptor(),
             Handler.CONTROLLER,
             call(FunctionServiceGrpc.getCreateFunctionMethod(), Effect.READS, Effect.QUOTES)
-                    .since(FeatureLevels.FUNCTIONS, "functions")
                     .affecting((it, names) -> sources(it.getSpec(), names))
                     .needs(CREATE, (it, names) -> arn(it.getName().isEmpty() ? "*" : it.getName(), names))
                     .needsComputed(ON_BEHALF, (it, names) -> onBehalf(it.getSpec(), names))
@@ -55,7 +53,6 @@ final class FunctionActions {
                     .logsIn("FailureDestination", "stream_name queue_name bucket"),
             // The controller rejects any source but the stored one.
             call(FunctionServiceGrpc.getUpdateFunctionMethod(), Effect.READS, Effect.QUOTES)
-                    .since(FeatureLevels.FUNCTIONS, "functions")
                     .affecting((it, names) -> sources(it.getSpec(), names))
                     .needs(UPDATE, (it, names) -> arn(it.getName(), names))
                     .needsComputed(ON_BEHALF, (it, names) -> onBehalf(it.getSpec(), names))
@@ -67,18 +64,14 @@ final class FunctionActions {
                     .needs("lambda:ListEventSourceMappings", (it, names) -> "*")
                     .logs("after_name"),
             call(FunctionServiceGrpc.getPauseFunctionMethod(), Effect.QUOTES)
-                    .since(FeatureLevels.FUNCTIONS, "functions")
                     .needs(UPDATE, (it, names) -> arn(it.getName(), names)),
             call(FunctionServiceGrpc.getResumeFunctionMethod(), Effect.READS, Effect.QUOTES)
-                    .since(FeatureLevels.FUNCTIONS, "functions")
                     .affecting(FunctionActions::storedSources)
                     .needs(UPDATE, (it, names) -> arn(it.getName(), names))
                     .needsComputed(ON_BEHALF, FunctionActions::resuming),
             call(FunctionServiceGrpc.getDeleteFunctionMethod(), Effect.QUOTES)
-                    .since(FeatureLevels.FUNCTIONS, "functions")
                     .needs("lambda:DeleteEventSourceMapping", (it, names) -> arn(it.getName(), names)),
             call(FunctionServiceGrpc.getTagFunctionMethod(), Effect.QUOTES)
-                    .since(FeatureLevels.FUNCTIONS, "functions")
                     .needsSome(List.of(TAG, UNTAG), FunctionActions::tagging, (it, names) -> arn(it.getName(), names))
                     .changingTags(it -> it.getTagsMap(), it -> it.getRemovedKeysList())
                     .logs("name tags removed_keys"),

@@ -52,17 +52,14 @@ final class KafkaGroupActions {
                     .logsIn("KafkaTopicPartitions", "topic_name partitions"),
             harmless(KafkaGroupServiceGrpc.getShareHeartbeatMethod())
                     .needsOnGroup(JOIN, it -> it.getGroupName())
-                    .since(FeatureLevels.SHARE_GROUPS, "share groups")
                     .carriesData(),
             call(KafkaGroupServiceGrpc.getConfigureKafkaGroupMethod(), Effect.READS)
                     .affecting(KafkaGroupActions::copiedStreams)
                     .needsOnGroup("millrace:ConfigureGroup", it -> it.getGroupName())
                     .needsComputed(List.of(PUT, PUT_TO_OWNER), KafkaGroupActions::toWriteDeadLetters)
-                    .since(FeatureLevels.SHARE_GROUPS, "share groups")
                     .logs("group_name set reset replace validate_only"),
             harmless(KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod())
-                    .needsOnGroup("millrace:DescribeGroupConfigs", it -> it.getGroupName())
-                    .atAnyLevel(),
+                    .needsOnGroup("millrace:DescribeGroupConfigs", it -> it.getGroupName()),
             harmless(KafkaGroupServiceGrpc.getUpdateMatchedTopicsMethod())
                     .needsOnGroup(JOIN, it -> it.getGroupName())
                     .carriesData()
@@ -97,9 +94,8 @@ final class KafkaGroupActions {
             harmless(KafkaGroupServiceGrpc.getDeleteKafkaGroupMethod())
                     .needsOnGroup("millrace:DeleteGroup", it -> it.getGroupName()));
 
-    static final PublicService SERVICE = new PublicService(
-                    KafkaGroupServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS)
-            .since(FeatureLevels.KAFKA_GROUPS, "Kafka consumer groups");
+    static final PublicService SERVICE =
+            new PublicService(KafkaGroupServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS);
 
     private KafkaGroupActions() {}
 

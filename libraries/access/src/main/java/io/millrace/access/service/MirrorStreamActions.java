@@ -5,7 +5,6 @@ import static io.millrace.access.service.Call.harmless;
 import static io.millrace.access.service.IndirectPermissions.UPDATE_DESTINATION;
 
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import java.util.List;
 
@@ -44,7 +43,6 @@ final class MirrorStreamActions {
             harmless(MirrorStreamServiceGrpc.getImportCheckpointsMethod())
                     .needsOnStream(MIRROR, it -> it.getStream().getStreamName())
                     .needsOnGroup("millrace:ResetGroup", it -> it.getGroupName())
-                    .atAnyLevel()
                     .carriesData()
                     .logs("group_name")
                     .logsIn("ImportedCheckpoint", "!shard_number !before_start"),
@@ -54,13 +52,11 @@ final class MirrorStreamActions {
                     .logs("stream_name mirror_name !lag_millis !problem !delayed_change"),
             harmless(MirrorStreamServiceGrpc.getListMirrorsMethod())
                     .needsOnCluster("millrace:ClusterStatus")
-                    .atAnyLevel()
                     .carriesData()
                     .logs("stream_name"));
 
-    static final PublicService SERVICE = new PublicService(
-                    MirrorStreamServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS)
-            .since(FeatureLevels.MIRROR_STREAMS, "mirror streams");
+    static final PublicService SERVICE =
+            new PublicService(MirrorStreamServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS);
 
     private MirrorStreamActions() {}
 }

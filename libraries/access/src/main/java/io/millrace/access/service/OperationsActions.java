@@ -7,7 +7,6 @@ import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.ResourceNames.Namesake;
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.api.v1.PurgeStreamRequest;
 import io.millrace.proto.api.v1.UndeleteStreamRequest;
@@ -35,11 +34,9 @@ final class OperationsActions {
                             List.of(UNDELETE, CREATE, IndirectPermissions.READ_SOURCE, SUBSCRIBE),
                             OperationsActions::undelete)
                     .needsToTakeName(OperationsActions::newName)
-                    .since(FeatureLevels.UNDELETE, "keeping deleted streams")
                     .logs("stream_name stream_uid new_name"),
             call(OperationsServiceGrpc.getPurgeStreamMethod(), Effect.DESTROYS)
                     .needsComputed(List.of(PURGE, DELETE), OperationsActions::purge)
-                    .since(FeatureLevels.UNDELETE, "keeping deleted streams")
                     .logs("stream_name stream_uid"),
             harmless(OperationsServiceGrpc.getListNodesMethod())
                     .needs("millrace:ListNodes", (it, names) -> names.node("*")),
@@ -57,15 +54,12 @@ final class OperationsActions {
             harmless(OperationsServiceGrpc.getDescribeBalanceMethod()).needsOnCluster("millrace:ClusterStatus"),
             harmless(OperationsServiceGrpc.getPauseBalancerMethod())
                     .needsOnCluster("millrace:BalanceCluster")
-                    .since(FeatureLevels.PARTITION_MOVES, "moves of partitions")
                     .logs("paused"),
             harmless(OperationsServiceGrpc.getMovePartitionMethod())
                     .needsOnCluster("millrace:BalanceCluster")
-                    .since(FeatureLevels.PARTITION_MOVES, "moves of partitions")
                     .logs("stream_name partition to_group"),
             harmless(OperationsServiceGrpc.getAdoptTierMethod())
                     .needsOnCluster("millrace:AdoptTier")
-                    .since(FeatureLevels.TIERS, "tiers")
                     .logs("force"),
             harmless(OperationsServiceGrpc.getFinalizeUpgradeMethod()).needsOnCluster("millrace:FinalizeUpgrade"));
 

@@ -71,16 +71,6 @@ public final class PublicService {
         this.calls = calls;
     }
 
-    /** Gives a feature level to all calls that do not declare their own. */
-    PublicService since(int level, String feature) {
-        return new PublicService(
-                descriptor,
-                handler,
-                calls.stream()
-                        .<Call<?>>map(call -> call.declaresLevel() ? call : call.since(level, feature))
-                        .toList());
-    }
-
     private static boolean hasTags(Descriptor type, Set<Descriptor> seen) {
         return seen.add(type)
                 && type.getFields().stream()

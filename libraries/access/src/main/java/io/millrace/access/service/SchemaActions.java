@@ -3,7 +3,6 @@ package io.millrace.access.service;
 import static io.millrace.access.service.Call.harmless;
 
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.SchemaServiceGrpc;
 
 /** Declares SchemaService: schemas. */
@@ -14,7 +13,6 @@ final class SchemaActions {
             Handler.CONTROLLER,
             harmless(SchemaServiceGrpc.getPutSchemaMethod())
                     .needs("millrace:PutSchema", (it, names) -> names.schema(it.getName()))
-                    .since(FeatureLevels.DEFINITIONS, "schemas")
                     .logs("name")
                     .logsIn("SchemaSpec", "columns"),
             harmless(SchemaServiceGrpc.getDescribeSchemaMethod())

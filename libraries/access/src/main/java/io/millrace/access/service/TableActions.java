@@ -4,7 +4,6 @@ import static io.millrace.access.service.Call.harmless;
 
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.ItemWrite;
 import io.millrace.proto.api.v1.ReadItemsRequest;
 import io.millrace.proto.api.v1.TableServiceGrpc;
@@ -62,9 +61,8 @@ final class TableActions {
                     .logsIn("ItemWrite", "!when_written !when_failed")
                     .logsIn("AttributeChange", "!attribute !add !remove !path"));
 
-    static final PublicService SERVICE = new PublicService(
-                    TableServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS)
-            .since(FeatureLevels.LEASE_TABLES, "lease tables");
+    static final PublicService SERVICE =
+            new PublicService(TableServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS);
 
     private TableActions() {}
 

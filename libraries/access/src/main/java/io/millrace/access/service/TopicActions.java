@@ -7,7 +7,6 @@ import static io.millrace.access.service.IndirectPermissions.UPDATE_DESTINATION;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.DescribeTopicsRequest;
 import io.millrace.proto.api.v1.TopicServiceGrpc;
 import java.util.ArrayList;
@@ -54,9 +53,8 @@ final class TopicActions {
                     .needsOnOwner(UPDATE_DESTINATION, it -> it.getName())
                     .logs("name partitioning !first_write"));
 
-    static final PublicService SERVICE = new PublicService(
-                    TopicServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS)
-            .since(FeatureLevels.TOPICS, "Kafka topics");
+    static final PublicService SERVICE =
+            new PublicService(TopicServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS);
 
     private TopicActions() {}
 

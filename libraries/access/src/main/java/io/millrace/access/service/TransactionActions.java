@@ -5,7 +5,6 @@ import static io.millrace.access.service.Call.harmless;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
 import io.millrace.proto.api.v1.TransactionalProducer;
 import java.util.List;
@@ -53,9 +52,8 @@ final class TransactionActions {
                     .needs("millrace:AbortTransaction", (it, names) -> names.transactionalId(it.getTransactionalId()))
                     .logs("transactional_id number"));
 
-    static final PublicService SERVICE = new PublicService(
-                    TransactionServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS)
-            .since(FeatureLevels.TRANSACTIONS, "Transactions");
+    static final PublicService SERVICE =
+            new PublicService(TransactionServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS);
 
     private TransactionActions() {}
 

@@ -74,7 +74,7 @@ class PublicServicesTest {
     void aLevelThatNobodyWouldCheckIsRejected() {
         assertThatThrownBy(() -> metrics(putMetrics().forAnyCaller().since(2, "metrics")))
                 .hasMessageContaining("only controllers check");
-        assertThatThrownBy(() -> metrics(putMetrics().forAnyCaller()).since(2, "metrics"))
+        assertThatThrownBy(() -> metrics(putMetrics().forAnyCaller().since(2, "metrics")))
                 .hasMessageContaining("only controllers check");
     }
 
