@@ -232,6 +232,9 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
     <unit-tests.skip>${skipTests}</unit-tests.skip>
+    <!-- Prints only each module's totals and failures. Stack traces, and what a class prints, are in target/surefire-reports or
+         target/failsafe-reports, as TEST-CLASS.xml and CLASS-output.txt. -->
+    <test.quiet>true</test.quiet>
     <!-- A test JVM that runs for longer is killed, and fails the build. -->
     <test.timeout-seconds>1800</test.timeout-seconds>
     <!-- JUnit finds BackgroundFailureCheck as a service. The endpoints' Netty tracks every buffer, instead of one in 128. -->
@@ -1158,7 +1161,10 @@
           <failIfNoTests>false</failIfNoTests>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <trimStackTrace>false</trimStackTrace>
-          <redirectTestOutputToFile>false</redirectTestOutputToFile>
+          <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
+          <statelessTestsetInfoReporter>
+            <disable>${test.quiet}</disable>
+          </statelessTestsetInfoReporter>
         </configuration>
       </plugin>
       <!-- *IT: real RocksDB, Ratis and gRPC. *SimTest and ReshardModelTest: whole clusters
@@ -1184,7 +1190,10 @@
           <failIfNoTests>false</failIfNoTests>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <trimStackTrace>false</trimStackTrace>
-          <redirectTestOutputToFile>false</redirectTestOutputToFile>
+          <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
+          <statelessTestsetInfoReporter>
+            <disable>${test.quiet}</disable>
+          </statelessTestsetInfoReporter>
         </configuration>
         <executions>
           <execution>
@@ -1215,6 +1224,19 @@
         <tests.left-out />
         <test.excluded-tags>long,external-tools</test.excluded-tags>
         <seeds.all>true</seeds.all>
+        <test.quiet>false</test.quiet>
+      </properties>
+    </profile>
+    <!-- Tests that -Dtest names print everything. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.quiet>false</test.quiet>
       </properties>
     </profile>
     <!-- With system-tests: allows the tests that take longer than a minute. .ci/long selects a part of them with -Dit.test. -->
