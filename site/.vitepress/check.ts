@@ -2,17 +2,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SiteConfig } from 'vitepress'
-import { addressOf, read } from './pages'
 
-const RELEASED_LINKS = 'libraries/common/src/test/resources/released-links.txt'
-
-/** Throws if a link in the site, or in the alerts and messages of a release, has no target in the site. */
+/** Throws if a link in the site has no target. */
 export function checkLinks({ outDir, site: { base } }: SiteConfig) {
   const anchors = new Map<string, string[]>()
-  const links = read(RELEASED_LINKS)
-    .trim()
-    .split('\n')
-    .map((link) => ({ from: RELEASED_LINKS, to: new URL(base + addressOf(link).slice(1), 'site:/') }))
+  const links: { from: string; to: URL }[] = []
   for (const page of readdirSync(outDir, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.html'))) {
     const html = readFileSync(join(outDir, page), 'utf8')
     const valuesOf = (attribute: RegExp) => Array.from(html.matchAll(attribute), (match) => match[1])

@@ -15,9 +15,6 @@ export const isPage = (path: string) => /^(docs\/.+|[^/]+)\.md$/.test(path)
 
 export const isForContributors = (path: string) => FOR_CONTRIBUTORS.some((start) => path.startsWith(start))
 
-/** The pages beside the index only redirect the links of earlier releases. */
-export const isMoved = (path: string) => /^docs\/[^/]+\.md$/.test(path) && path !== INDEX
-
 /** A README is the front page of its directory, as on GitHub. */
 export const withIndexName = (path: string) => path.replace(/(^|\/)README\.md(?=#|$)/, '$1index.md')
 

@@ -1,13 +1,13 @@
 // The search, which runs in the browser. VitePress sends the functions of `miniSearch` there as text, so they cannot
 // refer to anything outside themselves.
 import type { DefaultTheme } from 'vitepress'
-import { INDEX, isForContributors, isMoved } from './pages'
+import { INDEX, isForContributors } from './pages'
 import { entryOf } from './sidebar'
 
 export const search: DefaultTheme.LocalSearchOptions = {
   _render: (source, env, md) => {
     const page = env.relativePath
-    if (page === INDEX || isMoved(page) || isForContributors(page)) {
+    if (page === INDEX || isForContributors(page)) {
       return ''
     }
     // A page is also found by the words of its row in the index.

@@ -27,9 +27,6 @@ class ManualTest {
     /** Pages that are read in another place than where they lie: in packages. */
     private static final Map<String, String> READ_IN = Map.of("deploy/dist/README.md", "");
 
-    /** What the alerts, messages and deployment files of released versions point to. */
-    private static final Path RELEASED_LINKS = Path.of("src/test/resources/released-links.txt");
-
     private static final Pattern PAGE = Pattern.compile("\\bdocs/[\\w/-]+\\.md(?:#[\\w-]+)?");
     private static final Pattern ELSEWHERE = Pattern.compile("[a-z]+:.*");
     /** A day since the project began. Older ones are names: of versions of AWS' APIs, for example. */
@@ -45,15 +42,6 @@ class ManualTest {
     @Test
     void everyLinkHasItsTarget() throws IOException {
         assertThat(brokenLinks(ROOT, READ_IN)).as("broken links").isEmpty();
-    }
-
-    @Test
-    void theLinksOfReleasesStillLeadSomewhere() throws IOException {
-        MarkdownPage readme = MarkdownPage.read(ROOT.resolve("README.md"));
-        assertThat(Files.readAllLines(RELEASED_LINKS))
-                .isNotEmpty()
-                .filteredOn(link -> !isThere(ROOT, ROOT, readme, link))
-                .isEmpty();
     }
 
     @Test
@@ -124,12 +112,9 @@ class ManualTest {
     void theIndexHasEveryPage() throws IOException {
         Path docs = ROOT.resolve("docs");
         String index = Files.readString(docs.resolve("README.md"));
-        List<String> redirects = Files.readAllLines(RELEASED_LINKS).stream()
-                .filter(link -> link.matches("docs/[^/]+"))
-                .toList();
         assertThat(files(docs, ".md").stream()
                         .map(page -> docs.relativize(page).toString().replace('\\', '/'))
-                        .filter(page -> !page.equals("README.md") && !redirects.contains("docs/" + page))
+                        .filter(page -> !page.equals("README.md"))
                         .filter(page -> !page.startsWith("adr/") && !index.contains("(" + page + ")")))
                 .as("pages that docs/README.md does not list")
                 .isEmpty();
