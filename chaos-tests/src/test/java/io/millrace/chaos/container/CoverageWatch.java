@@ -10,7 +10,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Follows the {@link Coverage} of one history, from the moment of its creation. For one thread. */
+/**
+ * Follows the {@link Coverage} of one history, from the moment of its creation. For one thread.
+ *
+ * <p>A history in containers that has records wants rolls and packs. From a minute on, it also wants purges, unless it
+ * has transactions or moves. {@code KafkaHistoryIT} and {@code MoveHistoryIT} want all three. The history of the whole
+ * product wants packs, and with the full load also rolls, purges, and an installation after a long absence.
+ */
 final class CoverageWatch {
     /** With these variables, the light load of a history rolls, purges and packs log files, and the servers log it. */
     static final Map<String, String> SERVER_SETTINGS = Map.of(

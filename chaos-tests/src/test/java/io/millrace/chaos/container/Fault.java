@@ -113,7 +113,7 @@ enum Fault {
             return "zone " + letter(zone) + (isMute ? " is not heard" : " does not hear");
         }
     },
-    /** Packets between zones are late, out of order or lost. */
+    /** The packets of one zone are delayed by up to 100 ms and reordered, and up to 10% are lost. */
     LOSS_AND_DELAY {
         @Override
         String begin(ContainerCluster cluster, SplittableRandom chance) {
@@ -124,7 +124,7 @@ enum Fault {
             return "zone " + letter(zone) + " " + delay + " ms late, loses " + loss + " %";
         }
     },
-    /** Wall clocks jump and run at wrong rates. */
+    /** Wall clocks are off by up to 10 minutes, and run at 0.8 to 1.2 times normal speed. */
     CLOCK {
         @Override
         String begin(ContainerCluster cluster, SplittableRandom chance) {
@@ -149,7 +149,7 @@ enum Fault {
             return "disk full " + victim.id();
         }
     },
-    /** One disk takes long to sync. */
+    /** Each sync of one disk takes up to a second longer. */
     SLOW_DISK {
         @Override
         String begin(ContainerCluster cluster, SplittableRandom chance) {

@@ -13,9 +13,10 @@ enum FaultSet implements Scenario {
     CLOCK(Fault.CLOCK),
     DISK_FULL(Fault.DISK_FULL),
     SLOW_DISK(Fault.SLOW_DISK),
+    /** Each lasts for more than 30 seconds, after which the status must not be healthy if writes have stopped. */
     SICK(Fault.NEARLY_FULL_DISK, Fault.SLOW_LEADER, Fault.HANGING_DISK, Fault.SLOW_LINK, Fault.STARVED_CPU),
     DAMAGE(Fault.DAMAGE),
-    /** Much of it; not for every night. */
+    /** Damage in 50 places instead of 5. The long parts leave it out. */
     CORRUPTION(Fault.CORRUPTION),
     DAMAGE_REPLACE(Fault.DAMAGE_THEN_REPLACE),
     POWER_LOSS(Fault.POWER_LOSS),

@@ -10,7 +10,8 @@ import java.util.Set;
 
 /**
  * A single server under a mixed load. The first run begins with no data directory. Each of the next ones recovers from a crash
- * of the run before it, so that recoveries are interrupted too.
+ * of the run before it, so that recoveries are interrupted too. The load has rolls, purges, packs, final log files,
+ * compaction, expiry and deleted topics. Each state must have every acknowledged record, and none of the deleted topics.
  */
 final class ServerScenario implements Scenario {
     /** The kept records add up, and make each check slower, so a chain of recoveries ends after this many runs. */

@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Creates streams that look as if they had been in use for months. Each has the name of a deleted stream, and each of its
  * partitions remembers {@link #PRODUCERS} former producers. If the cluster has several replica groups, the first partition has
- * moved. The old records are gone, so readers get only what the test writes, but offsets do not begin at 0.
+ * moved, and an elastic stream has three closed shards. The old records are gone, so readers get only what the test writes, but offsets do not begin at 0.
  *
  * <p>The cluster needs a Kafka port, and must not require authentication. Not thread-safe.
  */
