@@ -15,7 +15,6 @@ public final class FunctionMetrics {
     private final Counter calls;
     private final Counter callSeconds;
     private final Gauge stalled;
-    private final Gauge blocked;
     private final Gauge age;
 
     public FunctionMetrics(CollectorRegistry registry) {
@@ -36,11 +35,6 @@ public final class FunctionMetrics {
                         "millrace_function_stalled_seconds",
                         "How long a function has made no progress on this server; absent while it does. The cause is destination, registry, source, checkpoint or worker.")
                 .labelNames("function", "cause")
-                .register(registry);
-        blocked = Gauge.build(
-                        "millrace_function_blocked_seconds",
-                        "The earlier name of millrace_function_stalled_seconds, without the cause.")
-                .labelNames("function")
                 .register(registry);
         age = Gauge.build(
                         "millrace_function_record_age_seconds",
@@ -72,12 +66,10 @@ public final class FunctionMetrics {
     /** Shows how long a function has been stalled, until {@link #notStalled} is called with the same cause. */
     public void stalled(String function, String cause, long millis) {
         stalled.labels(function, cause).set(millis / 1e3);
-        blocked.labels(function).set(millis / 1e3);
     }
 
     public void notStalled(String function, String cause) {
         stalled.remove(function, cause);
-        blocked.remove(function);
     }
 
     /** Shows the age of a function's oldest unfinished record, or removes the series. */
