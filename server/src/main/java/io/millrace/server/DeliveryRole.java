@@ -86,7 +86,6 @@ final class DeliveryRole implements AutoCloseable {
                                 .map(secrets::withUrl)
                                 .toList(),
                         report -> report(channels, config.advertisedEndpoint(), signed(report)),
-                        level -> image.get().cluster().allows(level),
                         () -> image.get().cluster().restore(),
                         name -> image.get().stream(name)
                                 .map(stream -> stream.mirror().getLineage())

@@ -2,7 +2,6 @@ package io.millrace.delivery;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.schema.Column;
 import io.millrace.delivery.destination.postgres.PostgresDestination;
 import io.millrace.delivery.format.Decoder.NotYetException;
@@ -25,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +50,6 @@ final class DeliveryDecoding {
     private final Delivery delivery;
     private final WatchedRegistry registry;
     private final TimeSource time;
-    private final IntPredicate allowsLevel;
     private final AtomicBoolean fetching = new AtomicBoolean();
 
     private volatile @Nullable SubjectTable current;
@@ -60,8 +57,7 @@ final class DeliveryDecoding {
     /** Why the subject gives no columns. */
     private volatile @Nullable Stall unusable;
 
-    DeliveryDecoding(Delivery delivery, WatchedRegistry registry, TimeSource time, IntPredicate allowsLevel) {
-        this.allowsLevel = allowsLevel;
+    DeliveryDecoding(Delivery delivery, WatchedRegistry registry, TimeSource time) {
         this.delivery = delivery;
         this.registry = registry;
         this.time = time;
@@ -181,7 +177,6 @@ final class DeliveryDecoding {
 
     /** Only the subject's own versions add columns, so that a stray record cannot change a table. */
     private synchronized void admit(SchemaLoader.Loaded writer, SubjectTable table) throws BadRecordException {
-        Stall before = unusable;
         requireCurrent(table);
         Optional<SubjectTable> wider = table.withFieldsOf(writer.schema());
         boolean isOtherRecord = table.isOtherRecord(writer.schema());
@@ -190,31 +185,13 @@ final class DeliveryDecoding {
         }
         String subject = delivery.getSpec().getSchemaName();
         if (registry.isVersion(subject, writer.id())) {
-            unusable = before; // If the columns cannot be adopted, the stall keeps its age.
-            wider.ifPresent(this::adopt);
+            wider.ifPresent(it -> current = it);
             requireCurrent(table);
         } else if (isOtherRecord) {
             throw new BadRecordException(
                     "its schema " + writer.id() + " is another type of record than that of the subject " + subject
                             + "; deliver it with its own subject");
         }
-    }
-
-    private void adopt(SubjectTable table) {
-        if (delivery.getSpec().hasObject()
-                && table.columns().isOversized()
-                && !allowsLevel.test(FeatureLevels.TYPED_TABLES)) {
-            throw failed("Parquet files with the " + table.columns().columns().size()
-                    + " columns of the subject need feature level " + FeatureLevels.TYPED_TABLES
-                    + "; finalize the upgrade");
-        }
-        if (delivery.getSpec().hasObject()
-                && table.columns().hasSimilarNames()
-                && !allowsLevel.test(FeatureLevels.EXACT_COLUMNS)) {
-            throw failed("files with fields whose names differ only in case need feature level "
-                    + FeatureLevels.EXACT_COLUMNS + "; finalize the upgrade");
-        }
-        current = table;
     }
 
     private synchronized SubjectTable refresh() {
@@ -233,7 +210,7 @@ final class DeliveryDecoding {
                 DeliverySpec.Builder spec = delivery.getSpec().toBuilder();
                 defaultMessage().ifPresent(spec.getDecodingBuilder()::setMessage);
                 known = SubjectTable.of(spec.build(), schema, registry);
-                adopt(known);
+                current = known;
             }
             unusable = null;
             return known;

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /** Keeps a {@link DeliveryDecoding} for each active delivery that decodes its records. Thread-safe. */
@@ -25,15 +24,9 @@ final class DeliveryDecodings implements AutoCloseable {
     private final Function<Delivery, Decoding> opened;
     private final Registries registries;
     private final TimeSource time;
-    private final IntPredicate allowsLevel;
     private final Map<String, DeliveryDecoding> byName = new ConcurrentHashMap<>();
 
-    DeliveryDecodings(
-            DeliveryEngine.Settings settings,
-            Supplier<MillraceClient> client,
-            Environment environment,
-            IntPredicate allowsLevel) {
-        this.allowsLevel = allowsLevel;
+    DeliveryDecodings(DeliveryEngine.Settings settings, Supplier<MillraceClient> client, Environment environment) {
         opened = settings.decoding();
         registries = new Registries(
                 settings.hosts(), new ClusterRegistry(() -> client.get().registry()), environment);
@@ -85,7 +78,7 @@ final class DeliveryDecodings implements AutoCloseable {
 
     private DeliveryDecoding of(Delivery delivery) {
         Supplier<DeliveryDecoding> fresh =
-                () -> new DeliveryDecoding(delivery, registries.open(opened.apply(delivery)), time, allowsLevel);
+                () -> new DeliveryDecoding(delivery, registries.open(opened.apply(delivery)), time);
         return delivery.getStatus() == DeliveryStatus.DELIVERY_ACTIVE
                 ? byName.compute(
                         delivery.getName(),

@@ -8,7 +8,6 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.Output;
@@ -59,7 +58,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 
@@ -113,7 +111,6 @@ public final class DeliveryEngine implements AutoCloseable {
      *
      * @param deliveries returns all defined deliveries, as this server currently knows them
      * @param reports sends a delivery's status to the controllers; throws MillraceException if none accepts it
-     * @param allows whether the cluster has reached a feature level
      * @param restore returns the restore that created the cluster
      * @param lineages returns the lineage of a stream, which is empty for an unknown one
      * @param reserved returns the folders that deliveries must leave alone
@@ -121,7 +118,6 @@ public final class DeliveryEngine implements AutoCloseable {
     public record Cluster(
             Supplier<List<Delivery>> deliveries,
             Consumer<ReportDeliveryRequest> reports,
-            IntPredicate allows,
             Supplier<RestoreInfo> restore,
             Function<String, Lineage> lineages,
             Supplier<ReservedFolders> reserved) {}
@@ -178,7 +174,7 @@ public final class DeliveryEngine implements AutoCloseable {
                 EndpointCaller.LONGEST_FUNCTION,
                 CALLERS);
         functions = new FunctionCalls(settings.functions(), functionCaller);
-        decodings = new DeliveryDecodings(settings, client, environment, cluster.allows());
+        decodings = new DeliveryDecodings(settings, client, environment);
         writers = WorkerThreads.pool("millrace-delivery-writer-", WRITERS);
         callers = WorkerThreads.pool("millrace-delivery-caller-", CALLERS);
         DeliveryMemory memory = new DeliveryMemory(settings.memory(), writers);
@@ -196,7 +192,6 @@ public final class DeliveryEngine implements AutoCloseable {
                 callers,
                 environment,
                 series,
-                cluster.allows(),
                 settings.catalog());
         workers = new WorkerRunner("Delivery", environment.time(), DeliveryEngine::reason);
         StallReports stalls = new StallReports(cluster.reports(), series, environment.time());
@@ -247,9 +242,7 @@ public final class DeliveryEngine implements AutoCloseable {
 
     /** Stores a default message, because the version of the subject that has decided it can be deleted. */
     private void pin(Delivery delivery, String message) {
-        if (cluster.allows().test(FeatureLevels.TYPED_TABLES)) {
-            cluster.reports().accept(report(delivery).setMessage(message).build());
-        }
+        cluster.reports().accept(report(delivery).setMessage(message).build());
     }
 
     private static ReportDeliveryRequest.Builder report(Delivery delivery) {

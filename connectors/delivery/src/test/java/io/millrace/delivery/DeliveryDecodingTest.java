@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +41,7 @@ class DeliveryDecodingTest {
     }
 
     @Test
-    void filesOfAWideSubjectWaitForTheirFeatureLevel() {
+    void filesGetAllColumnsOfAWideSubject() {
         String properties =
                 new Random(1).longs(600).mapToObj("\"c%x\":{}"::formatted).collect(Collectors.joining(","));
         Registry registry = new OneSchema(Optional.of(
@@ -53,17 +52,11 @@ class DeliveryDecodingTest {
                 .setObject(ObjectDestination.getDefaultInstance())
                 .build();
         SimulatedEnvironment environment = new SimulatedEnvironment(1);
-        AtomicBoolean isFinalized = new AtomicBoolean();
         try (Registries registries = new Registries(List.of(), registry, environment)) {
             DeliveryDecoding decoding = new DeliveryDecoding(
                     Delivery.newBuilder().setSpec(spec).build(),
                     registries.open(spec.getDecoding()),
-                    environment.time(),
-                    level -> isFinalized.get());
-            decoding.revision(Runnable::run);
-            assertThat(decoding.stall().orElseThrow().toString()).contains("finalize the upgrade");
-
-            isFinalized.set(true);
+                    environment.time());
             assertThat(decoding.revision(Runnable::run)).isEmpty();
             assertThat(decoding.revision(Runnable::run).orElseThrow().columns()).hasSize(600);
             assertThat(decoding.stall()).isEmpty();

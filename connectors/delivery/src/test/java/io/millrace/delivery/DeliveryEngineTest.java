@@ -101,7 +101,6 @@ class DeliveryEngineTest {
                         new DeliveryEngine.Cluster(
                                 () -> deliveries,
                                 report -> reports.put(report.getName(), report),
-                                level -> true,
                                 () -> RestoreInfo.NONE,
                                 stream -> Lineage.getDefaultInstance(),
                                 () -> ReservedFolders.NONE),
@@ -154,7 +153,6 @@ class DeliveryEngineTest {
                         new DeliveryEngine.Cluster(
                                 () -> deliveries,
                                 report -> reports.put(report.getName(), report),
-                                level -> true,
                                 () -> RestoreInfo.NONE,
                                 stream -> Lineage.getDefaultInstance(),
                                 () -> ReservedFolders.NONE),

@@ -32,17 +32,7 @@ public interface Recipient {
      * @param sentSince present if the records were restored from a backup: the time, in milliseconds since the epoch, after
      *     which the lost cluster may have sent them in other batches
      */
-    record Batch(String id, JsonNode options, ObjectBytes lines, int attempt, OptionalLong sentSince, Source source) {
-
-        /** Creates a batch whose records are in no other. */
-        public Batch(String id, JsonNode options, ObjectBytes lines, int attempt) {
-            this(id, options, lines, attempt, OptionalLong.empty());
-        }
-
-        public Batch(String id, JsonNode options, ObjectBytes lines, int attempt, OptionalLong sentSince) {
-            this(id, options, lines, attempt, sentSince, Source.NONE);
-        }
-    }
+    record Batch(String id, JsonNode options, ObjectBytes lines, int attempt, OptionalLong sentSince, Source source) {}
 
     /**
      * Where a batch comes from, for a recipient that remembers which records it has.
@@ -52,11 +42,7 @@ public interface Recipient {
      * @param deadLetters the {@linkplain DocumentLines#id IDs} of the range's records and payloads that are not in the batch, because they
      *     could not be processed. Another holder of the shard may be able to process them.
      */
-    record Source(String deliveryId, boolean isRetry, List<String> deadLetters) {
-
-        /** The feature level does not allow the recipient to store any of this. */
-        public static final Source NONE = new Source("", false, List.of());
-    }
+    record Source(String deliveryId, boolean isRetry, List<String> deadLetters) {}
 
     /** How records are buffered: {@code REQUEST} for any bytes, or {@code DOCUMENT} for JSON objects with an id. */
     RecordFormat format();

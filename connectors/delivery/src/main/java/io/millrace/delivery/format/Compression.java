@@ -100,7 +100,7 @@ public enum Compression {
         }
     },
 
-    /** In the stream format of snappy-java, as Firehose writes it. Stored from feature level 9. */
+    /** In the stream format of snappy-java, as Firehose writes it. */
     SNAPPY_JAVA(".snappy") {
         @Override
         public OutputStream over(ObjectBytes target, String name) throws IOException {
@@ -113,7 +113,7 @@ public enum Compression {
         }
     },
 
-    /** With gzip, which the object's Content-Encoding names, as Firehose's does. Stored from feature level 9. */
+    /** With gzip, which the object's Content-Encoding names, as Firehose's does. */
     GZIP_ENCODED(".gz") {
         @Override
         public OutputStream over(ObjectBytes target, String name) throws IOException {

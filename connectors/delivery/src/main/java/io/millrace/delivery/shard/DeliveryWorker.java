@@ -29,7 +29,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -67,7 +66,6 @@ public final class DeliveryWorker implements Worker {
      * @param writers runs what waits for stores
      * @param callers runs what waits for endpoints and functions, so that one that hangs holds up no store
      * @param readAhead bytes that each worker reads ahead
-     * @param allows whether the cluster allows a feature level
      * @param catalog the catalog of tables whose deliveries name none
      */
     public record Parts(
@@ -81,7 +79,6 @@ public final class DeliveryWorker implements Worker {
             Executor callers,
             Environment environment,
             DeliveryMetrics metrics,
-            IntPredicate allows,
             CatalogSettings catalog) {
 
         /** Returns a new sink for a delivery's table without contacting it, or empty if it has another destination. */
@@ -128,7 +125,6 @@ public final class DeliveryWorker implements Worker {
                 parts.environment(),
                 target.calls() ? parts.callers() : parts.writers(),
                 series,
-                parts.allows(),
                 source.overlap(),
                 // A warehouse runs one load at a time, so more threads would only wait for its lock.
                 new LoadQueue(

@@ -64,7 +64,6 @@ public final class ErrorRetry {
                         shared.environment(),
                         shared.callers(),
                         shared.metrics().of(target.name(), source.stream()),
-                        shared.allows(),
                         Overlap.NONE),
                 shared.table(target, source.stream()),
                 source.createdMillis());

@@ -46,11 +46,11 @@ import org.jspecify.annotations.Nullable;
  * @param backup object that has the records as they came in. Null: there is none
  * @param columns schema of the Parquet file that the records are rows of; then {@code compression} is that of its pages. Null: they are no rows.
  *     Empty in the log if they are too many
- * @param finishFailures how often a file of the range could not be finished; stored from feature level 6
- * @param orc present if the file with the columns is an ORC file; stored from feature level 8
- * @param load present once a range for a warehouse has ended; stored from feature level 8
- * @param envelope present if the user has chosen one for the rows; stored from feature level 9
- * @param staging present once a holder has begun to stage the objects; stored from feature level 10
+ * @param finishFailures how often a file of the range could not be finished
+ * @param orc present if the file with the columns is an ORC file
+ * @param load present once a range for a warehouse has ended
+ * @param envelope present if the user has chosen one for the rows
+ * @param staging present once a holder has begun to stage the objects
  */
 record RangePlan(
         String bucket,
@@ -64,7 +64,8 @@ record RangePlan(
         List<RecordStep> steps,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String requestId,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty("index") @Nullable JsonNode options,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonProperty("index") @Nullable
+        JsonNode options,
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ObjectPlan backup,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String columns,

@@ -1,7 +1,6 @@
 package io.millrace.delivery.shard;
 
 import io.millrace.common.env.RandomSource;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.objectstore.Problem;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * may exceed 4 KiB. Conditional writes protect one name, whereas the holders disagree about which names exist, and not all stores
  * support them.
  *
- * <p>Staging needs feature level 10. Such a range is uploaded twice, and takes four log entries instead of two. Other ranges are not
+ * <p>A staged range is uploaded twice, and takes four log entries instead of two. Other ranges are not
  * staged, so one case remains: if later holders fail three times to compress or convert a file that a frozen holder has finished, its
  * records can be in that file and in the error output. A request of a frozen holder can also still reach a remote destination after
  * its successor has given up.
@@ -82,9 +81,7 @@ final class RangeStager {
      * @param prepare see {@link #bind}
      */
     void bindRequest(Range range, Runnable prepare) {
-        if (range.plan().stagedRequest() != null
-                || range.attempts().made() > 0
-                || !parts.allows().test(FeatureLevels.STAGED_RANGES)) {
+        if (range.plan().stagedRequest() != null || range.attempts().made() > 0) {
             return;
         }
         discardOutcome(range);
@@ -98,17 +95,12 @@ final class RangeStager {
     }
 
     /**
-     * Binds later holders to the outcome of a finished range, unless they would reach the same one. Below the feature level for that, it
-     * only checks the lease once more.
+     * Binds later holders to the outcome of a finished range, unless they would reach the same one.
      *
      * @param prepare stores the range's plan in the lease, or fails if the shard has another holder
      */
     void bind(Range range, Runnable prepare) {
         if (!range.mayDifferBetweenHolders()) {
-            return;
-        }
-        if (!parts.allows().test(FeatureLevels.STAGED_RANGES)) {
-            prepare.run();
             return;
         }
         if (!range.matchesStaging()) {

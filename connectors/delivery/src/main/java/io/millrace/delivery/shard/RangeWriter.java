@@ -1,6 +1,5 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
@@ -94,9 +93,7 @@ final class RangeWriter {
     }
 
     private Recipient.Source source(boolean isRetry, List<String> deadLetters) {
-        return parts.allows().test(FeatureLevels.RECORD_LEDGER)
-                ? new Recipient.Source(parts.target().id(), isRetry, deadLetters)
-                : Recipient.Source.NONE;
+        return new Recipient.Source(parts.target().id(), isRetry, deadLetters);
     }
 
     /**

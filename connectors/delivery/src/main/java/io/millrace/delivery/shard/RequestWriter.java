@@ -111,7 +111,13 @@ final class RequestWriter {
             throw new TryAgainException(e, pause.get());
         }
         ObjectBytes failed = recipient.undelivered(
-                new Recipient.Batch(batch.id(), batch.options(), range.records(), batch.attempt()),
+                new Recipient.Batch(
+                        batch.id(),
+                        batch.options(),
+                        range.records(),
+                        batch.attempt(),
+                        batch.sentSince(),
+                        batch.source()),
                 new Failure(
                         range.attempts().made(),
                         errorCode(e.kind()),

@@ -1,6 +1,5 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.objectstore.ObjectStore;
@@ -42,15 +41,13 @@ final class RetriedFiles {
     }
 
     /**
-     * Returns empty if the files are not the delivery's destination, or cannot be staged yet.
+     * Returns empty if the files are not the delivery's destination.
      *
      * @param version identifies the error object and its contents
      */
     static Optional<RetriedFiles> of(ShardDelivery.Parts parts, String stream, String version) {
         Output output = parts.target().output();
-        return output.recipient().isEmpty()
-                        && !(output instanceof Output.Staged)
-                        && parts.allows().test(FeatureLevels.STAGED_RANGES)
+        return output.recipient().isEmpty() && !(output instanceof Output.Staged)
                 ? Optional.of(new RetriedFiles(parts, stream, version))
                 : Optional.empty();
     }

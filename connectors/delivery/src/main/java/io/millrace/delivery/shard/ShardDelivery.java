@@ -7,7 +7,6 @@ import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordContents;
@@ -24,7 +23,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +56,6 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
      * @param functions calls the functions that transform records
      * @param writers runs the tasks that wait for stores and endpoints
      * @param series the metrics of the delivery
-     * @param allows whether the cluster allows a feature level
      * @param overlap the records that may have been delivered before a restore
      * @param loads has the ranges that wait for a warehouse
      */
@@ -71,7 +68,6 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
             Environment environment,
             Executor writers,
             DeliveryMetrics.Series series,
-            IntPredicate allows,
             Overlap overlap,
             LoadQueue loads) {
         Parts(
@@ -83,7 +79,6 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                 Environment environment,
                 Executor writers,
                 DeliveryMetrics.Series series,
-                IntPredicate allows,
                 Overlap overlap) {
             this(
                     target,
@@ -94,7 +89,6 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
                     environment,
                     writers,
                     series,
-                    allows,
                     overlap,
                     new LoadQueue(writers, environment.timers(), Duration.ZERO));
         }
@@ -455,7 +449,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
     private void countFinishFailure(Range range) {
         RangePlan plan = countedPlan(range);
         // A recipient may have the records already, so they must not go to the error output as well.
-        if (plan.requestId() == null && parts.allows().test(FeatureLevels.FIREHOSE_LAYOUT)) {
+        if (plan.requestId() == null) {
             try {
                 lease.prepare(range.last(), plan.withFinishFailure().toBytes());
             } catch (RuntimeException e) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.ConsumerRecord;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Route;
@@ -144,8 +143,8 @@ class DecodedDeliveryTest {
 
     @Test
     void withoutStagingARecordWhoseSchemaAppearsBeforeTheSecondAttemptLeavesTheErrorOutput() throws IOException {
-        shard.featureLevel = FeatureLevels.STAGED_RANGES - 1;
         interrupt(record(1, 1), record(2, 3));
+        shard.unstage();
         assertThat(shard.store.files.keySet()).anyMatch(key -> key.startsWith("dead/"));
 
         fields.add("imported");

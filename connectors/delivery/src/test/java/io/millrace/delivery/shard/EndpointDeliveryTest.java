@@ -213,9 +213,8 @@ class EndpointDeliveryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"level 9", "denied", "copy deleted", "restored"})
-    void withoutAStagedRequestNoRecordIsDroppedAsARepetition(String cause) {
+    void withoutAStagedRequestNoRecordIsDroppedAsARepetition(String cause) throws IOException {
         TestShard shard = new TestShard(2);
-        shard.featureLevel = cause.equals("level 9") ? 9 : shard.featureLevel;
         shard.store.denies = key -> cause.equals("denied") && key.contains(Staging.NAME);
         shard.function.failures = 1;
         List<Prepared> leases = new ArrayList<>();
@@ -228,7 +227,9 @@ class EndpointDeliveryTest {
             }
         });
         shard.store.objects.clear();
-        if (cause.equals("restored")) {
+        if (cause.equals("level 9")) {
+            shard.unstage();
+        } else if (cause.equals("restored")) {
             shard.prepared = leases.get(0);
             shard.overlap = new Overlap(Long.MAX_VALUE, 0, number -> 0);
         }
@@ -240,15 +241,15 @@ class EndpointDeliveryTest {
 
     /** That version sent the planned ID even if the function had failed for some records. */
     @Test
-    void aTransformedRequestOfTheFirstVersionGetsANewId() {
+    void aTransformedRequestOfTheFirstVersionGetsANewId() throws IOException {
         TestShard shard = new TestShard(2);
-        shard.featureLevel = 9;
         transformAndSend(shard, () -> {
             if (shard.endpoint.tries > 0) {
                 throw new IllegalStateException("the server has crashed");
             }
         });
         assertThat(shard.endpoint.requests).hasSize(1);
+        shard.unstage();
         shard.endpoint.requests.replaceAll((id, records) -> records.subList(1, 2));
 
         transformAndSend(shard, Steps.NONE);

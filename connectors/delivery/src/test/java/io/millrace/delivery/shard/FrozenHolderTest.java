@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.shard.TestShard.Steps;
@@ -140,16 +139,29 @@ class FrozenHolderTest {
         }
     }
 
-    @Test
-    void beforeTheUpgradeIsFinalizedNothingIsStagedButALateResponseIsDropped() {
-        shard.featureLevel = FeatureLevels.STAGED_RANGES - 1;
-        shard.store.refuses = key -> key.contains(Staging.NAME);
-        Freeze inTheCall = new Freeze(4, () -> deliver(PLAIN, "aaa", Steps.NONE));
-        deliver(PLAIN, "!!!", inTheCall);
+    @ParameterizedTest
+    @CsvSource({"!!!, aaa", "aaa, !!!", "a!a, !aa"})
+    void aRangeThatAnOldVersionPreparedWithoutACopyIsWrittenOnce(String first, String second) throws IOException {
+        for (int step = 1; ; step++) {
+            shard = new TestShard(3);
+            try {
+                deliver(PLAIN, first, new Freeze(step, () -> {
+                    throw new Killed();
+                }));
+            } catch (Killed killed) {
+                if (shard.checkpoint != null) {
+                    assertThat(step).isGreaterThan(6);
+                    return;
+                }
+            }
+            if (shard.prepared != null && shard.prepared.plan().staging() != null) {
+                shard.unstage();
+            }
+            deliver(PLAIN, second, Steps.NONE);
 
-        assertThat(inTheCall.happened()).isTrue();
-        assertThat(shard.store.lines("data/")).hasSize(3);
-        assertThat(shard.store.lines("bad/")).isEmpty();
+            assertThat(recordsInFiles()).as("step %d", step).containsExactlyInAnyOrderElementsOf(shard.payloads());
+            assertThat(shard.unread()).isEmpty();
+        }
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.millrace.delivery.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ConsumerRecord;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.destination.postgres.PostgresDestination;
 import io.millrace.delivery.format.RecordStep;
@@ -19,6 +18,7 @@ import io.millrace.workers.http.EndpointAnswer;
 import io.millrace.workers.http.EndpointCalls;
 import io.millrace.workers.http.EndpointException;
 import io.millrace.workers.http.EndpointRequest;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -150,6 +150,13 @@ class PostgresDeliveryIT {
         };
     }
 
+    /** Leaves the ledger as a version before level 10 would have written it: without the delivery's ID, and with one row for each batch. */
+    private void ageLedger() {
+        postgres.sqlAsAdmin("DELETE FROM millrace_batches WHERE id LIKE 'end/%' OR id LIKE 'record/%';"
+                + " DO $$ BEGIN UPDATE millrace_batches SET last_record = split_part(last_record, '/', 2);"
+                + " EXCEPTION WHEN undefined_column THEN NULL; END $$");
+    }
+
     private void acceptEverything() {
         postgres.sql("ALTER TABLE t DROP CONSTRAINT positive");
     }
@@ -159,17 +166,18 @@ class PostgresDeliveryIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevels.KNOWN - 1, FeatureLevels.KNOWN})
-    void aRejectedChangeIsNotAppliedAfterLaterOnesWhereverARestoredBatchEnds(int level) {
+    @ValueSource(booleans = {false, true})
+    void aRejectedChangeIsNotAppliedAfterLaterOnesWhereverARestoredBatchEnds(boolean isOldLedger) {
         delivery.getSpecBuilder().getHttpBuilder().getPostgresBuilder().addKeyColumns("id");
         put("{'id':1,'n':-1}", "{'id':1,'n':1}", "{'id':2,'n':2}");
-        shard.featureLevel = level;
         deliver(1);
         deliver(1);
         acceptEverything();
 
+        if (isOldLedger) {
+            ageLedger();
+        }
         restore(1);
-        shard.featureLevel = FeatureLevels.KNOWN;
         deliver(1);
         deliver(2);
         assertThat(rows()).isEqualTo("1,2");
@@ -371,18 +379,19 @@ class PostgresDeliveryIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {FeatureLevels.KNOWN - 1, FeatureLevels.KNOWN})
-    void aLedgerThatCannotGetItsColumnHidesNoRestoredRecord(int level) {
+    @ValueSource(booleans = {false, true})
+    void aLedgerThatCannotGetItsColumnHidesNoRestoredRecord(boolean isOldLedger) {
         postgres.sqlAsAdmin("ALTER TABLE millrace_batches DROP COLUMN last_record, OWNER TO CURRENT_USER;"
                 + " GRANT SELECT, INSERT, UPDATE ON millrace_batches TO " + LocalPostgres.USER);
         try {
             put("{'n':0}", "{'n':1}", "{'n':2}", "{'n':3}", "{'n':4}", "{'n':5}");
-            shard.featureLevel = level;
             deliver(2);
             deliver(1);
 
+            if (isOldLedger) {
+                ageLedger();
+            }
             restore(1);
-            shard.featureLevel = FeatureLevels.KNOWN;
             deliver(1);
             deliver(1);
             for (int count : new int[] {2, 2}) {
@@ -397,23 +406,27 @@ class PostgresDeliveryIT {
         }
     }
 
-    /** Such a version can restore a backup that it has made. */
-    @Test
-    void aVersionBeforeLevel10FindsTheBatchesOfLaterOnes() {
-        put("{'n':0}", "{'n':1}");
-        deliver(1);
-        deliver(1);
-
-        restore(1);
-        shard.featureLevel = FeatureLevels.RECORD_LEDGER - 1;
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBatchThatAnOldVersionPreparedIsLoadedOnce(boolean wasCommitted) {
+        put("{'n':0}", "{'n':1}", "{'n':2}");
+        loseTheNextResponse();
         deliver(2);
-        assertThat(rows()).isEqualTo("0,1");
+        assertThat(shard.prepared).isNotNull();
+        ageLedger();
+        if (!wasCommitted) {
+            postgres.sql("TRUNCATE t, millrace_batches");
+        }
+
+        deliver(2);
+        deliver(1);
+        assertThat(shard.unread()).isEmpty();
+        assertThat(rows()).isEqualTo("0,1,2");
     }
 
     /** Without staged files, the next holder knows only the objects in the error output. */
     @Test
-    void theDeadLettersOfAFunctionSurviveACrashAfterRejectedRowsWereWritten() {
-        shard.featureLevel = FeatureLevels.STAGED_RANGES - 1;
+    void theDeadLettersOfAFunctionSurviveACrashAfterRejectedRowsWereWritten() throws IOException {
         processors = List.of(new RecordStep(RecordStep.Kind.SPLIT_JSON, ""), RecordStep.function("clean", 0, 1));
         put("{'n':0}", "{'n':-1}", "never JSON");
         shard.function.failures = 1;
@@ -422,7 +435,7 @@ class PostgresDeliveryIT {
                 throw new IllegalStateException("the server has crashed");
             }
         });
-        assertThat(shard.prepared).isNotNull();
+        shard.unstage();
 
         deliver(3);
         acceptEverything();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.client.ConsumerRecord;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.Await;
@@ -290,17 +289,6 @@ class ShardDeliveryTest {
         assertThat(shard.store.lines("data/")).containsExactly("{}");
         assertThat(shard.count("millrace_delivery_failed_records_total")).isEqualTo(1);
         assertThat(shard.prepared).isNull();
-    }
-
-    @Test
-    void failuresAreNotStoredBeforeTheUpgradeIsFinalized() {
-        TestShard shard = unfinishable();
-        shard.featureLevel = FeatureLevels.FIREHOSE_LAYOUT - 1;
-        Prepared before = shard.prepared;
-        for (int i = 0; i <= RangePlan.MAX_FINISH_FAILURES; i++) {
-            failToFinish(shard);
-        }
-        assertThat(shard.prepared).isEqualTo(before);
     }
 
     private void failToFinish(TestShard shard) {

@@ -149,7 +149,6 @@ final class TestLake {
                 environment,
                 threads,
                 series,
-                level -> true,
                 overlap);
         TableSink.Context context =
                 new TableSink.Context(stores, calls, serversCatalog, environment, series, () -> shardIds);

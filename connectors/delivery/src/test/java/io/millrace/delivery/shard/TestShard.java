@@ -1,11 +1,14 @@
 package io.millrace.delivery.shard;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.delivery.KeyTemplate;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Backup;
@@ -27,6 +30,7 @@ import io.millrace.workers.http.EndpointCalls;
 import io.millrace.workers.http.EndpointRequest;
 import io.millrace.workers.http.NamedFunction;
 import io.prometheus.client.CollectorRegistry;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.URI;
@@ -34,6 +38,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -64,8 +69,6 @@ final class TestShard {
     @Nullable Mark checkpoint;
 
     @Nullable Prepared prepared;
-
-    int featureLevel = FeatureLevels.KNOWN;
 
     Overlap overlap = Overlap.NONE;
 
@@ -202,6 +205,20 @@ final class TestShard {
                 .toList();
     }
 
+    /** Leaves the prepared range as a version before level 10 would have left it, which staged nothing. */
+    void unstage() throws IOException {
+        Prepared staged = Objects.requireNonNull(prepared);
+        assertThat(staged.plan().staging()).isNotNull();
+        JsonMapper json = new JsonMapper();
+        prepared = new Prepared(
+                staged.end(),
+                RangePlan.of(json.writeValueAsBytes(
+                        json.<ObjectNode>valueToTree(staged.plan()).without("staging"))));
+        store.list("", "", ObjectStore.UNLIMITED).stream()
+                .filter(key -> key.contains(Staging.NAME))
+                .forEach(store::delete);
+    }
+
     /** Delivers errors again. */
     ErrorRetry retry(Environment environment, Target target, Steps steps) {
         return new ErrorRetry(parts(environment, target.once(), steps, 64 << 20));
@@ -227,7 +244,6 @@ final class TestShard {
                 environment,
                 Runnable::run,
                 series,
-                level -> level <= featureLevel,
                 overlap,
                 loads != null ? loads : new LoadQueue(Runnable::run, environment.timers(), Duration.ZERO));
     }

@@ -2,7 +2,6 @@ package io.millrace.functions.call;
 
 import com.google.protobuf.ByteString;
 import io.millrace.common.delivery.EndpointKeys;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamOptions;
@@ -97,8 +96,7 @@ public final class EncryptedCopies {
 
     /** Returns progress as it is stored. A window's state and a handler's error may contain parts of records. */
     public ShardProgress sealed(ShardProgress progress) {
-        if ((!hasSeenEncrypted && encrypted(function.getSpec().getStreamName()).isEmpty())
-                || !image.get().cluster().allows(FeatureLevels.SEALED_FUNCTIONS)) {
+        if (!hasSeenEncrypted && encrypted(function.getSpec().getStreamName()).isEmpty()) {
             return progress;
         }
         ShardProgress.Builder sealed = progress.toBuilder();

@@ -7,7 +7,6 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
 import io.millrace.functions.call.KinesisEvents;
 import io.millrace.functions.call.RecordFilters;
@@ -97,8 +96,8 @@ final class ShardRunner implements ShardProcessor {
                         spec.getMaxAgeSeconds() * 1000L,
                         spec.getBisect(),
                         spec.getTumblingWindowSeconds() * 1000L,
-                        context.image().get().cluster().allows(FeatureLevels.FUNCTION_KAFKA_RECORDS),
-                        context.image().get().cluster().allows(FeatureLevels.FUNCTION_EMPTY_KEYS)),
+                        true,
+                        true),
                 context.copies().opened(stored),
                 context.nowMillis());
         reported = stored.getCounts();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.EndpointKeys;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -48,7 +47,6 @@ class EncryptedCopiesTest {
 
     @Test
     void encryptedRecordsCountEvenIfTheMetadataIsLate() {
-        learn(MetadataRecords.cluster(image.cluster().withFeatureLevel(FeatureLevels.KNOWN)));
         ShardProgress.Builder progress = ShardProgress.newBuilder();
         progress.getWindowBuilder().setState(ByteString.copyFromUtf8("secret"));
         copies.protectDestination(MUCH_LATER_MILLIS);

@@ -325,8 +325,7 @@ final class Positions {
     /**
      * Returns whether the source has been replaced or handed over since the positions were read. They are read by the stream's name, and
      * nothing may overwrite the final ones of a promotion, so this is asked just before they are stored. A forced promotion shows only in
-     * the copy, which is asked last because the source may be slow. From feature level 10, the fence of the write covers the time
-     * after that.
+     * the copy, which is asked last because the source may be slow. The fence of the write covers the time after that.
      */
     private boolean areObsolete(String stream) {
         String owner = copy(stream).getOwner();

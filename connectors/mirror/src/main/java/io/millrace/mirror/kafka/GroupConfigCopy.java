@@ -158,7 +158,7 @@ final class GroupConfigCopy {
     /**
      * Returns as many of the configs as Millrace accepts together.
      *
-     * @param rejection tells why the cluster rejects some configs; it may be older than this program
+     * @param rejection tells why the cluster rejects some configs
      * @param dropped receives the name of each other config, and the reason
      */
     static Map<String, String> accepted(

@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import io.millrace.client.EncryptionClient;
 import io.millrace.client.MillraceClient;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.MirrorStreams;
@@ -88,7 +87,6 @@ public final class KinesisMigration implements Migration {
     private List<String> runningApplications;
     private Duration retention = Duration.ZERO;
     private boolean verifies;
-    private boolean storesVerification;
     private long records;
     private long bytes;
 
@@ -211,7 +209,6 @@ public final class KinesisMigration implements Migration {
     @Override
     public void prepare(boolean verify) {
         verifies = verify;
-        storesVerification = client.admin().clusterStatus().featureLevel() >= FeatureLevels.VERIFIED_POSITIONS;
         follow();
     }
 
@@ -358,9 +355,7 @@ public final class KinesisMigration implements Migration {
     }
 
     private String position(int number, String copied) {
-        return storesVerification
-                ? comparison(number).mark(copied, isIncomplete(number)).format()
-                : copied;
+        return comparison(number).mark(copied, isIncomplete(number)).format();
     }
 
     private boolean isIncomplete(int number) {

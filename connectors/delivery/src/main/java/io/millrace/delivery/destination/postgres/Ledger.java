@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
  * <p>A record that has failed once can come again in batches that know nothing of each other: from several objects of the error output,
  * or after a restore. It therefore gets a row of its own when it is loaded.
  *
- * <p>From feature level 10, a row also lists its dead letters, and its last record begins with the delivery's ID and a slash. Earlier
- * versions, which can restore their own backups, ignore that. If the ledger has no column for the last record, a second row has it.
+ * <p>A row also lists its dead letters, and its last record begins with the delivery's ID and a slash. Rows from before feature level
+ * 10 have neither. If the ledger has no column for the last record, a second row has it.
  */
 final class Ledger {
 
@@ -83,9 +83,8 @@ final class Ledger {
             Source source)
             throws SQLException, IOException {
         boolean withEnd = ensureLastRecord(connection);
-        boolean withId = !source.deliveryId().isEmpty();
         String lastRecord = records.get(records.size() - 1);
-        String end = withId ? source.deliveryId() + "/" + lastRecord : lastRecord;
+        String end = source.deliveryId() + "/" + lastRecord;
         Optional<Set<String>> missing;
         String storedLast;
         try (PreparedStatement insert = connection.prepareStatement("INSERT INTO " + table.sql()
@@ -106,7 +105,7 @@ final class Ledger {
                 storedLast = row.getString(2);
             }
         }
-        if (missing.isEmpty() && withId && !withEnd) {
+        if (missing.isEmpty() && !withEnd) {
             setEnd(connection, batch, end, false);
         }
         if (sentSince.isEmpty()) {
@@ -131,7 +130,7 @@ final class Ledger {
                 notLoaded.add(record);
             }
         }
-        if (missing.isPresent() && (withEnd || withId)) {
+        if (missing.isPresent()) {
             String stored = Objects.requireNonNullElse(storedLast, "");
             int start = stored.indexOf('/') + 1;
             if (stored.isEmpty()
@@ -168,7 +167,7 @@ final class Ledger {
     /** Returns those of some rows that were loaded at a later attempt. */
     Set<Row> loadedLater(Connection connection, Source source, List<Row> rows) throws SQLException {
         Set<Row> loaded = new HashSet<>();
-        for (List<Row> some : partition(source, rows)) {
+        for (List<Row> some : Iterables.partition(rows, IDS_PER_STATEMENT)) {
             try (PreparedStatement select =
                     connection.prepareStatement("SELECT n FROM unnest(?::text[]) WITH ORDINALITY AS given (id, n) JOIN "
                             + table.sql() + " USING (id)")) {
@@ -188,17 +187,13 @@ final class Ledger {
         Collection<Row> distinct = rows.stream()
                 .collect(Collectors.toMap(row -> ownId(source, row), row -> row, (first, same) -> first))
                 .values();
-        for (List<Row> some : partition(source, distinct)) {
+        for (List<Row> some : Iterables.partition(distinct, IDS_PER_STATEMENT)) {
             try (PreparedStatement insert = connection.prepareStatement(
                     "INSERT INTO " + table.sql() + " (id, delivery, first_record) SELECT unnest(?::text[]), '', ''")) {
                 insert.setArray(1, ownIds(connection, source, some));
                 insert.executeUpdate();
             }
         }
-    }
-
-    private static Iterable<List<Row>> partition(Source source, Collection<Row> rows) {
-        return source.deliveryId().isEmpty() ? List.of() : Iterables.partition(rows, IDS_PER_STATEMENT);
     }
 
     private static Array ownIds(Connection connection, Source source, List<Row> rows) throws SQLException {
@@ -254,15 +249,14 @@ final class Ledger {
                 "SELECT first_record, substr(ending, strpos(ending, '/') + 1), rejected FROM (SELECT first_record, "
                         + lastRecordSql(ensureLastRecord(connection)) + " AS ending, rejected, loaded_at FROM "
                         + table.sql() + " AS batch WHERE delivery = ? AND rejected IS NOT NULL) AS batches"
-                        + " WHERE CASE WHEN ? AND strpos(ending, '/') > 0"
+                        + " WHERE CASE WHEN strpos(ending, '/') > 0"
                         + " THEN split_part(ending, '/', 1) = ? AND split_part(ending, '/', 2) COLLATE \"C\" >= ?"
                         + " ELSE loaded_at >= to_timestamp(? / 1000.0) END")) {
             select.setFetchSize(FETCH_ROWS);
             select.setString(1, delivery);
-            select.setBoolean(2, !source.deliveryId().isEmpty());
-            select.setString(3, source.deliveryId());
-            select.setString(4, LoadedBatches.lowerBound(firstRecord));
-            select.setObject(5, sinceMillis.isPresent() ? sinceMillis.getAsLong() : null, Types.BIGINT);
+            select.setString(2, source.deliveryId());
+            select.setString(3, LoadedBatches.lowerBound(firstRecord));
+            select.setObject(4, sinceMillis.isPresent() ? sinceMillis.getAsLong() : null, Types.BIGINT);
             try (ResultSet row = select.executeQuery()) {
                 while (row.next()) {
                     loaded.add(row.getString(1), row.getString(2), parse(row.getString(3)));

@@ -140,8 +140,13 @@ final class PostgresRecipient implements Recipient {
                     evolution.addColumns(connection);
                 }
                 Savepoint created = connection.setSavepoint();
-                var unusedClaim =
-                        ledger.claim(connection, "check", delivery, List.of(""), OptionalLong.empty(), Source.NONE);
+                var unusedClaim = ledger.claim(
+                        connection,
+                        "check",
+                        delivery,
+                        List.of(""),
+                        OptionalLong.empty(),
+                        new Source("check", false, List.of()));
                 ledger.finish(connection, "check", Set.of());
                 new Loader(connection, layout).probe();
                 connection.rollback(created);
@@ -188,14 +193,12 @@ final class PostgresRecipient implements Recipient {
 
     @Override
     public Set<String> findAccepted(EndpointCalls calls, Source source) {
-        return source.deliveryId().isEmpty()
-                ? Set.of()
-                : database.transact(calls, connection -> ledger.loadedDeadLetters(connection, delivery, source));
+        return database.transact(calls, connection -> ledger.loadedDeadLetters(connection, delivery, source));
     }
 
     @Override
     public void fence(EndpointCalls calls, String batchId, Source source) {
-        if (layout.isKeyed() && !source.deliveryId().isEmpty()) {
+        if (layout.isKeyed()) {
             var unused = database.transact(calls, connection -> {
                 ledger.addEmpty(connection, batchId, source.deadLetters());
                 return true;

@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -155,7 +156,13 @@ class HttpRecipientTest {
     }
 
     private static void send(EndpointCaller caller, Endpoint endpoint, String id, ObjectBytes body) {
-        Recipient.Batch batch = new Recipient.Batch(id, MissingNode.getInstance(), new ObjectBytes(), 1);
+        Recipient.Batch batch = new Recipient.Batch(
+                id,
+                MissingNode.getInstance(),
+                new ObjectBytes(),
+                1,
+                OptionalLong.empty(),
+                new Recipient.Source("id", false, List.of()));
         assertThat(new HttpRecipient(endpoint)
                         .send(caller, batch, body, () -> 0)
                         .left()

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -327,7 +328,16 @@ class CatalogTypesIT {
                 .pieces());
         try {
             Receipt receipt = recipient.send(
-                    loopback, new Recipient.Batch(batch, MissingNode.getInstance(), lines, 1), lines, () -> 0);
+                    loopback,
+                    new Recipient.Batch(
+                            batch,
+                            MissingNode.getInstance(),
+                            lines,
+                            1,
+                            OptionalLong.empty(),
+                            new Recipient.Source("id", false, List.of())),
+                    lines,
+                    () -> 0);
             return receipt.refusedCount() > 0 ? "rejected" : receipt.losses().isEmpty() ? "equal" : "counted";
         } catch (EndpointException e) {
             assertThat(e).hasMessageContaining("cannot hold the subject's");

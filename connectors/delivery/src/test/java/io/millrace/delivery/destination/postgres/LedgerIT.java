@@ -70,7 +70,7 @@ class LedgerIT {
                         "d",
                         offsets.stream().map(it -> id(shard, it)).toList(),
                         sentSince,
-                        Source.NONE)
+                        new Source("id", false, List.of()))
                 .missing();
         ledger.finish(
                 connection,
@@ -103,7 +103,9 @@ class LedgerIT {
     @Test
     void batchesOfAnEarlierDeliveryOfTheSameNameDoNotCount() throws Exception {
         send(0, 0, 5, FIRST_TIME);
-        Database.execute(connection, "UPDATE millrace_batches SET id = 'old', loaded_at = to_timestamp(10)");
+        Database.execute(
+                connection,
+                "UPDATE millrace_batches SET id = 'old', last_record = split_part(last_record, '/', 2), loaded_at = to_timestamp(10)");
 
         assertThat(send(0, 0, 2, OptionalLong.of(20_000))).containsExactly(0L, 1L);
     }

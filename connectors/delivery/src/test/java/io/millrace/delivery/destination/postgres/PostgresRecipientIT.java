@@ -144,7 +144,8 @@ class PostgresRecipientIT {
             assertThat(contents.isDeadLetter()).isFalse();
             lines.write(contents.pieces());
         }
-        Recipient.Batch batch = new Recipient.Batch(batchId, MissingNode.getInstance(), lines, 1, sentSince);
+        Recipient.Batch batch = new Recipient.Batch(
+                batchId, MissingNode.getInstance(), lines, 1, sentSince, new Recipient.Source("id", false, List.of()));
         Receipt receipt = recipient.send(caller, batch, recipient.encode(batch, 0), () -> 0);
         return new BufferedReader(new InputStreamReader(receipt.refused().open(), StandardCharsets.UTF_8))
                 .lines()
@@ -706,7 +707,16 @@ class PostgresRecipientIT {
                         record,
                         record));
         assertThatThrownBy(() -> recipient.send(
-                        caller, new Recipient.Batch("enum", MissingNode.getInstance(), rows, 1), rows, () -> 0))
+                        caller,
+                        new Recipient.Batch(
+                                "enum",
+                                MissingNode.getInstance(),
+                                rows,
+                                1,
+                                OptionalLong.empty(),
+                                new Recipient.Source("id", false, List.of())),
+                        rows,
+                        () -> 0))
                 .hasMessageContaining("cannot hold");
     }
 }
