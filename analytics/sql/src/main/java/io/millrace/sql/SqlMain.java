@@ -1,6 +1,8 @@
 package io.millrace.sql;
 
 import io.millrace.common.file.NativeLibraries;
+import io.millrace.common.file.TextFile;
+import io.millrace.common.file.UnreadableTextException;
 import io.millrace.common.net.Endpoint;
 import io.millrace.flink.MillraceOptions;
 import java.io.Console;
@@ -9,8 +11,6 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -264,8 +264,7 @@ public final class SqlMain implements Callable<Integer> {
         }
         reject(file != null && Files.isDirectory(file), file + " is a directory; -f needs a file");
         reject(file != null && !Files.exists(file), "the file " + file + " does not exist");
-        String text =
-                inline != null ? inline : decode(file != null ? Files.readAllBytes(file) : System.in.readAllBytes());
+        String text = inline != null ? inline : read();
         List<Statement> statements = Statement.split(text).all();
         reject(statements.isEmpty(), "there is no statement to run");
         return Optional.of(statements);
@@ -280,18 +279,11 @@ public final class SqlMain implements Callable<Integer> {
         }
     }
 
-    /** Editors on Windows write a byte order mark, and some write UTF-16. */
-    private static String decode(byte[] bytes) {
-        boolean isWide = bytes.length >= 2 && (bytes[0] & bytes[1] & 0xFE) == 0xFE;
+    private String read() throws IOException {
         try {
-            String text = (isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
-        } catch (CharacterCodingException e) {
-            throw new SqlFailure(
-                    SqlFailure.USAGE, "the statements are not valid UTF-8; convert the file to that encoding");
+            return file != null ? TextFile.read(file) : TextFile.decode(System.in.readAllBytes());
+        } catch (UnreadableTextException e) {
+            throw new SqlFailure(SqlFailure.USAGE, (file != null ? file : "standard input") + ": " + e.getMessage());
         }
     }
 

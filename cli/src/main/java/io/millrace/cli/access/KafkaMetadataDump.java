@@ -3,10 +3,10 @@ package io.millrace.cli.access;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cli.input.LineReader;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.HashedPassword;
 import io.millrace.common.auth.ScramMechanism;
-import io.millrace.common.file.TextFile;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -43,7 +43,7 @@ final class KafkaMetadataDump {
     /** Returns the credentials that each user has at the end of the input. */
     static Map<String, List<HashedPassword>> users(InputStream input) throws IOException {
         BufferedInputStream bytes = new BufferedInputStream(input);
-        Reader text = new BufferedReader(new InputStreamReader(bytes, TextFile.encoding(bytes, Optional.empty())));
+        Reader text = new BufferedReader(new InputStreamReader(bytes, LineReader.encoding(bytes, Optional.empty())));
         KafkaMetadataDump dump = new KafkaMetadataDump();
         StringBuilder line = new StringBuilder();
         for (int next = text.read(); next >= 0; next = text.read()) {
@@ -92,6 +92,9 @@ final class KafkaMetadataDump {
     }
 
     private JsonNode data(String json) {
+        if (json.indexOf('\uFFFD') >= 0) {
+            throw invalid("is not UTF-8, which would change the name of a user; save the dump as UTF-8");
+        }
         try {
             return JSON.readTree(json).path("data");
         } catch (JsonProcessingException quotesTheInput) {

@@ -64,7 +64,7 @@ public final class DocumentFile {
         }
     }
 
-    private static String decode(String file, byte[] bytes) throws IOException {
+    private static String decode(String file, byte[] bytes) {
         try {
             return TextFile.decode(bytes);
         } catch (UnreadableTextException e) {

@@ -1,6 +1,6 @@
 package io.millrace.cli.input;
 
-import io.millrace.common.file.TextFile;
+import io.millrace.common.text.TextEncoding;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -45,7 +45,7 @@ public final class LineReader {
     public byte @Nullable [] next() throws IOException {
         Charset from = encoding;
         if (from == null) {
-            from = TextFile.encoding(in, stated);
+            from = encoding(in, stated);
             encoding = from;
         }
         line.reset();
@@ -64,6 +64,24 @@ public final class LineReader {
                     "save it with Windows or Unix line endings");
         }
         return Arrays.copyOf(bytes, end);
+    }
+
+    /** Returns the encoding of an input, and skips its byte-order mark. It does not wait for a second line, because a person may be typing. */
+    public static Charset encoding(BufferedInputStream in, Optional<Charset> stated) throws IOException {
+        byte[] head = new byte[TextEncoding.HEAD_BYTES];
+        int length = 0;
+        in.mark(head.length);
+        for (int next = in.read(); next >= 0; next = in.read()) {
+            head[length++] = (byte) next;
+            if (length == head.length || (next == '\n' && in.available() == 0)) {
+                break;
+            }
+        }
+        in.reset();
+        Charset encoding = TextEncoding.marked(head, length)
+                .orElse(stated.orElse(TextEncoding.unmarkedUtf16(head, length).orElse(StandardCharsets.UTF_8)));
+        in.skipNBytes(TextEncoding.markLength(head, length, encoding));
+        return encoding;
     }
 
     /** Bytes consumed so far, line ends included. */

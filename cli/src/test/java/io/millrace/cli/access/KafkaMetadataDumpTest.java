@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.client.HashedPassword;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,13 @@ class KafkaMetadataDumpTest {
                 .forEach((dump, message) -> assertThatThrownBy(
                                 () -> KafkaMetadataDump.users(new ByteArrayInputStream(dump.getBytes(UTF_8))))
                         .hasMessageContaining(message));
+    }
+
+    @Test
+    void aNameInAnotherEncodingIsRejected() {
+        byte[] dump = line("", "j\u00f6rg", 4096).getBytes(StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(() -> KafkaMetadataDump.users(new ByteArrayInputStream(dump)))
+                .hasMessageContaining("line 1 is not UTF-8");
     }
 
     private static String line(String prefix, String user, int iterations) {

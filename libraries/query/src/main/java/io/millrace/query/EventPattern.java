@@ -1,5 +1,6 @@
 package io.millrace.query;
 
+import io.millrace.common.text.TextEncoding;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -84,7 +85,7 @@ public final class EventPattern {
 
     private static Object objectOrText(String payload, Budget budget) {
         try {
-            return new JsonReader(payload.startsWith("\uFEFF") ? payload.substring(1) : payload, budget).whole();
+            return new JsonReader(TextEncoding.withoutMark(payload), budget).whole();
         } catch (RaisedException notJson) {
             budget.returnTo(0);
             return payload;

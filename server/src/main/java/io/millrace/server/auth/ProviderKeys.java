@@ -8,6 +8,7 @@ import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.file.TextFile;
+import io.millrace.common.file.UnreadableTextException;
 import io.millrace.server.config.TokenSettings;
 import java.io.IOException;
 import java.net.URI;
@@ -151,7 +152,12 @@ final class ProviderKeys implements AutoCloseable {
 
     /** The HTTP client would quote an invalid header in its error. */
     private static String token(Path file) throws IOException {
-        String token = TextFile.read(file).strip();
+        String token;
+        try {
+            token = TextFile.read(file).strip();
+        } catch (UnreadableTextException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
         if (!token.matches("[!-~]+")) {
             throw new IOException(file + " must contain one token and nothing else");
         }

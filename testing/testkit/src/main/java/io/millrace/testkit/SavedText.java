@@ -13,10 +13,7 @@ public enum SavedText {
     UTF_8_WITH_MARK("\ufeff", "\r\n", StandardCharsets.UTF_8),
     /** Redirection in Windows PowerShell, Excel's "Unicode text". */
     UTF_16LE_WITH_MARK("\ufeff", "\r\n", StandardCharsets.UTF_16LE),
-    UTF_16BE_WITH_MARK("\ufeff", "\n", StandardCharsets.UTF_16BE),
-    /** Programs that are told this very encoding, such as iconv. */
-    UTF_16LE("", "\r\n", StandardCharsets.UTF_16LE),
-    UTF_16BE("", "\n", StandardCharsets.UTF_16BE);
+    UTF_16BE_WITH_MARK("\ufeff", "\n", StandardCharsets.UTF_16BE);
 
     private final String mark;
     private final String lineEnd;

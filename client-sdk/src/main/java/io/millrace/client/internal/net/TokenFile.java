@@ -59,7 +59,8 @@ final class TokenFile {
         } catch (NoSuchFileException e) {
             throw new MillraceException(ErrorCode.INVALID_ARGUMENT, "there is no token file " + file, e);
         } catch (UnreadableTextException e) {
-            token = "";
+            throw new MillraceException(
+                    ErrorCode.INVALID_ARGUMENT, "cannot read the token file " + file + ": " + e.getMessage(), e);
         } catch (IOException e) {
             throw new MillraceException(ErrorCode.INVALID_ARGUMENT, "cannot read the token file " + file + ": " + e, e);
         }

@@ -8,6 +8,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.testkit.SavedText;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,6 +61,11 @@ class TokenFileTest {
         Path file = directory.resolve("token");
         assertRefused(file, "there is no token file " + file);
         assertRefused(directory, "cannot read the token file " + directory);
+        Files.writeString(file, "token", StandardCharsets.UTF_16LE);
+        assertRefused(
+                file,
+                "cannot read the token file " + file + ": line 1 contains a zero byte, perhaps UTF-16 without a"
+                        + " byte-order mark; save the file as UTF-8");
         for (String text : List.of("", "\n", "two words", "{\"token\": \"secret\"}", "first\nsecond", "t\u00f6ken")) {
             Files.writeString(file, text);
             assertRefused(file, "there is no token in " + file + "; the file must contain only the token");

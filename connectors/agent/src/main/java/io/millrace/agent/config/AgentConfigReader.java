@@ -78,7 +78,7 @@ public final class AgentConfigReader {
             throw new AgentConfigException("there is no file " + file + "; specify the agent's configuration file");
         }
         List<String> remarks = new ArrayList<>();
-        Members main = new Members("", new ConfigJson(file.toString(), remarks).parse(TextFile.read(file)));
+        Members main = new Members("", new ConfigJson(file.toString(), remarks).parse(text(file)));
         return config(main, includes(file.resolveSibling("agent.d"), remarks), environment, remarks);
     }
 
@@ -100,7 +100,7 @@ public final class AgentConfigReader {
                     continue;
                 }
                 if (name.toLowerCase(Locale.ROOT).endsWith(".json") && Files.isRegularFile(file)) {
-                    includes.add(new Members(name + ": ", new ConfigJson(name, remarks).parse(TextFile.read(file))));
+                    includes.add(new Members(name + ": ", new ConfigJson(name, remarks).parse(text(file))));
                 } else {
                     remarks.add(name + ": no effect: only files whose names end in .json are read");
                 }
@@ -108,10 +108,16 @@ public final class AgentConfigReader {
         } catch (AccessDeniedException e) {
             throw new AgentConfigException(
                     e.getFile() + " cannot be read by the user " + System.getProperty("user.name"));
-        } catch (UnreadableTextException e) {
-            throw new AgentConfigException("a file in " + directory + " is not text: " + e.getMessage());
         }
         return includes;
+    }
+
+    private static String text(Path file) throws IOException {
+        try {
+            return TextFile.read(file);
+        } catch (UnreadableTextException e) {
+            throw new AgentConfigException(file + ": " + e.getMessage());
+        }
     }
 
     private static AgentConfig config(

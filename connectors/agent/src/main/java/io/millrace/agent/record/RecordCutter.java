@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.agent.record.CsvDialect.Balance;
 import io.millrace.agent.record.CsvDialect.Quotes;
+import io.millrace.common.text.TextEncoding;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -291,8 +292,7 @@ public final class RecordCutter {
 
         /** The current line with its ending, without a byte-order mark. */
         private String text(int next) {
-            String text = new String(bytes, line, next - line, layout.encoding());
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
+            return TextEncoding.withoutMark(new String(bytes, line, next - line, layout.encoding()));
         }
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.record.UserRecord;
+import io.millrace.common.text.TextEncoding;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -90,7 +91,9 @@ public final class RecordMaker {
 
     private Optional<byte[]> convert(byte[] raw, Charset encoding, long nowMillis) {
         Optional<String> text = decode(raw, encoding);
-        return text.isEmpty() ? Optional.empty() : convert(withoutEnds(text.get()), nowMillis);
+        return text.isEmpty()
+                ? Optional.empty()
+                : convert(withoutEnding(TextEncoding.withoutMark(text.get())), nowMillis);
     }
 
     /** Applies each conversion that accepts the text. The result is empty if none did, or if it is too large to send. */
@@ -182,17 +185,15 @@ public final class RecordMaker {
         lastFailure = reason;
     }
 
-    /** Removes the line ending and a byte-order mark. */
-    private static String withoutEnds(String text) {
-        int start = text.startsWith("\uFEFF") ? 1 : 0;
+    private static String withoutEnding(String text) {
         int end = text.length();
-        if (end > start && text.charAt(end - 1) == '\n') {
+        if (end > 0 && text.charAt(end - 1) == '\n') {
             end--;
         }
-        while (end > start && text.charAt(end - 1) == '\r') {
+        while (end > 0 && text.charAt(end - 1) == '\r') {
             end--;
         }
-        return text.substring(start, end);
+        return text.substring(0, end);
     }
 
     /** The parts of a line pass unconverted. They share a key, so that they stay in order and a reader can join them. */

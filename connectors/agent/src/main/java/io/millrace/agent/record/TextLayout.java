@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.common.text.TextEncoding;
 import java.nio.charset.Charset;
 import java.util.Optional;
 
@@ -54,25 +55,11 @@ public record TextLayout(Charset encoding, boolean crEndsLines, boolean isCertai
     }
 
     private static Charset encoding(byte[] head, int length, Optional<Charset> configured, boolean isCsv) {
-        if (length >= 2 && head[0] == (byte) 0xFF && head[1] == (byte) 0xFE) {
-            return UTF_16LE;
-        }
-        if (length >= 2 && head[0] == (byte) 0xFE && head[1] == (byte) 0xFF) {
-            return UTF_16BE;
-        }
-        if (length >= 3 && head[0] == (byte) 0xEF && head[1] == (byte) 0xBB && head[2] == (byte) 0xBF) {
-            return UTF_8;
-        }
         boolean isWide = configured.filter(UTF_16::equals).isPresent();
-        if (length >= 4 && (isWide || (isCsv && configured.isEmpty()))) {
-            if (head[0] != 0 && head[1] == 0 && head[2] != 0 && head[3] == 0) {
-                return UTF_16LE;
-            }
-            if (head[0] == 0 && head[1] != 0 && head[2] == 0 && head[3] != 0) {
-                return UTF_16BE;
-            }
-        }
-        return isWide ? UTF_16BE : configured.orElse(UTF_8);
+        boolean mayBeUtf16 = isWide || (isCsv && configured.isEmpty());
+        return TextEncoding.marked(head, length)
+                .or(() -> mayBeUtf16 ? TextEncoding.unmarkedUtf16(head, length) : Optional.empty())
+                .orElse(isWide ? UTF_16BE : configured.orElse(UTF_8));
     }
 
     /** The bytes of one code unit: 2 for UTF-16, otherwise 1. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -191,6 +192,13 @@ class AgentConfigTest {
         Files.writeString(includes.resolve("db.json"), text.formatted("d b"));
         assertThatThrownBy(() -> AgentConfigReader.read(main, Map.of()))
                 .hasMessageStartingWith("agent.d/db.json: flows[0].kinesisStream must be 1 to 128 characters from");
+        for (Path file : List.of(includes.resolve("db.json"), main)) {
+            Files.writeString(file, "{}", StandardCharsets.UTF_16LE);
+            assertThatThrownBy(() -> AgentConfigReader.read(main, Map.of()))
+                    .isInstanceOf(AgentConfigException.class)
+                    .hasMessageStartingWith(file + ": line 1 contains a zero byte")
+                    .hasMessageEndingWith("save the file as UTF-8");
+        }
     }
 
     @Test

@@ -72,6 +72,12 @@ class KeyQueryTest {
                 .isEqualTo(Map.of("k", "K\u00f6ln"));
     }
 
+    @Test
+    void aBinaryNumberIsNotADigitInUtf16() {
+        assertThatThrownBy(() -> new KeyQuery(RecordStep.keys("{k: .}")).keys(new byte[] {0, '1'}, ARRIVAL))
+                .hasMessageContaining("the payload is not JSON");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '#', quoteCharacter = '`', textBlock = """
             .a                        # {"a": 1}                   # must return one object, but it returns 1

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.node.TreeTraversingParser;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import io.millrace.common.text.TextEncoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +14,6 @@ import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** The encodings of bodies. An answer has the encoding of its request, but for forms, which are answered in XML. */
@@ -29,8 +29,6 @@ public enum BodyFormat {
 
     /** What each InputStreamReader allocates; a shorter body is decoded at once. */
     private static final int READER_BUFFER_BYTES = 8192;
-
-    private static final byte[] BOM = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
     private final String contentType;
     private final JsonFactory factory;
@@ -82,7 +80,7 @@ public enum BodyFormat {
         if (this == FORM) {
             return new TreeTraversingParser(FormBody.parse(body));
         }
-        int start = Arrays.equals(body, 0, Math.min(body.length, BOM.length), BOM, 0, BOM.length) ? BOM.length : 0;
+        int start = TextEncoding.markLength(body, body.length, StandardCharsets.UTF_8);
         if (body.length <= READER_BUFFER_BYTES) {
             CharBuffer text =
                     StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body, start, body.length - start));

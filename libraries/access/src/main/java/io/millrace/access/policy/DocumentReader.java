@@ -5,6 +5,7 @@ import io.millrace.access.policy.Statement.Actions;
 import io.millrace.access.policy.Statement.Conditions;
 import io.millrace.access.policy.Statement.Effect;
 import io.millrace.access.policy.Statement.Resources;
+import io.millrace.common.text.TextEncoding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,8 +63,7 @@ final class DocumentReader {
     }
 
     PolicyDocument read(String json) {
-        // Editors on Windows put a byte order mark before the text.
-        String text = json.startsWith("\uFEFF") ? json.substring(1) : json;
+        String text = TextEncoding.withoutMark(json);
         checkSize(text);
         Map<String, JsonNode> policy = Json.members(POLICY, Json.parse(POLICY, text), OF_POLICY);
         PolicyVersion version = version(policy.get("Version"));

@@ -1,7 +1,6 @@
 package io.millrace.common.file;
 
-import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
+import io.millrace.common.text.TextEncoding;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -12,16 +11,13 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.Properties;
 
 /**
- * Text files as people save them: in UTF-8 or UTF-16, which is what PowerShell's {@code >} writes, with or without a byte-order mark.
- * Other encodings have nothing to know them by, so they are refused and not guessed.
+ * Text files as people save them: in UTF-8, or in UTF-16 with a byte-order mark, which is what PowerShell's {@code >} writes. Other
+ * encodings are rejected and not guessed.
  */
 public final class TextFile {
-
-    private static final int LONGEST_SIGN = 4;
 
     private TextFile() {}
 
@@ -39,51 +35,38 @@ public final class TextFile {
      *
      * @throws UnreadableTextException when it is no text in a known encoding
      */
-    public static String decode(byte[] file) throws IOException {
-        BufferedInputStream in = input(file);
-        Charset encoding = encoding(in, Optional.empty());
-        ByteBuffer bytes = ByteBuffer.wrap(in.readAllBytes());
-        CharBuffer chars = CharBuffer.allocate(bytes.remaining());
-        CoderResult result = encoding.newDecoder().decode(bytes, chars, true);
+    public static String decode(byte[] file) throws UnreadableTextException {
+        return decode(file, StandardCharsets.UTF_8);
+    }
+
+    private static String decode(byte[] file, Charset unmarked) throws UnreadableTextException {
+        Charset encoding = TextEncoding.marked(file, file.length).orElse(unmarked);
+        CharBuffer chars = CharBuffer.allocate(file.length);
+        CoderResult result = encoding.newDecoder().decode(ByteBuffer.wrap(file), chars, true);
         String text = chars.flip().toString();
+        int zero = text.indexOf('\0');
+        if (zero >= 0) {
+            throw new UnreadableTextException(
+                    text.substring(0, zero), "contains a zero byte, perhaps UTF-16 without a byte-order mark");
+        }
         if (result.isError()) {
             String guess = encoding.equals(StandardCharsets.UTF_8) ? ", perhaps Windows-1252" : "";
             throw new UnreadableTextException(text, "is not " + encoding + guess);
         }
-        int zero = text.indexOf('\0');
-        if (zero >= 0) {
-            throw new UnreadableTextException(text.substring(0, zero), "contains a zero byte, so it is not text");
-        }
-        return text;
+        return TextEncoding.withoutMark(text);
     }
 
     /**
-     * Reads a properties file. Unless its first bytes show another encoding, it is in ISO 8859-1, as Java and Kafka's tools read it, so
+     * Reads a properties file. Unless it has a byte-order mark, it is in ISO 8859-1, as Java and Kafka's tools read it, so
      * that a password means the same to all of them.
      *
-     * @throws UnreadableTextException when it is not valid in the encoding that it shows
+     * @throws UnreadableTextException when it is no text in that encoding
      * @throws IllegalArgumentException when it has a malformed Unicode escape
      */
     public static Properties properties(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
-        BufferedInputStream in = input(bytes);
-        boolean plain = encoding(in, Optional.empty()).equals(StandardCharsets.UTF_8) && in.available() == bytes.length;
         Properties properties = new Properties();
-        properties.load(new StringReader(plain ? new String(bytes, StandardCharsets.ISO_8859_1) : decode(bytes)));
+        properties.load(new StringReader(decode(Files.readAllBytes(file), StandardCharsets.ISO_8859_1)));
         return properties;
-    }
-
-    /** The encoding of a whole file, by its first bytes. */
-    public static Charset encoding(byte[] file) {
-        try {
-            return encoding(input(file), Optional.empty());
-        } catch (IOException e) {
-            throw new IllegalStateException("what is in memory can always be read", e);
-        }
-    }
-
-    private static BufferedInputStream input(byte[] file) {
-        return new BufferedInputStream(new ByteArrayInputStream(file));
     }
 
     /** Whether bytes are text in UTF-8. */
@@ -107,32 +90,5 @@ public final class TextFile {
         } catch (CharacterCodingException e) {
             return false;
         }
-    }
-
-    /**
-     * Finds the encoding at the first bytes, and takes the byte-order mark out of the input. Reads no further than it must: a person may
-     * be typing.
-     *
-     * @param stated encoding of input without a mark; unless given, UTF-16 shows by its zero bytes (RFC 4627, section 3), and all else is
-     *     taken for UTF-8
-     */
-    public static Charset encoding(BufferedInputStream in, Optional<Charset> stated) throws IOException {
-        in.mark(LONGEST_SIGN);
-        int first = in.read();
-        int second = first == '\n' && in.available() == 0 ? -1 : in.read();
-        if (first == 0xFF && second == 0xFE) {
-            return StandardCharsets.UTF_16LE;
-        }
-        if (first == 0xFE && second == 0xFF) {
-            return StandardCharsets.UTF_16BE;
-        }
-        if (first == 0xEF && second == 0xBB && in.read() == 0xBF) {
-            return StandardCharsets.UTF_8;
-        }
-        boolean little = first > 0 && second == 0 && in.read() > 0 && in.read() == 0;
-        boolean big = first == 0 && second > 0 && in.read() == 0 && in.read() > 0;
-        in.reset();
-        return stated.orElse(
-                little ? StandardCharsets.UTF_16LE : big ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.common.tls;
 
-import io.millrace.common.file.TextFile;
+import io.millrace.common.text.TextEncoding;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -37,7 +38,7 @@ record Block(String label, byte[] der, boolean locked) {
                 file, 0, Math.min(file.length, JAVA_KEY_STORE.length), JAVA_KEY_STORE, 0, JAVA_KEY_STORE.length)) {
             return List.of(new Block(Form.JAVA_KEY_STORE, file, false));
         }
-        String text = new String(file, TextFile.encoding(file));
+        String text = new String(file, TextEncoding.marked(file, file.length).orElse(StandardCharsets.UTF_8));
         List<Block> blocks = new ArrayList<>();
         int at = text.indexOf(BEGIN);
         while (at >= 0) {

@@ -1,6 +1,7 @@
 package io.millrace.formats.schema;
 
 import com.google.common.base.Utf8;
+import io.millrace.common.text.TextEncoding;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -39,7 +40,7 @@ public final class SchemaParser {
         if (text.isBlank()) {
             throw new InvalidSchemaException("The schema is empty.");
         }
-        String content = text.charAt(0) == '\uFEFF' ? text.substring(1) : text;
+        String content = TextEncoding.withoutMark(text);
         try {
             if (content.length() > MAX_BYTES || Utf8.encodedLength(content) > MAX_BYTES) {
                 throw new InvalidSchemaException(

@@ -2,6 +2,7 @@ package io.millrace.formats.search;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.text.TextEncoding;
 import io.millrace.query.Query;
 import io.millrace.query.QueryException;
 import java.util.Objects;
@@ -57,9 +58,7 @@ public final class JsonFilter {
 
     RecordFilter.Verdict test(String document) {
         try {
-            // Windows programs begin UTF-8 with a byte order mark.
-            return RecordFilter.Verdict.of(
-                    query.selectsAny(document.startsWith("\uFEFF") ? document.substring(1) : document, nowMillis));
+            return RecordFilter.Verdict.of(query.selectsAny(TextEncoding.withoutMark(document), nowMillis));
         } catch (QueryException e) {
             return RecordFilter.Verdict.skipped(
                     e.kind() == QueryException.Kind.NOT_JSON

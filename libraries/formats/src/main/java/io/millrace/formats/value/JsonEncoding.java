@@ -1,24 +1,32 @@
 package io.millrace.formats.value;
 
+import com.fasterxml.jackson.core.ErrorReportConfiguration;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.io.ContentReference;
+import com.fasterxml.jackson.core.io.IOContext;
+import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
+import com.fasterxml.jackson.core.util.BufferRecycler;
+import io.millrace.common.text.TextEncoding;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
-/** Decodes a payload with JSON: UTF-8, or UTF-16 or UTF-32 if its first bytes show that (RFC 4627, section 3). */
+/**
+ * Decodes a payload with JSON in the encoding that Jackson finds: UTF-8, UTF-16 or UTF-32. Given the bytes, a parser without a table of names
+ * would replace invalid ones silently.
+ */
 public final class JsonEncoding {
 
-    private static final Charset UTF_32BE = Charset.forName("UTF-32BE");
-    private static final Charset UTF_32LE = Charset.forName("UTF-32LE");
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
     private static final char REPLACEMENT = '\uFFFD';
 
     private JsonEncoding() {}
 
     /** The text, with U+FFFD in place of invalid bytes. */
     public static String lenient(byte[] payload) {
-        String text = new String(payload, charset(payload));
-        return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
+        return TextEncoding.withoutMark(new String(payload, charset(payload)));
     }
 
     /**
@@ -40,19 +48,21 @@ public final class JsonEncoding {
 
     private static Charset charset(byte[] payload) {
         if (payload.length < Integer.BYTES) {
-            return StandardCharsets.UTF_8;
+            return StandardCharsets.UTF_8; // Jackson would take a binary number of two bytes for a digit in UTF-16.
         }
-        ByteBuffer bytes = ByteBuffer.wrap(payload);
-        int first = bytes.getChar(0);
-        if (first == 0) {
-            return UTF_32BE;
+        IOContext context = new IOContext(
+                StreamReadConstraints.defaults(),
+                StreamWriteConstraints.defaults(),
+                ErrorReportConfiguration.defaults(),
+                new BufferRecycler(),
+                ContentReference.unknown(),
+                false);
+        try {
+            return Charset.forName(new ByteSourceJsonBootstrapper(context, payload, 0, payload.length)
+                    .detectEncoding()
+                    .getJavaName());
+        } catch (IOException notJson) {
+            return StandardCharsets.UTF_8; // Its zero bytes make every parser reject it.
         }
-        if (first == BYTE_ORDER_MARK || payload[0] == 0) {
-            return StandardCharsets.UTF_16BE;
-        }
-        if (first == Character.reverseBytes(BYTE_ORDER_MARK) || payload[1] == 0) {
-            return bytes.getChar(Character.BYTES) == 0 ? UTF_32LE : StandardCharsets.UTF_16LE;
-        }
-        return StandardCharsets.UTF_8;
     }
 }

@@ -67,8 +67,7 @@ class FileFormsTest {
         TEXT_AROUND("{ echo '0 s:CN = me'; openssl x509 -in $in -text; echo; echo the end; } > $out"),
         BYTE_ORDER_MARK("{ printf '\\357\\273\\277'; cat $in; } > $out"),
         CARRIAGE_RETURNS("awk '{ printf \"%s\\r\\n\", $0 }' $in > $out"),
-        UTF_16("{ printf '\\377\\376'; iconv -f US-ASCII -t UTF-16LE $in; } > $out"),
-        UTF_16_WITHOUT_A_MARK("iconv -f US-ASCII -t UTF-16BE $in > $out");
+        UTF_16("{ printf '\\377\\376'; iconv -f US-ASCII -t UTF-16LE $in; } > $out");
 
         private final String command;
 
