@@ -13,6 +13,7 @@ import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogReader;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.record.BlockEncoder;
 import io.millrace.common.record.UserRecord;
 import io.millrace.common.removal.RemovalRules;
@@ -77,7 +78,7 @@ final class ForgedStore {
         RocksGroupReplica replica = storage.replica(group, store, unused(DamageListener.class));
         try {
             LogPosition position = replica.open();
-            replica.attach(logThatIsAlwaysWritten());
+            replica.attach(logThatIsAlwaysWritten(), () -> ClusterInfo.NONE);
             List<Long> shards = replica.shards().stream().map(ShardView::uid).toList();
             BlockEncoder encoder = new BlockEncoder(256);
             encoder.add(new UserRecord("key", null, new byte[100]));

@@ -227,7 +227,7 @@ public final class DataPlane implements AutoCloseable {
         partitions = new PartitionApi(
                 context, freshness, writes.batches(), reader, shares, partitionThreads, settings.waitingPolls());
         queues = new QueuePlane(context, keys, writes, reader, channels, freshness, threads.queues(), registry);
-        imports = new ImportApi(context, freshness, new ImportWriter(context, keys, disks), threads.retries());
+        imports = new ImportApi(context, freshness, new ImportWriter(env.time(), keys, disks), threads.retries());
         queueApi = new QueueApi(queues.router(), freshness);
         nodes = new NodeApi(
                 view, env, reader, shares, new UsageReport(view, context.metrics(), env), threads.measurements());

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.file.SpaceBudget;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.TierPolicy;
@@ -69,7 +68,7 @@ final class ComponentSettings {
                         SpaceBudget.Disk.of(config.data().dir()).sizeBytes(),
                         config.storage().packSize().bytes()),
                 config.storage().packDelay(),
-                () -> images.get().cluster().allows(FeatureLevels.PACKS),
+                () -> images.get().cluster().isLoaded(),
                 uid -> localLifetime(images.get(), uid));
     }
 

@@ -3,7 +3,6 @@ package io.millrace.node.api;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
@@ -146,9 +145,7 @@ public final class ImportApi extends ImportServiceGrpc.ImportServiceImplBase {
     }
 
     private StreamInfo stream(String name, long uid) {
-        // The stream comes first, because a server that has just started does not know the feature level yet.
         StreamInfo stream = context.catalog().stream(name);
-        context.view().image().cluster().require(FeatureLevels.IMPORTS, "imports");
         if ((uid != 0 && uid != stream.uid())
                 || Queues.isOwnStream(context.view().image(), name)) {
             throw Refusals.streamNotFound(name);

@@ -65,10 +65,9 @@ public final class NodeApi extends NodeServiceGrpc.NodeServiceImplBase {
     public void propose(ProposeRequest request, StreamObserver<ProposeResponse> observer) {
         Replies.send(observer, () -> {
             GroupReplica replica = replica(request.getGroup());
-            checkCommand(request);
+            GroupCommand command = command(request);
             checkLeads(replica);
-            return replica.log()
-                    .propose(request.getCommand().asReadOnlyByteBuffer())
+            return replica.propose(command)
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withLeader(replica, failure)))
                     .thenApply(NodeApi::answer);
         });
@@ -134,16 +133,18 @@ public final class NodeApi extends NodeServiceGrpc.NodeServiceImplBase {
     }
 
     /** Records come through StreamService alone, which checks them. */
-    private static void checkCommand(ProposeRequest request) {
-        GroupCommand.CommandCase kind;
+    private static GroupCommand command(ProposeRequest request) {
+        GroupCommand command;
         try {
-            kind = GroupCommand.parseFrom(request.getCommand()).getCommandCase();
+            command = GroupCommand.parseFrom(request.getCommand());
         } catch (InvalidProtocolBufferException e) {
             throw new MillraceException(ErrorCode.VALIDATION, "command is not a GroupCommand", e);
         }
+        GroupCommand.CommandCase kind = command.getCommandCase();
         if (kind == GroupCommand.CommandCase.APPEND || kind == GroupCommand.CommandCase.COMMAND_NOT_SET) {
             throw new MillraceException(ErrorCode.VALIDATION, "a command of kind " + kind + " cannot be proposed");
         }
+        return command;
     }
 
     private MillraceException withLeader(GroupReplica replica, Throwable failure) {

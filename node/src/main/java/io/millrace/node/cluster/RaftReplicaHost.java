@@ -4,6 +4,7 @@ import io.millrace.common.file.FileTree;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.NodeInfo;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.RocksGroupReplica;
@@ -65,7 +66,7 @@ public final class RaftReplicaHost implements ReplicaHost {
         for (GroupId group : raft.storedGroups()) {
             if (!group.equals(GroupId.METADATA)) {
                 RocksGroupReplica replica = replica(group);
-                replica.attach(raft.register(group, replica));
+                replica.attach(raft.register(group, replica), this::clusterInfo);
                 stored.add(replica);
             }
         }
@@ -111,12 +112,12 @@ public final class RaftReplicaHost implements ReplicaHost {
             PendingGaps.apply(
                     store(group),
                     new OfflineReplica(group, store(group), storage),
-                    cluster.image().cluster().restore());
+                    clusterInfo().restore());
         } catch (IOException e) {
             throw new UncheckedIOException("The restore of " + group + " cannot be finished.", e);
         }
         RocksGroupReplica replica = replica(group);
-        replica.attach(how.apply(replica));
+        replica.attach(how.apply(replica), this::clusterInfo);
         cluster.replicaAdded(replica);
     }
 
@@ -154,6 +155,10 @@ public final class RaftReplicaHost implements ReplicaHost {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete the store of " + group, e);
         }
+    }
+
+    private ClusterInfo clusterInfo() {
+        return cluster.image().cluster();
     }
 
     private RocksGroupReplica replica(GroupId group) {

@@ -1,7 +1,6 @@
 package io.millrace.node.partition;
 
 import io.millrace.common.error.ErrorCode;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.ByteViews;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.metadata.ClusterInfo;
@@ -230,9 +229,7 @@ final class AppendRequest {
                         .map(ProducerBlock::arrivalMillis)
                         .orElse(0L)
                 + 1;
-        return cluster.allows(FeatureLevels.RESUMED_PRODUCERS)
-                ? Math.max(afterCopied, cluster.restore().startedMillis())
-                : 0;
+        return Math.max(afterCopied, cluster.restore().startedMillis());
     }
 
     private PartitionAppend stored(LedPartition partition, long shardOffset, long arrivalMillis) {

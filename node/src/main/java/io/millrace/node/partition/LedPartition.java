@@ -1,7 +1,6 @@
 package io.millrace.node.partition;
 
 import io.millrace.common.error.QuotedText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.PartitionInfo;
@@ -52,12 +51,6 @@ record LedPartition(
         StreamInfo stream = image.stream(name)
                 .filter(found -> found.status() != StreamStatus.DELETING)
                 .orElseThrow(() -> unknown("stream " + QuotedText.shortened(name, 256) + " does not exist"));
-        if (!image.cluster().allows(FeatureLevels.TOPICS)) {
-            throw new PartitionException(
-                    PartitionError.PARTITION_ERROR_POLICY_VIOLATION,
-                    "Kafka clients need feature level " + FeatureLevels.TOPICS
-                            + "; upgrade all servers, then run 'millrace cluster finalize-upgrade'");
-        }
         int count = Partitions.count(stream);
         if (count == 0) {
             throw PartitionException.retry("the partitions of stream " + name + " are not ready yet");

@@ -1,6 +1,5 @@
 package io.millrace.node.partition;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.state.GroupResult;
@@ -11,7 +10,6 @@ import io.millrace.proto.api.v1.PartitionOffsetQuery;
 import io.millrace.proto.api.v1.PartitionTrim;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.TrimShards;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -112,20 +110,14 @@ final class PartitionOffsets {
         if (trims.getTrimsCount() == 0) {
             return CompletableFuture.completedFuture(trimmed(partition, before));
         }
-        GroupCommand command = GroupCommand.newBuilder()
-                .setTrimShards(trims)
-                .setFeatureLevel(FeatureLevels.TOPICS)
-                .build();
-        return partition
-                .replica()
-                .log()
-                .propose(ByteBuffer.wrap(command.toByteArray()))
-                .thenApply(committed -> {
-                    if (committed.result() instanceof GroupResult.Refused refused) {
-                        throw PartitionException.of(refused.code(), refused.message());
-                    }
-                    return trimmed(partition, before);
-                });
+        GroupCommand command = GroupCommand.newBuilder().setTrimShards(trims).build();
+
+        return partition.replica().propose(command).thenApply(committed -> {
+            if (committed.result() instanceof GroupResult.Refused refused) {
+                throw PartitionException.of(refused.code(), refused.message());
+            }
+            return trimmed(partition, before);
+        });
     }
 
     private static long deferredTrim(LedPartition partition, PartitionInfo.Link link) {

@@ -4,10 +4,10 @@ import io.millrace.common.concurrent.Coalesced;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.job.JobFailures;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.cluster.ShareCoordinator;
 import io.millrace.node.job.JobKind;
@@ -91,7 +91,9 @@ public final class SharePlane implements AutoCloseable {
 
     /** Serves a call. Completing the future ends its wait. */
     CompletableFuture<ShareRecordsResponse> serve(ShareRecordsRequest request) {
-        node.context().view().image().cluster().require(FeatureLevels.SHARE_GROUPS, "share groups");
+        if (!node.context().view().image().cluster().isLoaded()) {
+            throw ClusterInfo.notLoaded();
+        }
         if (request.getSession().isEmpty()
                 || request.getSession().length() > MAX_SESSION_LENGTH
                 || request.getCallNumber() <= 0) {

@@ -1,14 +1,12 @@
 package io.millrace.node.partition;
 
 import io.millrace.common.env.TimeSource;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.log.Committed;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.ShareWrite;
 import io.millrace.proto.storage.v1.ShareWrites;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -104,10 +102,9 @@ final class ShareWriter {
     static CompletableFuture<Committed<GroupResult>> propose(GroupReplica replica, List<ShareWrite> writes) {
         GroupCommand command = GroupCommand.newBuilder()
                 .setShareWrites(ShareWrites.newBuilder().addAllWrites(writes))
-                .setFeatureLevel(FeatureLevels.SHARE_GROUPS)
                 .build();
         try {
-            return replica.log().propose(ByteBuffer.wrap(command.toByteArray()));
+            return replica.propose(command);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

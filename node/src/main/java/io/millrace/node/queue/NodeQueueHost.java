@@ -76,11 +76,6 @@ final class NodeQueueHost implements QueueHost {
     }
 
     @Override
-    public boolean allows(int featureLevel) {
-        return node.context().view().image().cluster().allows(featureLevel);
-    }
-
-    @Override
     public Optional<QueueDefinition> find(String queue) {
         return node.catalog().find(queue);
     }
@@ -166,14 +161,13 @@ final class NodeQueueHost implements QueueHost {
                 .orElse(shard.get().offsets().end());
         if (first > shard.get().offsets().first()) {
             nextTrimNanos = now + TRIM_INTERVAL.toNanos();
-            GroupCommand.Builder command = GroupCommand.newBuilder()
-                    .setFeatureLevel(node.context().view().image().cluster().featureLevel());
+            GroupCommand.Builder command = GroupCommand.newBuilder();
             command.getTrimShardsBuilder()
                     .addTrimsBuilder()
                     .setShardUid(shard.get().uid())
                     .setFirstOffset(first);
             // If this fails, a later call trims.
-            var unused = replica.log().propose(ByteBuffer.wrap(command.build().toByteArray()));
+            var unused = replica.propose(command.build());
         }
     }
 

@@ -7,7 +7,6 @@ import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.replica.state.Replacement;
 import io.millrace.node.replica.state.StoredBlock;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,8 +32,7 @@ record ReplicaShard(GroupReplica replica, long uid) implements OwnShard {
 
     @Override
     public CompletableFuture<Boolean> replace(Replacement replacement) {
-        return replica.log()
-                .propose(ByteBuffer.wrap(replacement.command().toByteArray()))
+        return replica.propose(replacement.command())
                 .thenApply(committed -> !(committed.result() instanceof GroupResult.Refused));
     }
 

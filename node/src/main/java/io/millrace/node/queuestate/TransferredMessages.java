@@ -12,7 +12,7 @@ import java.util.Optional;
  * <p>The old queue keeps the row and the record for 24 hours, together with the position of the new record. A restore cuts
  * each queue back to the ends of the shards in the backup. If the new record lies beyond such an end, the message returns:
  * as a dead letter, which then moves again, or at the start of its message group. A backup thus needs no help from the
- * cluster. This needs feature level 7.
+ * cluster.
  *
  * <p>Copying sources before destinations would not work, because dead letters and redrives move in opposite directions.
  * Moves are not suspended during a backup, because it can take hours, and one that fails must not leave them suspended.

@@ -2,6 +2,7 @@ package io.millrace.node.replica;
 
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.CommandLog;
+import io.millrace.common.log.Committed;
 import io.millrace.node.replica.read.MoveReader;
 import io.millrace.node.replica.read.ReplicaRecords;
 import io.millrace.node.replica.state.GroupResult;
@@ -11,8 +12,10 @@ import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
 import io.millrace.node.store.index.ShareRows;
 import io.millrace.node.tierstate.TierRows;
+import io.millrace.proto.storage.v1.GroupCommand;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** One replica of a replica group on this node. Thread-safe. */
 public interface GroupReplica {
@@ -21,6 +24,9 @@ public interface GroupReplica {
 
     /** Returns the group's log. */
     CommandLog<GroupResult> log();
+
+    /** Proposes a command to the group's log, at the cluster's feature level. It fails as {@link CommandLog#propose} does. */
+    CompletableFuture<Committed<GroupResult>> propose(GroupCommand command);
 
     Optional<ShardView> shard(long shardUid);
 

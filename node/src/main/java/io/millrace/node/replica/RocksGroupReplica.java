@@ -8,12 +8,14 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.CommandLog;
+import io.millrace.common.log.Committed;
 import io.millrace.common.log.FileReuse;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogReader;
 import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.common.log.ReplicatedStateMachine.OnDamage;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.node.replica.read.MoveReader;
 import io.millrace.node.replica.read.PublishedShard;
 import io.millrace.node.replica.read.PublishedShards;
@@ -44,8 +46,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,6 +92,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     private volatile LogPosition applied = LogPosition.NONE;
 
     private volatile @Nullable CommandLog<GroupResult> log;
+    private volatile Supplier<ClusterInfo> cluster = () -> ClusterInfo.NONE;
     /** Null while blocks cannot be read back from the log and must be stored whole. */
     private volatile @Nullable LogReader entries;
 
@@ -112,8 +117,13 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         checkpoints = new StoreCheckpoints(group, store);
     }
 
-    /** Gives the replica its log, once the log exists. */
-    public void attach(CommandLog<GroupResult> groupLog) {
+    /**
+     * Gives the replica its log, once the log exists.
+     *
+     * @param known supplies what this node knows of the cluster, for the level of new entries
+     */
+    public void attach(CommandLog<GroupResult> groupLog, Supplier<ClusterInfo> known) {
+        cluster = known;
         log = groupLog;
         groupLog.reader().ifPresent(reader -> {
             store.attachLog(reader);
@@ -323,6 +333,11 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
     }
 
     @Override
+    public CompletableFuture<Committed<GroupResult>> propose(GroupCommand command) {
+        return log().propose(GroupEntries.encode(command, cluster.get()));
+    }
+
+    @Override
     public Optional<ShardView> shard(long shardUid) {
         return published.find(shardUid).map(PublishedShard::view);
     }
@@ -390,10 +405,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         }
     }
 
-    /**
-     * Returns the location of the entry's blocks, or null if they must be stored whole because a rollback to an earlier version is
-     * still possible.
-     */
+    /** Returns the location of the entry's blocks, or null if they must be stored whole, as those of an entry of a low level are. */
     private Changes.@Nullable PlacedEntry placed(LogPosition position, GroupCommand parsed, ByteBuffer command) {
         return entries != null && parsed.getFeatureLevel() >= FeatureLevels.BLOCKS_IN_THE_LOG
                 ? new Changes.PlacedEntry(position.index(), AppendLayout.of(command))

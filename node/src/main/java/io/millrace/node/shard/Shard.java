@@ -129,8 +129,7 @@ public final class Shard {
      */
     public AppendOutcome appendKafka(
             BlockOffer offer, int featureLevel, long leaderMillis, long logIndex, Consumer<ProducerId> changed) {
-        // This rule lets a batch overtake a rejected one. Replicas must still agree with earlier versions, so until the
-        // upgrade is finalized, only the leader keeps such batches out of the log.
+        // This rule lets a batch overtake a rejected one, so it only decides the entries of low levels.
         boolean anyFirstSequence =
                 featureLevel < FeatureLevels.FIRST_SEQUENCES && producers != null && producers.isFull();
         Optional<AppendOutcome> known =

@@ -4,7 +4,6 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
@@ -126,11 +125,9 @@ public final class Bucket {
     /** Deletes an object, or the revisions that erasures have left in its place. */
     public void delete(ObjectRow object) {
         run(Operation.DELETE, it -> {
-            if (cluster.get().allows(FeatureLevels.TIER_CATALOG)) {
-                Stream.of(cluster.get().clusterId(), object.getClusterId())
-                        .distinct()
-                        .forEach(id -> new Catalog(it, id).remove(object));
-            }
+            Stream.of(cluster.get().clusterId(), object.getClusterId())
+                    .distinct()
+                    .forEach(id -> new Catalog(it, id).remove(object));
             if (!it.exists(ObjectNames.key(object))) {
                 it.list(ObjectNames.key(object) + ".", "", ObjectStore.UNLIMITED)
                         .forEach(it::delete);

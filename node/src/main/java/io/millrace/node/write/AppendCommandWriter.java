@@ -1,9 +1,10 @@
 package io.millrace.node.write;
 
-import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.record.BlockCipher;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.BlockWriter;
+import io.millrace.node.replica.GroupEntries;
 import io.millrace.node.shard.TransactionId;
 import io.millrace.proto.storage.v1.QueueStep;
 import java.nio.ByteBuffer;
@@ -45,42 +46,24 @@ final class AppendCommandWriter {
     private AppendCommandWriter() {}
 
     /**
-     * The command that appends the blocks in order; each is stamped with the arrival time.
+     * The command that appends the blocks in order, each stamped with the arrival time, and then applies the steps of queues.
      *
      * @param arrivalMillis the cluster's time
-     * @param clusterLevel level of the decision rules that the cluster has reached; blocks that need a higher one raise the entry's,
-     *     so that a replica of an earlier version stops instead of deciding otherwise
-     */
-    static ByteBuffer write(List<EntryBlock> blocks, long arrivalMillis, int clusterLevel) {
-        return write(blocks, List.of(), arrivalMillis, clusterLevel, 0, TimeJumps.NONE);
-    }
-
-    /**
-     * The same command, with steps of queues after the blocks.
-     *
-     * @param nextUid that of the metadata with which the blocks were admitted
+     * @param cluster from the metadata with which the blocks were admitted
      */
     static ByteBuffer write(
-            List<EntryBlock> blocks,
-            List<QueueStep> steps,
-            long arrivalMillis,
-            int clusterLevel,
-            long nextUid,
-            TimeJumps jumps) {
-        TimeJumps stated = clusterLevel >= FeatureLevels.TIME_JUMPS ? jumps : TimeJumps.NONE;
-        long statedUid = clusterLevel >= FeatureLevels.FENCED_DELETIONS ? nextUid : 0;
-        int featureLevel = steps.isEmpty() ? clusterLevel : Math.max(clusterLevel, FeatureLevels.QUEUES);
+            List<EntryBlock> blocks, List<QueueStep> steps, long arrivalMillis, ClusterInfo cluster, TimeJumps jumps) {
+        int featureLevel = GroupEntries.level(cluster);
         long append = field(APPEND_ARRIVAL, arrivalMillis)
-                + field(APPEND_NEXT_UID, statedUid)
-                + field(APPEND_PROBATION, stated.probationMillis())
-                + field(APPEND_JUMP, stated.jumpMillis())
-                + field(APPEND_JUMPED_TO, stated.jumpedToMillis());
+                + field(APPEND_NEXT_UID, cluster.nextUid())
+                + field(APPEND_PROBATION, jumps.probationMillis())
+                + field(APPEND_JUMP, jumps.jumpMillis())
+                + field(APPEND_JUMPED_TO, jumps.jumpedToMillis());
         for (QueueStep step : steps) {
             append += 1 + varintSize(step.getSerializedSize()) + step.getSerializedSize();
         }
         for (EntryBlock block : blocks) {
-            featureLevel = Math.max(featureLevel, block.featureLevel());
-            int size = blockSize(block, clusterLevel);
+            int size = blockSize(block);
             append += 1 + varintSize(size) + size;
         }
         long total = 1 + varintSize(append) + append + field(GROUP_COMMAND_FEATURE_LEVEL, featureLevel);
@@ -90,9 +73,9 @@ final class AppendCommandWriter {
         varintField(out, APPEND_ARRIVAL, arrivalMillis);
         for (EntryBlock block : blocks) {
             out.put((byte) APPEND_BLOCKS);
-            varint(out, blockSize(block, clusterLevel));
+            varint(out, blockSize(block));
             writeBlock(out, block, arrivalMillis);
-            varintField(out, BLOCK_RETRY_AGE, retryAge(block, clusterLevel));
+            varintField(out, BLOCK_RETRY_AGE, block.retryAgeMillis());
             block.maxTimestampMillis().ifPresent(millis -> varint(out.put((byte) BLOCK_MAX_TIMESTAMP), millis));
             writeTransaction(out, block.transaction());
             varintField(out, BLOCK_RESUME_BEFORE, block.resumeBeforeMillis());
@@ -101,20 +84,15 @@ final class AppendCommandWriter {
             varint(out.put((byte) APPEND_QUEUE_STEPS), step.getSerializedSize());
             out.put(step.toByteArray());
         }
-        varintField(out, APPEND_NEXT_UID, statedUid);
-        varintField(out, APPEND_PROBATION, stated.probationMillis());
-        varintField(out, APPEND_JUMP, stated.jumpMillis());
-        varintField(out, APPEND_JUMPED_TO, stated.jumpedToMillis());
+        varintField(out, APPEND_NEXT_UID, cluster.nextUid());
+        varintField(out, APPEND_PROBATION, jumps.probationMillis());
+        varintField(out, APPEND_JUMP, jumps.jumpMillis());
+        varintField(out, APPEND_JUMPED_TO, jumps.jumpedToMillis());
         varintField(out, GROUP_COMMAND_FEATURE_LEVEL, featureLevel);
         return out.flip();
     }
 
-    /** Replicas of earlier versions would ignore the field and decide differently. */
-    private static long retryAge(EntryBlock block, int clusterLevel) {
-        return clusterLevel >= FeatureLevels.FORGOTTEN_PRODUCERS ? block.retryAgeMillis() : 0;
-    }
-
-    private static int blockSize(EntryBlock block, int clusterLevel) {
+    private static int blockSize(EntryBlock block) {
         int bytes = block.storedBytes();
         TransactionId transaction = block.transaction();
         return fixed(block.shardUid())
@@ -122,7 +100,7 @@ final class AppendCommandWriter {
                 + fixed(block.producer().high())
                 + fixed(block.producer().low())
                 + field(BLOCK_SEQUENCE, block.sequence())
-                + field(BLOCK_RETRY_AGE, retryAge(block, clusterLevel))
+                + field(BLOCK_RETRY_AGE, block.retryAgeMillis())
                 + field(BLOCK_RESUME_BEFORE, block.resumeBeforeMillis())
                 + (block.maxTimestampMillis().isPresent()
                         ? 1 + varintSize(block.maxTimestampMillis().getAsLong())

@@ -1,11 +1,9 @@
 package io.millrace.node.write;
 
 import io.millrace.common.batch.RecordBatch;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.record.BatchBlocks;
 import io.millrace.common.record.Block;
-import io.millrace.common.record.BlockCodec;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.node.load.LoadSample;
@@ -81,18 +79,6 @@ public record EncodedBlock(
             }
         }
         throw new IllegalStateException("record " + wanted + " is not in a block of " + block.count() + " records");
-    }
-
-    /** Level of the decision rules that its codec needs, of a block whose header was checked. */
-    int featureLevel() {
-        if (transaction != null) {
-            return FeatureLevels.TRANSACTIONS;
-        }
-        if (isBatch()) {
-            return resumeBeforeMillis > 0 ? FeatureLevels.RESUMED_PRODUCERS : FeatureLevels.TOPICS;
-        }
-        int codec = bytes.get(bytes.position() + 1) & 0xff;
-        return BlockCodec.of(codec).map(BlockCodec::featureLevel).orElseThrow();
     }
 
     /** Returns whether the block says that it has version 2. */

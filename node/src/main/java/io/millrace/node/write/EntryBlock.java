@@ -2,7 +2,6 @@ package io.millrace.node.write;
 
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.record.BlockCipher;
-import io.millrace.common.record.BlockCodec;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.shard.TransactionId;
 import java.nio.ByteBuffer;
@@ -88,11 +87,6 @@ final class EntryBlock {
     /** The producer's bytes, or null when the block is made of the owners' records. */
     @Nullable ByteBuffer encoded() {
         return given == null ? null : given.bytes();
-    }
-
-    /** Level of the decision rules that the block needs. */
-    int featureLevel() {
-        return given == null ? BlockCodec.NONE.featureLevel() : given.featureLevel();
     }
 
     /** Size of the block before it is encrypted. */

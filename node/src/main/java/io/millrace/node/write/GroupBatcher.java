@@ -143,8 +143,8 @@ final class GroupBatcher implements AutoCloseable {
         long stamp = stamps.begin(this::now);
         try {
             TimeJumps jumps = watch.next(stamp, time.clusterTime(), time.monotonicNanos());
-            CompletableFuture<Committed<GroupResult>> applied = log.propose(AppendCommandWriter.write(
-                    entry.blocks(), entry.steps(), stamp, known.featureLevel(), known.nextUid(), jumps));
+            CompletableFuture<Committed<GroupResult>> applied =
+                    log.propose(AppendCommandWriter.write(entry.blocks(), entry.steps(), stamp, known, jumps));
             var unused = applied.whenComplete((committed, failure) -> stamps.end(stamp));
             return applied;
         } catch (RuntimeException e) {

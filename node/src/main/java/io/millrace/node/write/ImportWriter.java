@@ -4,9 +4,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.common.batch.InvalidBatchException;
 import io.millrace.common.batch.RecordBatch;
 import io.millrace.common.batch.RecordCursor;
+import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
@@ -18,7 +19,6 @@ import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.replica.state.ShardView;
-import io.millrace.node.serving.ServingContext;
 import io.millrace.node.shard.KafkaSequences;
 import io.millrace.node.throttle.DiskGuard;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
@@ -44,13 +44,13 @@ public final class ImportWriter {
     private static final long MAX_SPAN = 1L << 42;
     private static final long MAX_OFFSET = 1L << 62;
 
-    private final ServingContext context;
+    private final TimeSource time;
     private final DataKeys keys;
     private final DiskGuard disks;
     private final Semaphore pendingBytes = new Semaphore(MAX_PENDING_BYTES);
 
-    public ImportWriter(ServingContext context, DataKeys keys, DiskGuard disks) {
-        this.context = context;
+    public ImportWriter(TimeSource time, DataKeys keys, DiskGuard disks) {
+        this.time = time;
         this.keys = keys;
         this.disks = disks;
     }
@@ -81,16 +81,8 @@ public final class ImportWriter {
         }
         try {
             Append append = entry(request, shard.uid(), keys.forWriting(stream, shard.uid()));
-            GroupCommand command = GroupCommand.newBuilder()
-                    .setAppend(append)
-                    .setFeatureLevel(
-                            append.getBlocksList().stream().anyMatch(block -> block.getProducerLow() != 0)
-                                    ? FeatureLevels.MIRRORED_PRODUCERS
-                                    : FeatureLevels.IMPORTS)
-                    .build();
             long end = append.getImported().getToOffset();
-            return replica.log()
-                    .propose(ByteBuffer.wrap(command.toByteArray()))
+            return replica.propose(GroupCommand.newBuilder().setAppend(append).build())
                     .whenComplete((committed, failure) -> pendingBytes.release(size))
                     .thenApply(committed -> response(committed.result(), end, replica, shard));
         } catch (RuntimeException e) {
@@ -118,13 +110,12 @@ public final class ImportWriter {
             return CompletableFuture.completedFuture(
                     ImportBlocksResponse.newBuilder().setEndOffset(end).build());
         }
-        GroupCommand.Builder command = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.IMPORTS);
+        GroupCommand.Builder command = GroupCommand.newBuilder();
         command.getTrimShardsBuilder()
                 .addTrimsBuilder()
                 .setShardUid(shard.uid())
                 .setFirstOffset(request.getFirstOffset());
-        return replica.log()
-                .propose(ByteBuffer.wrap(command.build().toByteArray()))
+        return replica.propose(command.build())
                 .thenApply(committed -> response(committed.result(), end, replica, shard));
     }
 
@@ -145,12 +136,13 @@ public final class ImportWriter {
     }
 
     private Append entry(ImportBlocksRequest request, long shardUid, @Nullable BlockCipher cipher) {
-        Append.Builder entry =
-                Append.newBuilder().setArrivalMillis(context.env().time().wallMillis());
-        if (context.view().image().cluster().allows(FeatureLevels.TIME_JUMPS)) {
-            entry.setProbationMillis(
-                    Math.max(0, context.env().time().clusterTime().probationMillis()));
-        }
+        ClusterTime agreed = time.clusterTime();
+        long now = time.wallMillis();
+        // Like any append, an import lets producers expire. None may expire by a clock that the cluster has not
+        // checked.
+        Append.Builder entry = Append.newBuilder()
+                .setArrivalMillis(now)
+                .setProbationMillis(agreed.isKnown() ? Math.max(0, agreed.probationMillis()) : now);
         Import.Builder imported = Import.newBuilder()
                 .setShardUid(shardUid)
                 .setFromOffset(offset(request.getFromOffset()))
@@ -160,10 +152,7 @@ public final class ImportWriter {
         long start = Math.max(request.getFromOffset(), request.getFirstOffset());
         long at = start;
         long expanded = 0;
-        long producersFrom =
-                request.hasProducersFrom() && context.view().image().cluster().allows(FeatureLevels.MIRRORED_PRODUCERS)
-                        ? offset(request.getProducersFrom())
-                        : Long.MAX_VALUE;
+        long producersFrom = request.hasProducersFrom() ? offset(request.getProducersFrom()) : Long.MAX_VALUE;
         for (ImportedBlock source : request.getBlocksList()) {
             if (offset(source.getBaseOffset()) < at) {
                 throw invalid("The block at offset " + source.getBaseOffset() + " begins before the next free offset, "

@@ -3,7 +3,6 @@ package io.millrace.node.write;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.ShardInfo;
@@ -172,12 +171,6 @@ final class LeaderWriter {
         // Only the log knows whether an earlier attempt stored the block before the shard was fenced.
         if (shard.get().mirror().importsOnly() && block.retryAgeMillis() == 0) {
             return mirror(routed.stream());
-        }
-        if (block.isBatch() && !view.image().cluster().allows(FeatureLevels.TOPICS)) {
-            return new MillraceException(
-                    ErrorCode.UNSUPPORTED,
-                    "records with headers, binary keys or null values need feature level " + FeatureLevels.TOPICS
-                            + "; upgrade all servers, then run 'millrace cluster finalize-upgrade'");
         }
         if (block.isBatch() && KafkaSequences.isKafka(block.producer())) {
             return new MillraceException(

@@ -3,7 +3,6 @@ package io.millrace.node.write;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.Retry;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.node.cluster.ClusterView;
@@ -102,12 +101,6 @@ final class TransactionJoins {
 
     /** Asks the coordinator. The future fails with its rejection, or with CONCURRENT_TRANSACTIONS if a retry may succeed. */
     CompletableFuture<JoinTransactionResponse> ask(JoinTransactionRequest request) {
-        if (!view.image().cluster().allows(FeatureLevels.TRANSACTIONS)) {
-            return CompletableFuture.failedFuture(new MillraceException(
-                    ErrorCode.UNSUPPORTED,
-                    "Transactions need feature level " + FeatureLevels.TRANSACTIONS
-                            + ". Upgrade all servers, then run 'millrace cluster finalize-upgrade'."));
-        }
         return coordinator.join(request).exceptionally(failure -> {
             throw rejection(GrpcErrors.fromStatus(failure));
         });

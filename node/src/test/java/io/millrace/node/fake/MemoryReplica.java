@@ -7,11 +7,14 @@ import io.millrace.common.hash.HashKey;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.log.Committed;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.node.queuestate.NoRows;
 import io.millrace.node.queuestate.QueueStates;
 import io.millrace.node.queuestate.QueueView;
+import io.millrace.node.replica.GroupEntries;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ReplicaMaintenance;
 import io.millrace.node.replica.ReplicaQueues;
@@ -46,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -288,6 +292,11 @@ public final class MemoryReplica implements GroupReplica, ReplicaQueues, Replica
     @Override
     public FakeLog log() {
         return log;
+    }
+
+    @Override
+    public CompletableFuture<Committed<GroupResult>> propose(GroupCommand command) {
+        return log.propose(GroupEntries.encode(command, ClusterInfo.NONE));
     }
 
     @Override

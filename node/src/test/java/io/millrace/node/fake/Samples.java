@@ -2,6 +2,7 @@ package io.millrace.node.fake;
 
 import com.google.protobuf.ByteString;
 import io.millrace.common.collection.NumberedMap;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -46,7 +47,7 @@ public final class Samples {
 
     /** The cluster before it gave out a unique number. */
     public static MetadataRecord cluster(long nextUid) {
-        return MetadataRecords.cluster(new ClusterInfo("cluster", TOKEN_KEY, nextUid, 1));
+        return MetadataRecords.cluster(new ClusterInfo("cluster", TOKEN_KEY, nextUid, FeatureLevels.KNOWN));
     }
 
     /** A node whose endpoint is {@code grpc:NAME}. */

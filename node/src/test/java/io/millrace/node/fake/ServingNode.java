@@ -5,6 +5,7 @@ import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.millrace.common.encryption.MasterKeys;
+import io.millrace.common.env.Environment;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -44,7 +45,7 @@ public final class ServingNode implements AutoCloseable {
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final String run;
 
-    private ServingNode(String name, String run, ManualEnvironment env, Limits limits, DataPlaneSettings settings) {
+    private ServingNode(String name, String run, Environment env, Limits limits, DataPlaneSettings settings) {
         this.id = new NodeId(name);
         this.run = run;
         cluster = new FakeCluster(id);
@@ -75,13 +76,12 @@ public final class ServingNode implements AutoCloseable {
     }
 
     /** Nodes that reach each other; none knows any stream. */
-    public static List<ServingNode> start(ManualEnvironment env, Limits limits, String... names) {
+    public static List<ServingNode> start(Environment env, Limits limits, String... names) {
         return start(env, limits, DataPlaneSettings.DEFAULTS, names);
     }
 
     /** Starts nodes with other settings than the default ones. */
-    public static List<ServingNode> start(
-            ManualEnvironment env, Limits limits, DataPlaneSettings settings, String... names) {
+    public static List<ServingNode> start(Environment env, Limits limits, DataPlaneSettings settings, String... names) {
         String run = RUNS.incrementAndGet() + "/";
         List<ServingNode> nodes = new ArrayList<>();
         for (String name : names) {

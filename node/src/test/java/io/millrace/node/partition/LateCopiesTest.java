@@ -4,11 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
-import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.node.DataPlaneSettings;
-import io.millrace.node.fake.Samples;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.PartitionError;
 import io.millrace.proto.api.v1.RequestOrder;
@@ -28,9 +24,6 @@ class LateCopiesTest {
     void onlyACopyThatFollowsTheRejectionConfirmsTheAbort(@TempDir Path directory) throws IOException {
         try (PartitionRig rig =
                 new PartitionRig(directory, PartitionRig.settings(DataPlaneSettings.DEFAULTS.batcher()))) {
-            rig.node.cluster.learn(MetadataRecords.cluster(
-                    new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.TRANSACTIONS)));
-
             assertThat(send(rig, 0)).isEqualTo(PartitionError.PARTITION_ERROR_NOT_ENOUGH_REPLICAS);
             assertThat(send(rig, 1)).as("pipelined").isEqualTo(PartitionError.PARTITION_ERROR_NOT_ENOUGH_REPLICAS);
             assertThat(send(rig, 0)).isEqualTo(PartitionError.PARTITION_ERROR_NONE);
@@ -42,8 +35,6 @@ class LateCopiesTest {
     void aWriteOfAnotherEpochDoesNotJoinTheOpenTransaction(@TempDir Path directory) throws IOException {
         try (PartitionRig rig =
                 new PartitionRig(directory, PartitionRig.settings(DataPlaneSettings.DEFAULTS.batcher()))) {
-            rig.node.cluster.learn(MetadataRecords.cluster(
-                    new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.TRANSACTIONS)));
             for (int epoch : new int[] {1, 0, 2}) {
                 int asked = rig.node.coordinator.joins.size();
                 rig.send(AppendBatchesRequest.newBuilder()

@@ -50,7 +50,7 @@ class LateMetadataTest {
         rig = new PartitionRig(directory, PartitionRig.settings(DataPlaneSettings.DEFAULTS.batcher()));
         learn(NEXT_UID);
         put();
-        GroupCommand.Builder fence = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.MIRROR_STREAMS);
+        GroupCommand.Builder fence = GroupCommand.newBuilder();
         fence.getReshardBuilder()
                 .addFenceShardUids(PartitionRig.FIRST.uid())
                 .getFenceBuilder()
@@ -89,7 +89,7 @@ class LateMetadataTest {
 
     @Test
     void itImportsNothingBecauseTheStreamMayBeEncryptedByNow() {
-        GroupCommand.Builder copy = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.MIRROR_STREAMS);
+        GroupCommand.Builder copy = GroupCommand.newBuilder();
         copy.getReshardBuilder()
                 .addFenceShardUids(PartitionRig.FIRST.uid())
                 .getFenceBuilder()
@@ -196,7 +196,7 @@ class LateMetadataTest {
     }
 
     private static GroupCommand deletion() {
-        GroupCommand.Builder fence = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.FENCED_DELETIONS);
+        GroupCommand.Builder fence = GroupCommand.newBuilder();
         fence.getReshardBuilder()
                 .addFenceShardUids(PartitionRig.FIRST.uid())
                 .getFenceBuilder()
@@ -206,8 +206,8 @@ class LateMetadataTest {
     }
 
     private void learn(long nextUid) {
-        rig.node.cluster.learn(MetadataRecords.cluster(
-                new ClusterInfo("cluster", Samples.TOKEN_KEY, nextUid, FeatureLevels.FENCED_DELETIONS)));
+        rig.node.cluster.learn(
+                MetadataRecords.cluster(new ClusterInfo("cluster", Samples.TOKEN_KEY, nextUid, FeatureLevels.KNOWN)));
     }
 
     private void put() {

@@ -11,6 +11,7 @@ import io.millrace.common.batch.BatchCompression;
 import io.millrace.common.batch.BatchRecord;
 import io.millrace.common.batch.RecordBatch;
 import io.millrace.common.batch.RecordHeaders;
+import io.millrace.common.env.Environment;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.ClusterInfo;
@@ -63,6 +64,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -87,14 +89,20 @@ final class PartitionRig implements AutoCloseable {
     private ShardInfo last = FIRST;
 
     PartitionRig(Path directory, DataPlaneSettings settings) throws IOException {
+        this(directory, settings, machine -> machine);
+    }
+
+    /** @param wrap makes the node's environment from {@link #env} */
+    PartitionRig(Path directory, DataPlaneSettings settings, UnaryOperator<Environment> wrap) throws IOException {
         this.directory = directory;
-        node = ServingNode.start(env, Limits.AWS_2026, settings, "a").get(0);
+        node = ServingNode.start(wrap.apply(env), Limits.AWS_2026, settings, "a")
+                .get(0);
         log = new FakeLog(ReplicaRig.GROUP, node.id, command -> apply(parse(command)));
         open();
         apply(Samples.open(FIRST, SECOND));
         node.cluster.leader(ReplicaRig.GROUP, node.id);
         node.cluster.learn(
-                MetadataRecords.cluster(new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.TOPICS)),
+                MetadataRecords.cluster(new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.KNOWN)),
                 MetadataRecords.group(ReplicaRig.GROUP, List.of(node.id)),
                 Samples.stream(StreamStatus.ACTIVE),
                 Samples.record(FIRST),
@@ -154,7 +162,7 @@ final class PartitionRig implements AutoCloseable {
 
     private void open() {
         disk = new ReplicaRig(directory);
-        disk.replica.attach(log);
+        disk.replica.attach(log, () -> node.cluster.image().cluster());
         node.cluster.replica(disk.replica);
     }
 
@@ -165,7 +173,7 @@ final class PartitionRig implements AutoCloseable {
         open();
     }
 
-    private static GroupCommand parse(ByteBuffer command) {
+    static GroupCommand parse(ByteBuffer command) {
         try {
             return GroupCommand.parseFrom(command);
         } catch (IOException e) {

@@ -37,15 +37,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Idempotent Kafka producers whose earlier batches a shard does not have. */
 class ResumingProducersTest {
-    private static final ClusterInfo CLUSTER =
-            new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.RESUMED_PRODUCERS);
+    private static final ClusterInfo CLUSTER = new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.KNOWN);
 
-    private static final int CROWD = ProducerRetention.maxPerShard(FeatureLevels.RESUMED_PRODUCERS) + 1;
+    private static final int CROWD = ProducerRetention.maxPerShard(FeatureLevels.PRODUCERS_BY_TIME - 1) + 1;
 
     private PartitionRig rig;
 
@@ -113,22 +110,19 @@ class ResumingProducersTest {
         assertThat(send(60)).isEqualTo(PARTITION_ERROR_OUT_OF_ORDER_SEQUENCE_NUMBER);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevels.MIRRORED_PRODUCERS - 1, FeatureLevels.MIRRORED_PRODUCERS})
-    void aCopyStoresWhoWroteItsBatchesOnceTheUpgradeIsFinalized(int level) {
-        rig.node.cluster.learn(MetadataRecords.cluster(CLUSTER.withFeatureLevel(level)));
+    @Test
+    void aCopyStoresWhoWroteItsBatches() {
         rig.promoteWith(idempotent(RecordBatch.FIRST_RANDOM_PRODUCER_ID, 0, 0, 1));
         rig.restart();
 
         assertThat(rig.append(idempotent(RecordBatch.FIRST_RANDOM_PRODUCER_ID, 0, 0, 1))
                         .getBaseOffset())
-                .isEqualTo(level == FeatureLevels.MIRRORED_PRODUCERS ? 0 : 1);
+                .isZero();
     }
 
     @Test
     void aRequestOfACopiedProducerIsRetriedAsAWhole() {
         long id = RecordBatch.FIRST_RANDOM_PRODUCER_ID;
-        rig.node.cluster.learn(MetadataRecords.cluster(CLUSTER.withFeatureLevel(FeatureLevels.MIRRORED_PRODUCERS)));
         rig.promoteWith(idempotent(id, 0, 0, 1));
 
         for (PartitionError expected : List.of(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER, PARTITION_ERROR_NONE)) {
@@ -140,17 +134,8 @@ class ResumingProducersTest {
     }
 
     @Test
-    void noProducerResumesUntilTheUpgradeIsFinalized() {
-        rig.node.cluster.learn(MetadataRecords.cluster(CLUSTER.withFeatureLevel(FeatureLevels.TOPICS)));
-
-        assertThat(send(7)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
-        assertThat(send(7)).isEqualTo(PARTITION_ERROR_OUT_OF_ORDER_SEQUENCE_NUMBER);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevels.FIRST_SEQUENCES - 1, FeatureLevels.FIRST_SEQUENCES})
-    void aSecondBatchDoesNotOvertakeTheFirstInAPartitionWithManyProducers(int level) {
-        crowd(level);
+    void aSecondBatchDoesNotOvertakeTheFirstInAPartitionWithManyProducers() {
+        crowd();
 
         for (int round = 0; round < 3; round++) {
             rig.log.hold();
@@ -166,13 +151,13 @@ class ResumingProducersTest {
         assertThat(rig.append(idempotent(1, 0, 1, 1)).getBaseOffset()).isEqualTo(CROWD + 1);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevels.FIRST_SEQUENCES - 1, FeatureLevels.FIRST_SEQUENCES})
-    void aForgottenProducerResumesWithItsRetry(int level) {
+    @Test
+    void aForgottenProducerResumesWithItsRetry() {
         assertThat(send(0)).isEqualTo(PARTITION_ERROR_NONE);
         // At this level, a shard remembers only its latest producers.
-        crowd(FeatureLevels.RESUMED_PRODUCERS);
-        rig.node.cluster.learn(MetadataRecords.cluster(CLUSTER.withFeatureLevel(level)));
+        for (int i = 0; i < CROWD; i++) {
+            assertThat(apply(FeatureLevels.PRODUCERS_BY_TIME - 1, 100 + i, 0)).isInstanceOf(AppendOutcome.Stored.class);
+        }
 
         assertThat(send(1)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
         assertThat(send(2)).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
@@ -182,7 +167,7 @@ class ResumingProducersTest {
 
     @Test
     void aNewProducerPipelinesItsFirstBatchesWithoutARetry() {
-        crowd(FeatureLevels.FIRST_SEQUENCES);
+        crowd();
         rig.log.hold();
         rig.send(to(0, idempotent(1, 0, 0, 1)));
         Await.until("the entry", () -> rig.log.heldCount() == 1);
@@ -226,31 +211,31 @@ class ResumingProducersTest {
         assertThat(send(1)).isEqualTo(PARTITION_ERROR_NONE);
     }
 
-    /** Entries of earlier versions must be decided as they were, or replicas would diverge during an upgrade. */
+    /** Entries of earlier versions must be decided as they were, or a replica that replays them would diverge. */
     @Test
     void replicasFollowTheLevelOfTheEntry() {
-        crowd(FeatureLevels.FIRST_SEQUENCES - 1);
+        crowd();
 
-        assertThat(applyLaterBatch(FeatureLevels.FIRST_SEQUENCES)).isInstanceOf(AppendOutcome.OutOfOrder.class);
-        assertThat(applyLaterBatch(FeatureLevels.FIRST_SEQUENCES - 1)).isInstanceOf(AppendOutcome.Stored.class);
+        assertThat(apply(FeatureLevels.FIRST_SEQUENCES, 1, 5)).isInstanceOf(AppendOutcome.OutOfOrder.class);
+        assertThat(apply(FeatureLevels.FIRST_SEQUENCES - 1, 1, 5)).isInstanceOf(AppendOutcome.Stored.class);
     }
 
-    private AppendOutcome applyLaterBatch(int level) {
-        ByteBuffer batch = idempotent(1, 0, 5, 1);
+    private AppendOutcome apply(int level, long producer, int sequence) {
+        ByteBuffer batch = idempotent(producer, 0, sequence, 1);
         GroupCommand.Builder entry = GroupCommand.newBuilder().setFeatureLevel(level);
         entry.getAppendBuilder()
+                .setArrivalMillis(rig.env.time().wallMillis())
                 .addBlocksBuilder()
                 .setShardUid(PartitionRig.FIRST.uid())
-                .setProducerHigh(KafkaSequences.producer(1).high())
-                .setProducerLow(1)
-                .setProducerSequence(5)
+                .setProducerHigh(KafkaSequences.producer(producer).high())
+                .setProducerLow(producer)
+                .setProducerSequence(sequence)
                 .setBlock(ByteString.copyFrom(BatchBlocks.finish(BatchBlocks.allocate(batch), batch.remaining())));
         return ((GroupResult.Appended) rig.apply(entry.build())).blocks().get(0);
     }
 
     /** Lets so many other producers write that the partition may forget some. */
-    private void crowd(int level) {
-        rig.node.cluster.learn(MetadataRecords.cluster(CLUSTER.withFeatureLevel(level)));
+    private void crowd() {
         rig.send(IntStream.range(0, CROWD)
                 .mapToObj(i -> to(0, idempotent(100 + i, 0, 0, 1)))
                 .toArray(PartitionBatch.Builder[]::new));

@@ -7,6 +7,7 @@ import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.limits.ShardCapacity;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.encryption.DataKeys;
@@ -50,7 +51,8 @@ class ReadAnywhereTest {
             block.getTransactionBuilder().setNumber(5).setProducerId(105);
             behind.apply(Samples.open(SHARD));
             behind.append(1000, block.build());
-            behind.replica.attach(new FakeLog(SHARD.group(), leader.id, bytes -> new GroupResult.Done()));
+            behind.replica.attach(
+                    new FakeLog(SHARD.group(), leader.id, bytes -> new GroupResult.Done()), () -> ClusterInfo.NONE);
             follower.cluster.replica(behind.replica);
 
             Page page = reader(follower)

@@ -25,7 +25,7 @@ class FullDiskTest {
     enum Layout {
         PACKS,
         SHORT_LIVED_LOG_FILES,
-        LOG_FILES_BEFORE_FINALIZING
+        UNPACKED_LOG_FILES
     }
 
     @ParameterizedTest
@@ -76,7 +76,7 @@ class FullDiskTest {
     private PackingReplica filled(Layout layout) {
         Duration lifetime = layout == Layout.SHORT_LIVED_LOG_FILES ? Duration.ofHours(2) : TopicInfo.FOREVER;
         PackingReplica replica = new PackingReplica(directory, 1, 4 << 20, stream -> lifetime);
-        replica.allowed = layout != Layout.LOG_FILES_BEFORE_FINALIZING;
+        replica.allowed = layout != Layout.UNPACKED_LOG_FILES;
         replica.rig.apply(PackingReplica.open(SHARDS));
         for (int file = 0; file < 60; file++) {
             for (int i = 0; i < 2 * SHARDS.length; i++) {

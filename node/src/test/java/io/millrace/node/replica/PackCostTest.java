@@ -95,7 +95,7 @@ class PackCostTest {
     }
 
     @Test
-    void nothingIsPackedThatExpiresSoonOrBeforeTheUpgradeIsFinalized() throws IOException {
+    void nothingIsPackedThatExpiresSoonOrBeforeTheMetadataHasLoaded() throws IOException {
         try (PackingReplica brief =
                         new PackingReplica(directory.resolve("brief"), 1, MIB, stream -> Duration.ofHours(2));
                 PackingReplica old = replica("old", MIB)) {

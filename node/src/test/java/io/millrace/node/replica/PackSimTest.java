@@ -117,7 +117,7 @@ class PackSimTest {
 
         void run() throws Exception {
             apply(PackingReplica.open(PackWorkload.SHARDS), all);
-            // This replica learns of the finalized upgrade late.
+            // This replica gets the metadata late.
             all.get(0).allowed = false;
             for (int round = 0; round < 4; round++) {
                 work(all);

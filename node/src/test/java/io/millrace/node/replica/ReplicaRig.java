@@ -11,6 +11,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.LogFile;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.TopicInfo;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
@@ -143,7 +144,7 @@ public final class ReplicaRig implements AutoCloseable {
             }
         });
         index = replica.open().index();
-        replica.attach(log);
+        replica.attach(log, () -> ClusterInfo.NONE);
     }
 
     /** From now on blocks are stored whole beside the log, as before that feature level. */

@@ -3,10 +3,11 @@ package io.millrace.node.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.id.ProducerId;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.record.Block;
-import io.millrace.common.record.BlockCodec;
 import io.millrace.common.record.BlockEncoder;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.fake.Samples;
@@ -25,6 +26,8 @@ class AppendCommandWriterTest {
     private static final long ARRIVAL = 1_700_000_000_123L;
     private static final AppendCallback NOBODY = outcome -> {};
 
+    private static final ClusterInfo CLUSTER = new ClusterInfo("cluster", "", 1000, FeatureLevels.KNOWN);
+
     private final Random random = new Random(7);
 
     @Test
@@ -35,7 +38,7 @@ class AppendCommandWriterTest {
         }
         List<EntryBlock> blocks =
                 EntryDraft.of(appends, 20_000, ShardCiphers.NONE).blocks();
-        ByteBuffer written = AppendCommandWriter.write(blocks, ARRIVAL, 3);
+        ByteBuffer written = AppendCommandWriter.write(blocks, List.of(), ARRIVAL, CLUSTER, TimeJumps.NONE);
         byte[] bytes = new byte[written.remaining()];
         written.get(bytes);
         assertThat(bytes).isEqualTo(generated(blocks).toByteArray());
@@ -52,27 +55,23 @@ class AppendCommandWriterTest {
         PendingAppend append =
                 new PendingAppend.OfBlock(new EncodedBlock(10, ProducerId.NONE, 0, ByteBuffer.wrap(block)), NOBODY);
         AppendCommandWriter.write(
-                EntryDraft.of(List.of(append), 1000, ShardCiphers.NONE).blocks(), ARRIVAL, 1);
+                EntryDraft.of(List.of(append), 1000, ShardCiphers.NONE).blocks(),
+                List.of(),
+                ARRIVAL,
+                CLUSTER,
+                TimeJumps.NONE);
         assertThat(block).isEqualTo(before);
     }
 
-    /** A replica that does not know the codec would refuse what others store. */
+    /** At a lower level, replicas would store the blocks a second time, and forget producers early. */
     @Test
-    void compressedBlocksNeedTheFeatureLevelOfTheirCodec() throws Exception {
-        BlockEncoder encoder = new BlockEncoder(1000);
-        encoder.add("key".getBytes(StandardCharsets.UTF_8), null, new byte[900]);
-        byte[] block = encoder.encode(ARRIVAL, BlockCodec.LZ4);
-        assertThat(BlockHeader.read(ByteBuffer.wrap(block)).codec()).isEqualTo(BlockCodec.LZ4.id());
-        PendingAppend compressed =
-                new PendingAppend.OfBlock(new EncodedBlock(10, ProducerId.NONE, 0, ByteBuffer.wrap(block)), NOBODY);
-        assertThat(level(compressed, blockOf(0))).isEqualTo(2);
-        assertThat(level(recordOf(1), blockOf(0))).isEqualTo(1);
-    }
+    void anEntryIsAtTheFloorBeforeTheMetadataHasLoaded() throws Exception {
+        List<EntryBlock> blocks =
+                EntryDraft.of(List.of(blockOf(0)), 20_000, ShardCiphers.NONE).blocks();
 
-    private static int level(PendingAppend... appends) throws Exception {
-        ByteBuffer written = AppendCommandWriter.write(
-                EntryDraft.of(List.of(appends), 20_000, ShardCiphers.NONE).blocks(), ARRIVAL, 1);
-        return GroupCommand.parseFrom(written).getFeatureLevel();
+        ByteBuffer written = AppendCommandWriter.write(blocks, List.of(), ARRIVAL, ClusterInfo.NONE, TimeJumps.NONE);
+
+        assertThat(GroupCommand.parseFrom(written).getFeatureLevel()).isEqualTo(FeatureLevels.FLOOR);
     }
 
     private PendingAppend recordOf(int i) {
@@ -90,7 +89,7 @@ class AppendCommandWriterTest {
     }
 
     private static GroupCommand generated(List<EntryBlock> blocks) {
-        Append.Builder append = Append.newBuilder().setArrivalMillis(ARRIVAL);
+        Append.Builder append = Append.newBuilder().setArrivalMillis(ARRIVAL).setNextUid(CLUSTER.nextUid());
         for (EntryBlock block : blocks) {
             append.addBlocks(BlockAppend.newBuilder()
                     .setShardUid(block.shardUid())
@@ -99,7 +98,10 @@ class AppendCommandWriterTest {
                     .setProducerSequence(block.sequence())
                     .setBlock(ByteString.copyFrom(bytes(block))));
         }
-        return GroupCommand.newBuilder().setAppend(append).setFeatureLevel(3).build();
+        return GroupCommand.newBuilder()
+                .setAppend(append)
+                .setFeatureLevel(FeatureLevels.KNOWN)
+                .build();
     }
 
     private static byte[] bytes(EntryBlock block) {

@@ -47,7 +47,6 @@ class GroupBatcherTest {
     private final List<GroupBatcher> batchers = new ArrayList<>();
     private TimeSource time = env.time();
     private volatile Duration linger = Duration.ZERO;
-    private volatile int level = 1;
 
     @AfterEach
     void stop() {
@@ -140,22 +139,19 @@ class GroupBatcherTest {
         long day = Duration.ofDays(1).toMillis();
         ClusterClock clock = new ClusterClock(env.time());
         time = clock;
-        level = FeatureLevels.TIME_JUMPS;
         GroupBatcher batcher = start(BatcherSettings.DEFAULTS);
-        for (int days : new int[] {2, 5, 7}) {
+        for (int days : new int[] {2, 5}) {
             long now = env.time().wallMillis() + days * day;
             clock.set(new ClusterTime(now, ClusterTime.Doubt.NONE, new ClusterTime.Followed(days * day, now + day)));
             batcher.append(records(10, "k" + days));
             Await.until("stored", () -> outcomes.containsKey("k" + days));
-            level = days == 5 ? FeatureLevels.TIME_JUMPS - 1 : level;
         }
-        assertThat(List.of(command(0), command(1), command(2)))
+        assertThat(List.of(command(0), command(1)))
                 .map(GroupCommand::getAppend)
                 .extracting(Append::getProbationMillis, Append::getJumpMillis, Append::getJumpedToMillis)
                 .containsExactly(
                         tuple(2 * day, 0L, 0L),
-                        tuple(5 * day, 3 * day, env.time().wallMillis() + 5 * day),
-                        tuple(0L, 0L, 0L));
+                        tuple(5 * day, 3 * day, env.time().wallMillis() + 5 * day));
     }
 
     @Test
@@ -163,7 +159,6 @@ class GroupBatcherTest {
         long day = Duration.ofDays(1).toMillis();
         ClusterClock clock = new ClusterClock(env.time());
         time = clock;
-        level = FeatureLevels.TIME_JUMPS;
         long now = env.time().wallMillis() + day;
         clock.told(new ClusterTime(now, ClusterTime.Doubt.NONE, new ClusterTime.Followed(day, now + day, day)), 0);
 
@@ -332,7 +327,7 @@ class GroupBatcherTest {
                 settings,
                 time,
                 () -> linger,
-                () -> new ClusterInfo("cluster", "", 1, level),
+                () -> new ClusterInfo("cluster", "", 1, FeatureLevels.KNOWN),
                 ShardCiphers.NONE,
                 Runnable::run,
                 () -> notLeader,

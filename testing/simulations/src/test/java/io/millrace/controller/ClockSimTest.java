@@ -3,7 +3,6 @@ package io.millrace.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.controller.ClockWorld.Server;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,13 +125,11 @@ class ClockSimTest {
      * expired.
      */
     @Test
-    void whatAnEarlierVersionStampedWronglyExpiresOnceTheUpgradeIsFinalised() {
-        try (ClockWorld world = new ClockWorld(1, directory, WrongTime.NONE, FeatureLevels.RAISED)) {
+    void whatAnEarlierVersionStampedWronglyExpires() {
+        try (ClockWorld world = new ClockWorld(1, directory, WrongTime.NONE)) {
             world.pass(HOUR);
             world.putAhead(DAY.multipliedBy(400));
-            world.pass(HOUR);
             assertThat(world.errorOfLastTime()).isGreaterThan(DAY);
-            world.raiseLevel();
             world.pass(MINUTE.multipliedBy(2));
             assertThat(world.errorOfLastTime()).isLessThan(Duration.ofSeconds(1));
             world.pass(DAY.plus(HOUR));
@@ -145,7 +142,7 @@ class ClockSimTest {
     @ValueSource(longs = {1, 2, 3})
     void nothingIsDeletedEarlyWhateverHappens(long seed) {
         Random random = new Random(seed);
-        try (ClockWorld world = new ClockWorld(seed, directory, WrongTime.NONE, FeatureLevels.KNOWN)) {
+        try (ClockWorld world = new ClockWorld(seed, directory, WrongTime.NONE)) {
             world.pass(HOUR);
             for (int step = 0; step < 60; step++) {
                 int who = random.nextInt(3);
@@ -181,7 +178,7 @@ class ClockSimTest {
     }
 
     private ClockWorld world(WrongTime bug) {
-        return new ClockWorld(1, directory, bug, FeatureLevels.KNOWN);
+        return new ClockWorld(1, directory, bug);
     }
 
     private static void set(List<Server> servers, Duration ahead) {

@@ -120,7 +120,7 @@ final class ClockWorld implements AutoCloseable {
     private Server leader;
     private long beats;
 
-    ClockWorld(long seed, Path directory, WrongTime bug, int level) {
+    ClockWorld(long seed, Path directory, WrongTime bug) {
         env = new SimulatedEnvironment(seed);
         this.bug = bug;
         storage = new NodeStorage(
@@ -129,14 +129,14 @@ final class ClockWorld implements AutoCloseable {
                 RemovalRules.STANDARD,
                 new CollectorRegistry());
         replica = storage.replica(GROUP, directory, new Undamaged());
-        replica.attach(new OneLog(replica));
+        replica.attach(new OneLog(replica), () -> ClusterInfo.NONE);
         var unused = replica.open();
         servers = IntStream.rangeClosed(1, 3)
                 .mapToObj(i -> new Server(new NodeId("n" + i)))
                 .toList();
         controller = servers.get(0);
         leader = servers.get(1);
-        makeStream(level);
+        makeStream();
     }
 
     /** One machine and the process on it. */
@@ -259,11 +259,6 @@ final class ClockWorld implements AutoCloseable {
         leader = servers.get(number);
     }
 
-    /** The operator finalises the upgrade. */
-    void raiseLevel() {
-        decide(MetadataCommands.raiseLevel(FeatureLevels.KNOWN));
-    }
-
     /** Heartbeats go on, a record is put and old ones are forgotten each minute. */
     void pass(Duration time) {
         for (long left = time.dividedBy(BEAT); left > 0; left--) {
@@ -307,7 +302,7 @@ final class ClockWorld implements AutoCloseable {
         }
     }
 
-    /** As a server of the last version did it, with a clock that was ahead. */
+    /** Appends as a server of a low feature level did, with a clock that was ahead. */
     void putAhead(Duration ahead) {
         append(env.time().wallMillis() + ahead.toMillis());
     }
@@ -333,7 +328,8 @@ final class ClockWorld implements AutoCloseable {
 
     private void propose(GroupCommand.Builder command) {
         var unused = replica.log()
-                .propose(ByteBuffer.wrap(command.setFeatureLevel(1).build().toByteArray()));
+                .propose(ByteBuffer.wrap(
+                        command.setFeatureLevel(FeatureLevels.KNOWN).build().toByteArray()));
     }
 
     private void checkNothingWasForgottenEarly() {
@@ -373,10 +369,10 @@ final class ClockWorld implements AutoCloseable {
         return Duration.ofMillis(env.time().wallMillis() - put.get((int) firstOffset()));
     }
 
-    private void makeStream(int level) {
+    private void makeStream() {
         ShardInfo shard = new ShardInfo(SHARD, new ShardId(0), HashKeyRange.ALL, GROUP, 1, List.of(), 0, -1);
         List<MetadataRecord> records = new ArrayList<>();
-        records.add(MetadataRecords.cluster(new ClusterInfo("c", "00", 100, level)));
+        records.add(MetadataRecords.cluster(new ClusterInfo("c", "00", 100, FeatureLevels.KNOWN)));
         servers.forEach(
                 server -> records.add(MetadataRecords.node(new NodeInfo(server.id, "z-" + server.id, "", "", 1, ""))));
         records.add(

@@ -159,17 +159,16 @@ public final class BackupJob {
             throws IOException {
         List<StoredFile> files = new ArrayList<>();
         Metadata cut = metadata(draft, CUT);
+        int level = cut.image().cluster().featureLevel();
+        if (cluster.stoppedAt().isEmpty() && level < FeatureLevels.FLOOR) {
+            throw tooOld("feature level " + level);
+        }
         while (cluster.stoppedAt().isEmpty() && lease.hold(cut.image())) {
             cut = metadata(draft, CUT);
         }
         files.addAll(keep(draft, CUT, cut));
         MetadataImage image = cut.image();
         before.ifPresent(backup -> checkCluster(backup, image));
-        if (options.series() && !image.cluster().allows(FeatureLevels.PACKS)) {
-            throw CommandFailure.refused(
-                    "--incremental needs feature level " + FeatureLevels.PACKS + ", but the cluster has level "
-                            + image.cluster().featureLevel() + "; finalize the upgrade, or leave the option out");
-        }
         narrator.say("metadata: version " + image.version() + ", "
                 + Human.count(image.streams().size(), "stream") + ", "
                 + Human.count(image.openShardCount(), "open shard"));
@@ -213,6 +212,12 @@ public final class BackupJob {
                 tiered,
                 origins,
                 draft.shared());
+    }
+
+    /** Returns the refusal of a running cluster below the floor, whose servers may not hold what a backup needs. */
+    static CommandFailure tooOld(String level) {
+        return CommandFailure.refused("the cluster has " + level + ", but this version backs up only clusters of level "
+                + FeatureLevels.FLOOR + " or higher; take the backup with the version that the servers run");
     }
 
     /** A restore uses the newest backup of a place, so all backups there must belong to one cluster. */

@@ -2,7 +2,6 @@ package io.millrace.backup;
 
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.env.DaemonThreads;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.RunningBackups;
@@ -34,7 +33,7 @@ final class BackupLease implements AutoCloseable {
     private final ScheduledExecutorService renewals;
     private final Map<GroupId, PlacedHold> holds = new ConcurrentSkipListMap<>();
 
-    /** False for a cluster below feature level 7, which compacts nothing. */
+    /** False for a cluster that no longer runs, which removes nothing. */
     private final boolean granted;
 
     private volatile @Nullable String broken;
@@ -57,11 +56,6 @@ final class BackupLease implements AutoCloseable {
      * @return whether there was such a group, which may have removed records since the image was copied
      */
     boolean hold(MetadataImage image) throws IOException {
-        if (!granted || !image.cluster().allows(FeatureLevels.BACKUP_HOLDS)) {
-            narrator.say(
-                    "warning: until the upgrade is finalized, the backup may lack records that expire or are deleted while it runs");
-            return false;
-        }
         List<GroupId> unheld = image.groups().keySet().stream()
                 .filter(group -> !holds.containsKey(group))
                 .toList();

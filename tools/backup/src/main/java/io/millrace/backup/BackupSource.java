@@ -21,7 +21,7 @@ public interface BackupSource {
         return Optional.empty();
     }
 
-    /** Tells the controllers how far a backup is, and returns whether they list it. Below feature level 7, they never do. */
+    /** Tells the controllers how far a backup is, and returns whether they list it. Those of a stopped cluster never do. */
     boolean announce(BackupAnnouncement announcement) throws IOException;
 
     /** Commits a command in a data group. */

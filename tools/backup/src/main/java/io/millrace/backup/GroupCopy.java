@@ -37,8 +37,8 @@ import java.util.stream.Collectors;
 
 /**
  * One attempt to copy a checkpoint of a data group into a backup (ADR 0131). It first fetches the index, which says what lies in each
- * pack and log file. It then reuses those files, or fetches, verifies and stores a few at a time. Below feature level 8, it copies and
- * hashes the whole group in the format that earlier releases restore.
+ * pack and log file. It then reuses those files, or fetches, verifies and stores a few at a time. The salvaged remains of a
+ * cluster below feature level 8 are copied and hashed whole.
  */
 final class GroupCopy implements CheckpointCopy.Progress {
 
@@ -85,7 +85,7 @@ final class GroupCopy implements CheckpointCopy.Progress {
     Result run(MetadataImage image, Origin earlier, NodeStorage storage) throws IOException {
         List<String> names =
                 checkpoint.files().stream().map(Checkpoint.File::name).toList();
-        // The upgrade may have been finalized since the metadata was copied.
+        // Salvaged metadata may be older than the group.
         boolean byRows =
                 image.cluster().allows(FeatureLevels.PACKS) || names.stream().anyMatch(GroupStore::isPack);
         RecordFiles records = new RecordFiles(byRows ? names : List.of());

@@ -67,7 +67,7 @@ public final class GrpcBackupSource implements BackupSource {
                         .getListed();
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                    return false;
+                    throw BackupJob.tooOld("servers that do not know holds for backups");
                 }
                 throw GrpcErrors.fromStatus(e);
             }

@@ -7,7 +7,6 @@ import io.airlift.compress.lz4.Lz4Compressor;
 import io.airlift.compress.lz4.Lz4Decompressor;
 import io.airlift.compress.zstd.ZstdCompressor;
 import io.airlift.compress.zstd.ZstdDecompressor;
-import io.millrace.common.feature.FeatureLevels;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -19,11 +18,11 @@ import java.util.function.Supplier;
  */
 public enum BlockCodec {
     /** As it is. */
-    NONE(0, FeatureLevels.BASE),
+    NONE(0),
     /** LZ4 block format: cheap, about half the size for text. */
-    LZ4(1, FeatureLevels.COMPRESSED_BLOCKS, Lz4Compressor::new, Lz4Decompressor::new),
+    LZ4(1, Lz4Compressor::new, Lz4Decompressor::new),
     /** Zstandard frame: smaller, and several times the CPU of LZ4. */
-    ZSTD(2, FeatureLevels.COMPRESSED_BLOCKS, ZstdCompressor::new, ZstdDecompressor::new);
+    ZSTD(2, ZstdCompressor::new, ZstdDecompressor::new);
 
     /**
      * Most bytes of a body uncompressed: a record of 10 MiB with its frame fits. What claims more is refused unread, so a
@@ -32,20 +31,17 @@ public enum BlockCodec {
     public static final int MAX_RAW_BYTES = 16 * 1024 * 1024;
 
     private final int id;
-    private final int featureLevel;
     private final Optional<Supplier<Compressor>> compressor;
     private final Optional<Supplier<Decompressor>> decompressor;
 
-    BlockCodec(int id, int featureLevel) {
+    BlockCodec(int id) {
         this.id = id;
-        this.featureLevel = featureLevel;
         compressor = Optional.empty();
         decompressor = Optional.empty();
     }
 
-    BlockCodec(int id, int featureLevel, Supplier<Compressor> compressor, Supplier<Decompressor> decompressor) {
+    BlockCodec(int id, Supplier<Compressor> compressor, Supplier<Decompressor> decompressor) {
         this.id = id;
-        this.featureLevel = featureLevel;
         this.compressor = Optional.of(compressor);
         this.decompressor = Optional.of(decompressor);
     }
@@ -53,14 +49,6 @@ public enum BlockCodec {
     /** The number in a block's header. */
     public int id() {
         return id;
-    }
-
-    /**
-     * Level of the decision rules that know the codec. A log entry with a block of it needs that level: a replica of an earlier
-     * version, which would refuse the block that others store, stops at it instead.
-     */
-    public int featureLevel() {
-        return featureLevel;
     }
 
     /** The codec of a header's number, if this version knows it. */

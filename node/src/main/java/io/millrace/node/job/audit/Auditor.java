@@ -4,7 +4,6 @@ import io.millrace.common.concurrent.Coalesced;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers.Timer;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.GroupInfo;
@@ -248,11 +247,7 @@ public final class Auditor implements AutoCloseable {
                 return Optional.of(new Work(replica, members(group), pass.get().id(), part.get(), rest.to()));
             }
         }
-        if (view.image().cluster().allows(FeatureLevels.SHARE_GROUPS)) {
-            compareShares(replica, pass.get());
-        } else {
-            end(group, state);
-        }
+        compareShares(replica, pass.get());
         return Optional.empty();
     }
 

@@ -1,7 +1,6 @@
 package io.millrace.node.job.audit;
 
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.catalog.StreamCatalog;
@@ -15,7 +14,6 @@ import io.millrace.proto.internal.v1.SkipLostRecordsResponse;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.SkipRecords;
 import io.millrace.proto.storage.v1.SkippedRange;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -58,13 +56,8 @@ final class LostRecords {
         if (request.getDryRun() || command.getRangesCount() == 0) {
             return CompletableFuture.completedFuture(response.build());
         }
-        view.image().cluster().require(FeatureLevels.SKIPPED_BLOCKS, "skipped records");
-        byte[] entry = GroupCommand.newBuilder()
-                .setSkipRecords(command)
-                .setFeatureLevel(FeatureLevels.SKIPPED_BLOCKS)
-                .build()
-                .toByteArray();
-        return replica.log().propose(ByteBuffer.wrap(entry)).thenApply(committed -> {
+        GroupCommand entry = GroupCommand.newBuilder().setSkipRecords(command).build();
+        return replica.propose(entry).thenApply(committed -> {
             response.getRangesList()
                     .forEach(range -> LOG.warn(
                             "Stream {}, {}: an operator skipped {} lost records from sequence number {}",

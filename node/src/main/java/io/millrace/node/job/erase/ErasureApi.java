@@ -6,8 +6,8 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
@@ -75,7 +75,9 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
 
     private CompletableFuture<EraseKeysResponse> route(EraseKeysRequest request, Origin origin) {
         ClusterView view = context.view();
-        view.image().cluster().require(FeatureLevels.COMPACTION, "erasures");
+        if (!view.image().cluster().isLoaded()) {
+            throw ClusterInfo.notLoaded();
+        }
         var unused = new ErasedKeys(request.getKeysList());
         MetadataImage image = view.image();
         NavigableMap<Long, StreamInfo> streams = streams(request.getStreamName());

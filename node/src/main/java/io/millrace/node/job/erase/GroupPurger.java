@@ -1,7 +1,6 @@
 package io.millrace.node.job.erase;
 
 import com.google.protobuf.ByteString;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogPosition;
@@ -35,10 +34,8 @@ public final class GroupPurger implements ReplicaPurger {
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final GroupCommand NOTHING = GroupCommand.newBuilder()
-            .setNothing(Nothing.getDefaultInstance())
-            .setFeatureLevel(FeatureLevels.COMPACTION)
-            .build();
+    private static final GroupCommand NOTHING =
+            GroupCommand.newBuilder().setNothing(Nothing.getDefaultInstance()).build();
 
     private final ClusterView view;
     private final Peers peers;
@@ -96,9 +93,6 @@ public final class GroupPurger implements ReplicaPurger {
      * remember those, so all nodes are asked.
      */
     private Optional<String> firstFormerReplica() {
-        if (!view.image().cluster().allows(FeatureLevels.LISTED_STORES)) {
-            return Optional.empty();
-        }
         return view.image().nodes().keySet().stream()
                 .map(node -> stores(node)
                         .handle((stores, failure) -> failure == null

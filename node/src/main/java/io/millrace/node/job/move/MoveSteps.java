@@ -2,7 +2,6 @@ package io.millrace.node.job.move;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.node.reader.FrozenShards;
@@ -17,7 +16,6 @@ import io.millrace.proto.internal.v1.ReadFrozenRequest;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.MoveShards;
 import io.millrace.proto.storage.v1.ShardBackfill;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -118,10 +116,8 @@ public final class MoveSteps {
     private CompletableFuture<MoveStepResponse> commit(GroupReplica replica, MoveShards command) {
         GroupCommand entry = GroupCommand.newBuilder()
                 .setMoveShards(command.toBuilder().setNowMillis(time.wallMillis()))
-                .setFeatureLevel(levelOf(command))
                 .build();
-        return replica.log()
-                .propose(ByteBuffer.wrap(entry.toByteArray()))
+        return replica.propose(entry)
                 .thenApplyAsync(
                         committed -> {
                             if (committed.result() instanceof GroupResult.Refused refused) {
@@ -135,17 +131,6 @@ public final class MoveSteps {
                             return response.build();
                         },
                         executor);
-    }
-
-    private static int levelOf(MoveShards command) {
-        if (command.getHandoversList().stream().anyMatch(shard -> shard.getSharesCount() > 0)) {
-            return FeatureLevels.SHARE_GROUPS;
-        }
-        boolean objectsInParts = command.getBackfill().getObjectsCount() > 0
-                && !command.getBackfill().getLast();
-        return command.getKeepTiering() || command.getStep() == MoveShards.Step.SETTLE || objectsInParts
-                ? FeatureLevels.TIERING_DURING_MOVES
-                : FeatureLevels.PARTITION_MOVES;
     }
 
     /** Completion is read from the rows that record it, because a deposed leader may not know the shards at all. */

@@ -5,7 +5,6 @@ import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.job.JobFailures;
@@ -23,7 +22,6 @@ import io.millrace.node.serving.ServingContext;
 import io.millrace.proto.storage.v1.CorrectTimes;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.TrimShards;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -104,7 +102,7 @@ public final class RetentionTask {
                 .toList();
         ReaderHolds.Run held = holds.begin(image, led);
         for (GroupReplica replica : led) {
-            correctTimes(replica, image, now);
+            correctTimes(replica, now);
             replica.shards().forEach(shard -> ledShards.add(shard.uid()));
             if (run(replica, image, held, drained)) {
                 proposing.add(replica.group());
@@ -139,8 +137,8 @@ public final class RetentionTask {
         return shard.lastArrivalMillis() > nowMillis && !ClockRule.isSmall(shard.lastArrivalMillis() - nowMillis);
     }
 
-    private void correctTimes(GroupReplica replica, MetadataImage image, ClusterTime now) {
-        if (!now.isCertain() || !image.cluster().allows(FeatureLevels.CLUSTER_TIME)) {
+    private void correctTimes(GroupReplica replica, ClusterTime now) {
+        if (!now.isCertain()) {
             return;
         }
         List<Long> ahead = replica.shards().stream()
@@ -157,8 +155,7 @@ public final class RetentionTask {
                     GroupCommand.newBuilder()
                             .setCorrectTimes(CorrectTimes.newBuilder()
                                     .setNowMillis(now.millis())
-                                    .addAllShardUids(ahead)),
-                    image.cluster().featureLevel());
+                                    .addAllShardUids(ahead)));
         }
     }
 
@@ -187,10 +184,7 @@ public final class RetentionTask {
             }
         }
         if (trims.getTrimsCount() > 0) {
-            propose(
-                    replica,
-                    GroupCommand.newBuilder().setTrimShards(trims),
-                    image.cluster().featureLevel());
+            propose(replica, GroupCommand.newBuilder().setTrimShards(trims));
         }
         return trims.getTrimsCount() > 0;
     }
@@ -245,10 +239,8 @@ public final class RetentionTask {
                         .isPresent();
     }
 
-    private void propose(GroupReplica replica, GroupCommand.Builder command, int featureLevel) {
-        ByteBuffer bytes =
-                ByteBuffer.wrap(command.setFeatureLevel(featureLevel).build().toByteArray());
-        var unused = replica.log().propose(bytes).whenComplete((done, failure) -> {
+    private void propose(GroupReplica replica, GroupCommand.Builder command) {
+        var unused = replica.propose(command.build()).whenComplete((done, failure) -> {
             if (failure == null) {
                 groupFailures.succeeded(replica.group());
             } else {

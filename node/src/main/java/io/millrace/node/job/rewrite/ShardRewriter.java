@@ -176,9 +176,7 @@ public final class ShardRewriter {
     /** Proposes a command, and waits until this replica has applied it. */
     public static Committed<GroupResult> commit(GroupReplica replica, GroupCommand command) {
         try {
-            return replica.log()
-                    .propose(ByteBuffer.wrap(command.toByteArray()))
-                    .get(COMMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return replica.propose(command).get(COMMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw GrpcErrors.fromStatus(Objects.requireNonNull(e.getCause()));
         } catch (TimeoutException e) {

@@ -1,6 +1,5 @@
 package io.millrace.node.job.tier;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.node.cluster.ClusterView;
@@ -31,9 +30,7 @@ final class CatalogJobs {
     }
 
     List<JobPool.Work> due(MetadataImage image, List<GroupReplica> led) {
-        if (!image.cluster().allows(FeatureLevels.TIER_CATALOG)
-                || !image.cluster().tier().exists()
-                || !bucket.standing().mayEvict()) {
+        if (!image.cluster().tier().exists() || !bucket.standing().mayEvict()) {
             return List.of();
         }
         List<JobPool.Work> jobs = new ArrayList<>();

@@ -1,6 +1,5 @@
 package io.millrace.node.job.tier;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
@@ -25,13 +24,13 @@ final class StreamLabels {
         this.bucket = bucket;
     }
 
-    boolean isDue(ClusterInfo cluster, StreamInfo stream) {
-        return cluster.allows(FeatureLevels.TIER_OWNERS) && !stream.name().equals(labeled.get(stream.uid()));
+    boolean isDue(StreamInfo stream) {
+        return !stream.name().equals(labeled.get(stream.uid()));
     }
 
     /** Writes the label of a stream if it is due. Blocks. */
     void write(ClusterInfo cluster, StreamInfo stream) {
-        if (isDue(cluster, stream)) {
+        if (isDue(stream)) {
             String key = ObjectNames.labelPrefix(cluster.clusterId(), DeletedStreams.publicName(stream)) + stream.uid();
             if (!bucket.call(Bucket.Operation.READ, store -> store.exists(key))) {
                 bucket.run(

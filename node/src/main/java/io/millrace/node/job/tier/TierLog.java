@@ -2,14 +2,12 @@ package io.millrace.node.job.tier;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.log.Committed;
 import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.TierCommand;
-import java.nio.ByteBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +27,8 @@ final class TierLog {
      * @throws MillraceException RESOURCE_IN_USE if the state has rejected the command, or what the log throws
      */
     long commit(GroupReplica replica, TierCommand.Builder command) {
-        Committed<GroupResult> committed = ShardRewriter.commit(replica, entry(wrapped(command)));
+        Committed<GroupResult> committed =
+                ShardRewriter.commit(replica, wrapped(command).build());
         if (committed.result() instanceof GroupResult.Refused refused) {
             throw new MillraceException(refused.code(), refused.message());
         }
@@ -42,24 +41,18 @@ final class TierLog {
     }
 
     void send(GroupReplica replica, GroupCommand.Builder command) {
-        var unused = replica.log()
-                .propose(ByteBuffer.wrap(entry(command).toByteArray()))
-                .whenComplete((done, failure) -> {
-                    if (failure != null) {
-                        LOG.info(
-                                "{}: a command of tiered storage failed and will be retried: {}",
-                                replica.group(),
-                                failure.toString());
-                    }
-                });
+        var unused = replica.propose(command.build()).whenComplete((done, failure) -> {
+            if (failure != null) {
+                LOG.info(
+                        "{}: a command of tiered storage failed and will be retried: {}",
+                        replica.group(),
+                        failure.toString());
+            }
+        });
     }
 
     private GroupCommand.Builder wrapped(TierCommand.Builder command) {
         return GroupCommand.newBuilder()
                 .setTier(command.setNowMillis(time.clusterTime().millis()));
-    }
-
-    private static GroupCommand entry(GroupCommand.Builder command) {
-        return command.setFeatureLevel(FeatureLevels.TIERS).build();
     }
 }

@@ -2,7 +2,6 @@ package io.millrace.node.job.tier;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.GroupInfo;
@@ -109,7 +108,7 @@ final class TierTask {
     void run() {
         MetadataImage image = view.image();
         // A restored cluster has yet to choose the ID under which it writes.
-        if (!image.cluster().allows(FeatureLevels.TIERS)
+        if (!image.cluster().isLoaded()
                 || image.cluster().restore().isPending()
                 || !time.clusterTime().isKnown()) {
             return;
@@ -276,8 +275,7 @@ final class TierTask {
 
         private void count(StreamInfo stream, TieredShardRow row) {
             storedBytes.merge(stream.name(), row.getBytes(), Long::sum);
-            if (parts.labels().isDue(image.cluster(), stream)
-                    && parts.bucket().standing().mayEvict()) {
+            if (parts.labels().isDue(stream) && parts.bucket().standing().mayEvict()) {
                 jobs.add(once(
                         "Writing the name of stream " + stream.name(),
                         () -> parts.labels().write(image.cluster(), stream)));

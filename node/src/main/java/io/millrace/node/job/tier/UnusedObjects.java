@@ -3,7 +3,6 @@ package io.millrace.node.job.tier;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.replica.GroupReplica;
@@ -171,11 +170,6 @@ public final class UnusedObjects {
         if (storedSubstitute(replica, object)
                 .filter(stored -> Substitutes.haveSameOrigin(stored, object))
                 .isEmpty()) {
-            if (!view.image().cluster().allows(FeatureLevels.TIER_OWNERS)) {
-                return Optional.of(
-                        remains
-                                + "Earlier backups may need it, and it can be rewritten only after `millrace cluster finalize-upgrade`.");
-            }
             revise(revisions.get(revisions.size() - 1), draft.get());
         }
         delete(revisions);

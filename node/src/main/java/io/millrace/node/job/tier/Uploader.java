@@ -2,7 +2,6 @@ package io.millrace.node.job.tier;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.encryption.DataKeys;
 import io.millrace.node.replica.GroupReplica;
@@ -164,16 +163,14 @@ final class Uploader {
 
     /** This precedes the commit, so that every stored object can be recovered. */
     private void addToCatalog(GroupReplica replica, PlanObject plan) {
-        if (view.image().cluster().allows(FeatureLevels.TIER_CATALOG)) {
-            long generation = plan.getReplacesId() == 0
-                    ? plan.getGeneration()
-                    : replica.shard(plan.getObject().getShardUid())
-                                    .map(ShardView::generation)
-                                    .orElse(0L)
-                            + 1;
-            CatalogObject entry = ShardDocuments.entry(view.image(), replica, plan.getObject(), generation);
-            bucket.inCatalog(catalog -> catalog.add(entry));
-        }
+        long generation = plan.getReplacesId() == 0
+                ? plan.getGeneration()
+                : replica.shard(plan.getObject().getShardUid())
+                                .map(ShardView::generation)
+                                .orElse(0L)
+                        + 1;
+        CatalogObject entry = ShardDocuments.entry(view.image(), replica, plan.getObject(), generation);
+        bucket.inCatalog(catalog -> catalog.add(entry));
     }
 
     /**

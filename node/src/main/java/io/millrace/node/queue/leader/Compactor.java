@@ -1,7 +1,6 @@
 package io.millrace.node.queue.leader;
 
 import io.millrace.common.env.TimeSource;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.node.queuestate.QueueView;
@@ -68,7 +67,7 @@ final class Compactor {
 
     /** Starts a compaction if one is due and messages have been deleted since the last. */
     synchronized void run() {
-        if (running || time.monotonicNanos() - nextNanos < 0 || !host.allows(FeatureLevels.GAPS)) {
+        if (running || time.monotonicNanos() - nextNanos < 0) {
             return;
         }
         Optional<Survey> due = shard.bounds()

@@ -3,7 +3,6 @@ package io.millrace.node.queue.leader;
 import com.google.protobuf.ByteString;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.node.queuestate.StoredMessage;
 import io.millrace.proto.storage.v1.SettleStep;
@@ -13,9 +12,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Follows takes until their messages have been handed to the caller, and releases those that were not, so that only a receive
@@ -34,11 +31,6 @@ final class Handovers {
 
     private final Receivers.Parts parts;
     private final Set<Handover> open = new HashSet<>();
-
-    /** Below the feature level of releases: a message that was taken while its key was unavailable. */
-    private @Nullable StoredMessage withoutKey;
-
-    private boolean checkingKey;
 
     Handovers(Receivers.Parts parts) {
         this.parts = parts;
@@ -76,13 +68,9 @@ final class Handovers {
     void end(Handover handover, List<StoredMessage> unwanted, Bodies.Loaded loaded) {
         SettleStep.Builder step = Steps.settling(
                 Stream.concat(unwanted.stream(), loaded.unread().stream()).toList(), Settlement.Action.RELEASE);
-        if (parts.host().allows(FeatureLevels.RELEASED_MESSAGES)) {
-            Steps.settling(loaded.unreadable(), Settlement.Action.RELEASE)
-                    .getSettlementsBuilderList()
-                    .forEach(it -> step.addSettlements(it.setHideMillis(UNREADABLE_MILLIS)));
-        } else if (lacksKey(loaded)) {
-            withoutKey = loaded.unreadable().get(0);
-        }
+        Steps.settling(loaded.unreadable(), Settlement.Action.RELEASE)
+                .getSettlementsBuilderList()
+                .forEach(it -> step.addSettlements(it.setHideMillis(UNREADABLE_MILLIS)));
         if (handover.shared || step.getSettlementsCount() == 0) {
             end(handover);
         } else {
@@ -113,47 +101,8 @@ final class Handovers {
                         parts.serial());
     }
 
-    /**
-     * Returns whether takes must wait for a data key. A cluster that cannot release messages yet would otherwise use up the
-     * receives of its whole backlog.
-     *
-     * @param stillMissing is called later if the key is still unavailable
-     */
-    boolean waitsForKey(Consumer<Throwable> stillMissing) {
-        StoredMessage sample = withoutKey;
-        if (sample != null && !checkingKey) {
-            checkingKey = true;
-            parts.readers().execute(() -> {
-                var unused = parts.bodies()
-                        .load(List.of(sample))
-                        .thenAcceptAsync(loaded -> checkedKey(loaded, stillMissing), parts.serial());
-            });
-        }
-        return sample != null;
-    }
-
-    private void checkedKey(Bodies.Loaded loaded, Consumer<Throwable> stillMissing) {
-        checkingKey = false;
-        Throwable failure = loaded.failure();
-        if (failure != null && lacksKey(loaded)) {
-            stillMissing.accept(GrpcErrors.unwrap(failure));
-        }
-        if (!lacksKey(loaded) || parts.host().allows(FeatureLevels.RELEASED_MESSAGES)) {
-            withoutKey = null;
-            parts.changed().run();
-        }
-    }
-
     private static boolean isOverload(Throwable failure) {
         return GrpcErrors.unwrap(failure) instanceof MillraceException known && known.code() == ErrorCode.OVERLOADED;
-    }
-
-    private static boolean lacksKey(Bodies.Loaded loaded) {
-        Throwable failure = loaded.failure();
-        return failure != null
-                && !loaded.unreadable().isEmpty()
-                && GrpcErrors.unwrap(failure) instanceof MillraceException known
-                && known.code().name().startsWith("KEY_");
     }
 
     private long nanos() {

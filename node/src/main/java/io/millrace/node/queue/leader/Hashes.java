@@ -2,7 +2,6 @@ package io.millrace.node.queue.leader;
 
 import com.google.protobuf.ByteString;
 import io.millrace.common.env.TimeSource;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HmacSha256;
 import io.millrace.proto.storage.v1.Arrival;
 import java.nio.ByteBuffer;
@@ -49,7 +48,7 @@ final class Hashes {
         if (!queue.spec().getOrdered()) {
             return step.apply(new Hasher(queue, null, false, false));
         }
-        boolean keyed = queue.stream().options().isEncrypted() && host.allows(FeatureLevels.KEYED_QUEUE_HASHES);
+        boolean keyed = queue.stream().options().isEncrypted();
         if (!keyed && !hasSecret(queue)) {
             return run(queue, null, false, step);
         }

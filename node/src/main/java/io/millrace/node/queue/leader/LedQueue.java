@@ -5,7 +5,6 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.queue.Queues;
 import io.millrace.node.peer.Faults;
 import io.millrace.node.queuestate.QueueView;
@@ -215,8 +214,7 @@ public final class LedQueue {
                         throw new MillraceException(
                                 ErrorCode.UNAVAILABLE, "A shard of the queue's stream has no leader. Try again.");
                     }
-                    PurgeStep.Builder step =
-                            PurgeStep.newBuilder().setMemos(host.allows(FeatureLevels.PURGED_DEDUPLICATION));
+                    PurgeStep.Builder step = PurgeStep.newBuilder().setMemos(true);
                     backlog.shards().values().stream()
                             .filter(shard -> shard.getOffset() < shard.getNextOffset())
                             .forEach(shard -> step.putShardEnds(shard.getShardUid(), shard.getNextOffset()));

@@ -1,7 +1,6 @@
 package io.millrace.node.queue.leader;
 
 import io.millrace.common.env.Environment;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.node.peer.Faults;
 import io.millrace.node.queuestate.QueueView;
@@ -306,7 +305,7 @@ final class MessageTransfers {
                 .filter(target -> target.group().equals(host.definition().group()))
                 .isPresent();
         return host.transfer(request).thenAccept(response -> {
-            if (!sameGroup && host.allows(FeatureLevels.MOVED_MESSAGES)) {
+            if (!sameGroup) {
                 for (int i = 0; i < response.getOffsetsCount(); i++) {
                     places.put(
                             request.getMessages(i).getSequence(),

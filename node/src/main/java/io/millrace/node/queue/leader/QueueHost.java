@@ -23,9 +23,6 @@ public interface QueueHost {
     /** Returns the latest definition of the queue. */
     QueueDefinition definition();
 
-    /** Returns whether the cluster has reached a feature level. */
-    boolean allows(int featureLevel);
-
     /** Returns the latest definition of another queue. */
     Optional<QueueDefinition> find(String queue);
 

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.node.queue.leader.Handovers.Handover;
 import io.millrace.node.queuestate.QueueView;
@@ -105,7 +104,7 @@ final class Receivers {
         if (closed != null) {
             fail(closed);
         }
-        if (waiting.isEmpty() || handovers.waitsForKey(this::fail)) {
+        if (waiting.isEmpty()) {
             return;
         }
         long now = millis();
@@ -194,12 +193,11 @@ final class Receivers {
         Handover handover = handovers.begin(receiver.take);
         long expiredBefore =
                 parts.host().definition().expiredBefore(parts.env().time().clusterTime());
-        QueueStep.Builder step =
-                QueueStep.newBuilder().setTake(receiver.take.toBuilder().setExpiredBeforeMillis(expiredBefore));
-        if (parts.host().allows(FeatureLevels.GROUPS_TAKE_TURNS)) {
-            step.getTakeBuilder().setMessagesPerTurn(MESSAGES_PER_TURN);
-        }
-        step.getTakeBuilder().setKeepGroups(parts.host().allows(FeatureLevels.KEPT_GROUPS));
+        QueueStep.Builder step = QueueStep.newBuilder()
+                .setTake(receiver.take.toBuilder()
+                        .setExpiredBeforeMillis(expiredBefore)
+                        .setMessagesPerTurn(MESSAGES_PER_TURN)
+                        .setKeepGroups(true));
         var unused = parts.steps()
                 .commit(step, StepResult.Taken.class)
                 .whenCompleteAsync((taken, failure) -> taken(receiver, handover, taken, failure), parts.serial());
@@ -227,8 +225,7 @@ final class Receivers {
         } else {
             // A repeated attempt must get the same messages, so none of them can be released. Neither can a
             // former leader release any.
-            boolean divisible =
-                    receiver.take.getAttempt().isEmpty() && parts.host().allows(FeatureLevels.RELEASED_MESSAGES);
+            boolean divisible = receiver.take.getAttempt().isEmpty();
             long end = nanos() + MAX_READ_TIME.toNanos();
             parts.readers().execute(() -> {
                 var unused = parts.bodies()

@@ -5,7 +5,6 @@ import static io.millrace.node.queue.leader.QueueDefinition.utf8;
 import com.google.protobuf.ByteString;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.queue.Queues;
 import io.millrace.common.record.BlockCodec;
@@ -296,7 +295,7 @@ final class Sends {
             if (queue.isFifo() && arrival.getDeduplication().isEmpty()) {
                 String scope = queue.spec().getDeduplicatePerGroup() ? envelope.getGroupId() : "";
                 hasher.setDeduplication(arrival, utf8(scope), utf8(envelope.getDeduplicationId()));
-                step.setKeyedIds(hasher.isKeyed() && host.allows(FeatureLevels.KEYED_ID_EXPIRY));
+                step.setKeyedIds(hasher.isKeyed());
             }
         }
     }

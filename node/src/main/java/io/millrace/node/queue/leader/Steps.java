@@ -1,7 +1,6 @@
 package io.millrace.node.queue.leader;
 
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.node.queuestate.StepResult;
 import io.millrace.node.queuestate.StoredMessage;
 import io.millrace.proto.storage.v1.QueueStep;
@@ -49,14 +48,7 @@ final class Steps {
         ended = reason;
     }
 
-    /** Until the cluster allows them, RELEASE and EXTEND only change the timeout of a message that is still hidden. */
     CompletableFuture<StepResult.Settled> settle(SettleStep.Builder step) {
-        if (!host.allows(FeatureLevels.RELEASED_MESSAGES)) {
-            step.getSettlementsBuilderList().stream()
-                    .filter(it ->
-                            it.getAction() == Settlement.Action.RELEASE || it.getAction() == Settlement.Action.EXTEND)
-                    .forEach(it -> it.setAction(Settlement.Action.HIDE));
-        }
         return commit(QueueStep.newBuilder().setSettle(step), StepResult.Settled.class);
     }
 

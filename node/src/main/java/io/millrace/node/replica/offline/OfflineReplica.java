@@ -230,7 +230,7 @@ public final class OfflineReplica {
 
     /**
      * Appends gaps, so that the shards' next records get the given offsets. A shard that is already there stays as it is.
-     * Durable when it returns. The cluster must allow {@link io.millrace.common.feature.FeatureLevels#GAPS}.
+     * Durable when it returns.
      *
      * @param nextOffsets the offsets by the UID of the shard
      * @param arrivalMillis the time from which the retention of the gaps counts

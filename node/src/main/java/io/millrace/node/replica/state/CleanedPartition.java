@@ -1,6 +1,5 @@
 package io.millrace.node.replica.state;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.node.shard.CleanState;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.MarkCleaned;
@@ -12,11 +11,10 @@ import io.millrace.proto.storage.v1.MarkCleaned;
  */
 public record CleanedPartition(long shardUid, CleanState state) {
 
-    /** Returns the log entry, which needs {@link FeatureLevels#COMPACTION}. */
+    /** Returns the command that stores the result. */
     public GroupCommand command() {
         return GroupCommand.newBuilder()
                 .setMarkCleaned(MarkCleaned.newBuilder().setShardUid(shardUid).setState(RowCodec.cleanState(state)))
-                .setFeatureLevel(FeatureLevels.COMPACTION)
                 .build();
     }
 }

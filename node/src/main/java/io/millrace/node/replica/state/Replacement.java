@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.ReplaceBlocks;
@@ -61,7 +60,7 @@ public record Replacement(long shardUid, long generation, List<StoredBlock> bloc
     }
 
     /**
-     * Returns the log entry, which needs {@link FeatureLevels#GAPS}. Its result is {@link GroupResult.Refused} if the shard
+     * Returns the command. Its result is {@link GroupResult.Refused} if the shard
      * is at another generation or the range has been trimmed.
      */
     public GroupCommand command() {
@@ -71,9 +70,6 @@ public record Replacement(long shardUid, long generation, List<StoredBlock> bloc
                 .setFromOffset(range().from())
                 .setToOffset(range().to());
         blocks.forEach(block -> command.addBlocks(UnsafeByteOperations.unsafeWrap(block.bytes())));
-        return GroupCommand.newBuilder()
-                .setReplaceBlocks(command)
-                .setFeatureLevel(FeatureLevels.GAPS)
-                .build();
+        return GroupCommand.newBuilder().setReplaceBlocks(command).build();
     }
 }

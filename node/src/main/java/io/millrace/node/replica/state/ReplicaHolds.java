@@ -1,7 +1,6 @@
 package io.millrace.node.replica.state;
 
 import io.millrace.common.clock.ClusterTime;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.removal.Hold;
 import io.millrace.common.removal.Removal;
@@ -27,18 +26,17 @@ public record ReplicaHolds(RemovalRules rules, Set<Long> backups) {
         backups = Set.copyOf(backups);
     }
 
-    /** Returns the entry that places, checks or lifts the hold of a backup. */
+    /** Returns the command that places, checks or lifts the hold of a backup. */
     public static GroupCommand command(long backupId, BackupHold.Step step, long sinceIndex) {
         return GroupCommand.newBuilder()
                 .setBackupHold(BackupHold.newBuilder()
                         .setBackupId(backupId)
                         .setStep(step)
                         .setSinceIndex(sinceIndex))
-                .setFeatureLevel(FeatureLevels.BACKUP_HOLDS)
                 .build();
     }
 
-    /** Adds the backups that the metadata lists. Below feature level 8, and with an earlier command line, they place no holds. */
+    /** Adds the backups that the metadata lists, which may not have placed their holds yet. */
     public ReplicaHolds withAnnounced(ClusterInfo cluster, ClusterTime now) {
         Set<Long> all = new HashSet<>(backups);
         all.addAll(cluster.backups().runningAt(now.expiryMillis()));

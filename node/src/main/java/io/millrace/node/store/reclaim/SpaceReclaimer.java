@@ -323,7 +323,7 @@ public final class SpaceReclaimer implements AutoCloseable {
                 return;
             }
             report(obstacle);
-            // Packing also becomes due without a change: with time, with free space, and when an upgrade is finalized.
+            // Packing also becomes due without a change: with time, with free space, and when the metadata arrives.
             schedule();
         }
 

@@ -5,6 +5,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.log.Leadership;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.record.Block;
 import io.millrace.common.removal.RemovalRules;
@@ -60,7 +61,7 @@ public final class AuditTrio implements AutoCloseable {
                     directory.resolve(node.id.value()), GROUP, RemovalRules.STANDARD, 3 * seed + stores.size());
             ReplicaRig rig = store.rig;
             FakeLog log = new FakeLog(GROUP, node.id, bytes -> new GroupResult.Done());
-            rig.replica.attach(log);
+            rig.replica.attach(log, () -> ClusterInfo.NONE);
             stores.add(store);
             logs.add(log);
             node.cluster.replica(rig.replica);
@@ -72,7 +73,7 @@ public final class AuditTrio implements AutoCloseable {
     /** Cuts the power of a replica, and starts it again. */
     public void crash(int index) {
         stores.get(index).crash();
-        rigs.get(index).replica.attach(logs.get(index));
+        rigs.get(index).replica.attach(logs.get(index), () -> ClusterInfo.NONE);
         nodes.get(index).cluster.replica(rigs.get(index).replica);
     }
 

@@ -7,6 +7,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.CommandLog;
+import io.millrace.common.log.Committed;
 import io.millrace.node.comparison.AuditRange;
 import io.millrace.node.comparison.Detail;
 import io.millrace.node.comparison.ReplicaAnswer;
@@ -27,6 +28,7 @@ import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
 import io.millrace.node.shard.BlockOffer;
 import io.millrace.proto.internal.v1.AuditState;
+import io.millrace.proto.storage.v1.GroupCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -183,6 +186,11 @@ class ReplacementAuditTest {
         @Override
         public CommandLog<GroupResult> log() {
             return real.log();
+        }
+
+        @Override
+        public CompletableFuture<Committed<GroupResult>> propose(GroupCommand command) {
+            return real.propose(command);
         }
 
         @Override

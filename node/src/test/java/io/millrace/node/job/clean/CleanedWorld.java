@@ -12,7 +12,9 @@ import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.log.Committed;
 import io.millrace.common.log.Leadership;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitioning;
@@ -35,6 +37,7 @@ import io.millrace.node.job.JobRunner;
 import io.millrace.node.job.audit.AuditTrio;
 import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.replica.Commands;
+import io.millrace.node.replica.GroupEntries;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.ReplicaMaintenance;
 import io.millrace.node.replica.ReplicaQueues;
@@ -65,6 +68,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /** A compacted partition on three real replicas, whose log, leader and time a test controls. It remembers every record. */
@@ -371,6 +375,12 @@ final class CleanedWorld implements AutoCloseable {
 
     /** A replica with the log of this world. */
     private record Led(GroupReplica real, FakeLog log) implements GroupReplica {
+
+        @Override
+        public CompletableFuture<Committed<GroupResult>> propose(GroupCommand command) {
+            return log.propose(GroupEntries.encode(command, ClusterInfo.NONE));
+        }
+
         @Override
         public GroupId group() {
             return real.group();

@@ -8,7 +8,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.collection.NumberedMap;
 import io.millrace.common.env.ClusterEnvironment;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
@@ -172,12 +171,9 @@ class RetentionTest {
     }
 
     @Test
-    void timesThatLieAheadAreCorrectedOnceTheClusterAllowsIt() {
+    void timesThatLieAheadAreCorrected() {
         appendAt(LOW, now().millis() + 400 * DAY.toMillis());
         append(HIGH);
-        task.run();
-        assertThat(replica.log().proposed()).isEmpty();
-        cluster.learn(MetadataRecords.cluster(cluster.image().cluster().withFeatureLevel(FeatureLevels.CLUSTER_TIME)));
         task.run();
         task.run();
         assertThat(replica.log().proposed()).hasSize(1);

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compaction frees the blocks of deleted messages, and no others. */
 class CompactorSimTest {
@@ -48,10 +48,9 @@ class CompactorSimTest {
 
     /** The held messages of the second case need several log entries, and several pages of rows. */
     @ParameterizedTest
-    @CsvSource({"7, 1, true", "7, 1500, true", "6, 1, false"})
-    void messagesInFlightKeepNoDeletedOnesOnceTheUpgradeIsFinalized(int featureLevel, int held, boolean freed) {
+    @ValueSource(ints = {1, 1500})
+    void messagesInFlightKeepNoDeletedOnes(int held) {
         SimulatedQueue queue = calls.create("work", standard().setVisibilityTimeoutSeconds(3600));
-        queue.setFeatureLevel(featureLevel);
         for (int i = 0; i < held; i++) {
             calls.send(queue, PADDING);
             calls.receive(queue, upTo(1));
@@ -62,7 +61,7 @@ class CompactorSimTest {
             calls.delete(queue, calls.receive(queue, upTo(1)));
         }
         calls.env.runFor(Duration.ofMinutes(2));
-        assertThat(queue.storedBytes() < 2 * needed + 5000).isEqualTo(freed);
+        assertThat(queue.storedBytes()).isLessThan(2 * needed + 5000);
 
         long replacements = queue.generation();
         calls.env.runFor(Duration.ofHours(1));

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.NewMessage;
 import io.millrace.proto.api.v1.QueueMessage;
 import io.millrace.proto.api.v1.StartMoveTaskRequest;
@@ -46,15 +45,13 @@ class EncryptedQueueTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"start", "stop", "upgrade", "rotate"})
+    @ValueSource(strings = {"start", "stop", "rotate"})
     void orderAndDeduplicationHoldAcrossAChangeOfEncryption(String change) {
         SimulatedQueue queue = calls.create("fifo", standard().setOrdered(true));
         queue.setEncrypted(!change.equals("start"));
-        queue.setFeatureLevel(change.equals("upgrade") ? FeatureLevels.QUEUES : FeatureLevels.KNOWN);
         calls.sendOrdered(queue, "a1");
         List<QueueMessage> held = calls.receive(queue, upTo(1));
 
-        queue.setFeatureLevel(FeatureLevels.KNOWN);
         queue.setEncrypted(!change.equals("stop"));
         if (change.equals("rotate")) {
             calls.env.runFor(Duration.ofSeconds(6));

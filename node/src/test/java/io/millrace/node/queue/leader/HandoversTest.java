@@ -3,9 +3,7 @@ package io.millrace.node.queue.leader;
 import static io.millrace.node.queue.leader.QueueCalls.standard;
 import static io.millrace.node.queue.leader.QueueCalls.upTo;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.QueueMessage;
 import io.millrace.proto.api.v1.ReceiveMessagesRequest;
 import java.time.Duration;
@@ -41,21 +39,6 @@ class HandoversTest {
 
         queue.setKeysAvailable(true);
         assertThat(counts(calls.receive(queue, upTo(10)))).containsExactly(1, 1, 1, 1, 1, 1);
-    }
-
-    @Test
-    void beforeTheUpgradeIsFinalizedAMissingKeyCostsOneReceiveOfOneBatch() {
-        SimulatedQueue queue =
-                calls.create("work", standard().setMaxReceiveCount(2).setVisibilityTimeoutSeconds(1));
-        queue.setFeatureLevel(FeatureLevels.QUEUES);
-        IntStream.range(0, 3).forEach(i -> calls.send(queue, "m" + i));
-        queue.setKeysAvailable(false);
-        for (int round = 0; round < 10; round++) {
-            assertThatThrownBy(() -> calls.receive(queue, upTo(1))).hasMessageContaining("the key service is down");
-            calls.env.runFor(Duration.ofSeconds(2));
-        }
-        queue.setKeysAvailable(true);
-        assertThat(counts(calls.receive(queue, upTo(10)))).containsExactly(2, 1, 1);
     }
 
     /** The leader looks for its caller before the take, after its commit, and after reading the bodies. */

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.PeekMessagesRequest;
 import io.millrace.proto.api.v1.QueueMessage;
 import java.time.Duration;
@@ -15,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Large receives from an ordered queue whose groups each have a long backlog. */
 class OrderedBacklogTest {
@@ -111,19 +108,9 @@ class OrderedBacklogTest {
         assertThat(bodies(calls.receive(queue, upTo(10)))).isEqualTo(first('a', 10));
     }
 
-    @Test
-    void beforeTheUpgradeIsFinalizedEachGroupGivesAllItsMessages() {
-        queue.setFeatureLevel(FeatureLevels.GROUPS_TAKE_TURNS - 1);
-
-        assertThat(bodies(calls.receive(queue, upTo(75))))
-                .isEqualTo(concat(List.of(first('a', DEPTH), first('b', 15))));
-    }
-
     /** Reading all messages of a receive would take longer than its caller waits. */
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevels.GROUPS_TAKE_TURNS - 1, FeatureLevels.GROUPS_TAKE_TURNS})
-    void slowReadsStillDeliverEveryMessageOnceAndInOrder(int featureLevel) {
-        queue.setFeatureLevel(featureLevel);
+    @Test
+    void slowReadsStillDeliverEveryMessageOnceAndInOrder() {
         queue.delayReads(Duration.ofMillis(100));
         List<QueueMessage> received = new ArrayList<>();
         while (received.size() < GROUPS.length() * DEPTH) {

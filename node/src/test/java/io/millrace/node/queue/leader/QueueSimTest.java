@@ -149,15 +149,13 @@ class QueueSimTest {
         assertThat(await(env, failed.leader().stats()).getAvailable()).isEqualTo(1);
     }
 
-    @ParameterizedTest
-    @CsvSource({"6, true", "7, false"})
-    void aPurgeClearsDeduplicationIdsOnceTheUpgradeIsFinalized(int featureLevel, boolean duplicate) {
+    @Test
+    void aPurgeClearsDeduplicationIds() {
         QueueCalls calls = new QueueCalls(1, PlantedBug.NONE);
         SimulatedQueue queue = calls.create("fifo", QueueCalls.standard().setOrdered(true));
-        queue.setFeatureLevel(featureLevel);
         calls.sendOrdered(queue, "a1");
         calls.await(queue.leader().purge());
-        assertThat(calls.sendOrdered(queue, "a1").getDuplicate()).isEqualTo(duplicate);
+        assertThat(calls.sendOrdered(queue, "a1").getDuplicate()).isFalse();
     }
 
     @Test

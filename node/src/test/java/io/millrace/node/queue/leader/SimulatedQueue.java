@@ -8,7 +8,6 @@ import io.millrace.common.collection.NumberedMap;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.hash.HmacSha256;
 import io.millrace.common.id.GroupId;
@@ -82,7 +81,6 @@ final class SimulatedQueue {
     private LedQueue leader;
     private int term;
     private long steps;
-    private int featureLevel = FeatureLevels.KNOWN;
     private StreamOptions options = StreamOptions.NONE;
     private int oldestKey = 1;
     private int plainBlocks;
@@ -121,10 +119,6 @@ final class SimulatedQueue {
     /** Returns the number of steps that were proposed. */
     long steps() {
         return steps;
-    }
-
-    void setFeatureLevel(int level) {
-        featureLevel = level;
     }
 
     void moveStart(long millis) {
@@ -521,11 +515,6 @@ final class SimulatedQueue {
         @Override
         public QueueDefinition definition() {
             return definition;
-        }
-
-        @Override
-        public boolean allows(int level) {
-            return level <= featureLevel;
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.millrace.common.log.Committed;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogStatus;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.replica.PackingReplica;
 import io.millrace.node.replica.RocksGroupReplica;
@@ -64,7 +65,7 @@ final class DiskGroup implements CommandLog<GroupResult> {
     }
 
     private void lead() {
-        replica().attach(this);
+        replica().attach(this, () -> ClusterInfo.NONE);
         term++;
     }
 

@@ -11,6 +11,7 @@ import io.millrace.backup.place.BackupPlace;
 import io.millrace.backup.place.PlaceOptions;
 import io.millrace.backup.place.StoredFile;
 import io.millrace.backup.stream.StreamReading;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.removal.RemovalRules;
@@ -284,5 +285,17 @@ class CorruptBackupsTest {
                 new SimulatedCluster(env, RemovalRules.STANDARD, data.getParent(), cluster.tier)) {
             ledger.check(restored, taken.cut(), "a resumed restore");
         }
+    }
+
+    @Test
+    void aRunningClusterBelowTheFloorIsRefusedAndNoLongerHeld() throws IOException {
+        backups.onMetadata = info -> info.withFeatureLevel(FeatureLevels.FLOOR - 1);
+        assertThatThrownBy(this::take)
+                .hasMessageContaining("has feature level " + (FeatureLevels.FLOOR - 1))
+                .hasMessageContaining("take the backup with the version that the servers run");
+        assertThat(cluster.image().cluster().backups().all()).isEmpty();
+
+        backups.onMetadata = info -> info.withFeatureLevel(FeatureLevels.FLOOR);
+        verify(take().backup());
     }
 }

@@ -203,7 +203,7 @@ class SalvageSimTest {
     }
 
     private static void skip(RemovalWorld world, ObjectRow object, long toOffset) {
-        GroupCommand.Builder command = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.TIERS);
+        GroupCommand.Builder command = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.KNOWN);
         command.getTierBuilder()
                 .setNowMillis(world.cluster.now())
                 .getSkipBuilder()

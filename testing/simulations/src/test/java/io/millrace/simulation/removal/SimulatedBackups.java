@@ -20,7 +20,10 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.Committed;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.controller.cluster.command.BackupCommands;
 import io.millrace.controller.codec.MetadataSnapshot;
@@ -49,6 +52,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /** Runs the real backup and restore against a {@link SimulatedCluster}, which goes on working between their calls. */
 final class SimulatedBackups implements BackupSource, Narrator, Environment {
@@ -62,6 +66,9 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
     Runnable onRepair = () -> {
         throw new AssertionError("A checkpoint is corrupt.");
     };
+
+    /** Changes what the copies of the metadata say about the cluster. */
+    UnaryOperator<ClusterInfo> onMetadata = info -> info;
 
     /** Replaces settings of the server that is restored. */
     Map<String, String> settings = Map.of();
@@ -188,7 +195,12 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
         if (target.endsWith("metadata-cut")) {
             cut = ledger.now();
         }
-        MetadataSnapshot snapshot = cluster.snapshot(ledger.now().firstUndecided());
+        MetadataSnapshot taken = cluster.snapshot(ledger.now().firstUndecided());
+        MetadataImage image = MetadataDelta.next(
+                taken.image(),
+                taken.image().version(),
+                List.of(MetadataRecords.cluster(onMetadata.apply(taken.image().cluster()))));
+        MetadataSnapshot snapshot = new MetadataSnapshot(image, taken.coordination(), taken.position());
         Copied copied = new Copied(
                 snapshot.position(), List.of(write(target, MetadataStateMachine.FILE, snapshot.encode())), 0);
         meanwhile.run();

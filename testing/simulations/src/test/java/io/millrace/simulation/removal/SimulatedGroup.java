@@ -10,6 +10,7 @@ import io.millrace.common.log.Committed;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.log.LogStatus;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.node.replica.PackingReplica;
 import io.millrace.node.replica.RocksGroupReplica;
 import io.millrace.node.replica.state.GroupResult;
@@ -47,7 +48,7 @@ final class SimulatedGroup {
             Path directory = cluster.directory(node).resolve("groups/group-" + id.value());
             stores.put(node, PackingReplica.simulated(directory, id, cluster.rules, cluster.disks.nextLong()));
         }
-        replica(node).attach(new Log(node));
+        replica(node).attach(new Log(node), () -> ClusterInfo.NONE);
         elect(node);
     }
 

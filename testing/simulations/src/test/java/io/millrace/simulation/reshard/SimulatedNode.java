@@ -11,6 +11,7 @@ import io.millrace.client.internal.read.SimulatedReader.Page;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ShardId;
@@ -167,7 +168,7 @@ final class SimulatedNode implements ClusterView {
             }
             ByteBuffer command = ByteBuffer.wrap(GroupCommand.newBuilder()
                     .setAppend(append)
-                    .setFeatureLevel(1)
+                    .setFeatureLevel(FeatureLevels.KNOWN)
                     .build()
                     .toByteArray());
             return replica.log().propose(command).handle((committed, failure) -> {
@@ -351,7 +352,7 @@ final class SimulatedNode implements ClusterView {
         if (trims.getTrimsCount() > 0) {
             byte[] command = GroupCommand.newBuilder()
                     .setTrimShards(trims)
-                    .setFeatureLevel(1)
+                    .setFeatureLevel(FeatureLevels.KNOWN)
                     .build()
                     .toByteArray();
             var unused = replica.log().propose(ByteBuffer.wrap(command));

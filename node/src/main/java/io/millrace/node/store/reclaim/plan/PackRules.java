@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
  *
  * @param packBytes the size of a full pack, from which all other sizes follow
  * @param delay how long records wait if they are too few to fill a pack
- * @param allowed whether every version that may open the store knows packs
+ * @param allowed whether packing may begin, which needs the metadata that has the lifetimes
  * @param lifetimes how long the records of a stream stay on this disk, by the stream's UID
  */
 public record PackRules(long packBytes, Duration delay, BooleanSupplier allowed, LongFunction<Duration> lifetimes) {
