@@ -60,7 +60,7 @@ public final class Imports {
         Block.read(block).forEach(records::add);
         records.removeIf(record -> record.index() < skip || record.index() - skip >= take);
         if (!header.isBatch()) {
-            return ByteString.copyFrom(BatchBlocks.dense(records, BlockHeader.RECORDS, header.arrivalMillis()));
+            return ByteString.copyFrom(BatchBlocks.dense(records, header.arrivalMillis()));
         }
         BatchBuilder batch = new BatchBuilder(
                 header.rawLength(), BatchBlocks.batchOf(ByteBuffer.wrap(block)).hasLogAppendTime());

@@ -1,14 +1,13 @@
 package io.millrace.node.api;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.ShardInfo;
-import io.millrace.common.record.BatchBlocks;
 import io.millrace.common.record.BlockHeader;
-import io.millrace.common.record.StoredRecord;
 import io.millrace.node.read.ChildShard;
 import io.millrace.node.read.ReadBatch;
 import io.millrace.node.reader.BlockSlice;
-import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.subscribe.SubscriptionEvent;
 import io.millrace.proto.api.v1.GetRecordsResponse;
@@ -27,8 +26,8 @@ final class ReadMessages {
                 .setShard(identity(batch.shard()))
                 .setNextShardIterator(batch.nextIterator().orElse(""))
                 .setMillisBehindLatest(batch.millisBehindLatest())
-                .setCompleteBeforeMillis(batch.completeBeforeMillis());
-        batch.nextOffset().ifPresent(response::setNextOffset);
+                .setCompleteBeforeMillis(batch.completeBeforeMillis())
+                .setNextOffset(batch.nextOffset());
         response.addAllBlocks(of(batch.slices(), maxBlockVersion));
         batch.gaps().forEach(gap -> response.addGaps(of(gap)));
         batch.children().forEach(child -> response.addChildShards(of(child)));
@@ -52,11 +51,15 @@ final class ReadMessages {
         int known = Math.max(BlockHeader.RECORDS, maxBlockVersion);
         List<io.millrace.proto.api.v1.BlockSlice> messages = new ArrayList<>(slices.size());
         for (BlockSlice slice : slices) {
-            if (slice.block().header().version() <= known) {
-                messages.add(of(slice));
-            } else {
-                slice.runs().forEach(run -> messages.add(converted(slice.block(), run, known)));
+            int version = slice.block().header().version();
+            if (version > known) {
+                throw new MillraceException(
+                        ErrorCode.UNSUPPORTED,
+                        "The block at offset " + slice.block().baseOffset() + " has version " + version
+                                + ", but this reader decodes only version " + known
+                                + ". Upgrade its Millrace SDK to 0.2.0 or later, or raise max_block_version.");
             }
+            messages.add(of(slice));
         }
         return messages;
     }
@@ -83,17 +86,6 @@ final class ReadMessages {
                 .setTake(slice.take())
                 .setBlock(UnsafeByteOperations.unsafeWrap(slice.block().bytes()))
                 .setEncryption(Encryptions.of(slice.block()))
-                .build();
-    }
-
-    private static io.millrace.proto.api.v1.BlockSlice converted(
-            StoredBlock block, List<StoredRecord> run, int version) {
-        return io.millrace.proto.api.v1.BlockSlice.newBuilder()
-                .setBaseOffset(block.baseOffset() + run.get(0).index())
-                .setTake(run.size())
-                .setBlock(UnsafeByteOperations.unsafeWrap(
-                        BatchBlocks.dense(run, version, block.header().arrivalMillis())))
-                .setEncryption(Encryptions.of(block))
                 .build();
     }
 

@@ -315,8 +315,6 @@ public final class Heartbeats implements AutoCloseable {
             if (told.isKnown()) {
                 clock.told(told, tookNanos);
             }
-        } else if (!response.getRegisterAgain() && !clock.clusterTime().isKnown()) {
-            clock.set(ClusterTime.of(clock.machineMillis())); // An earlier version leads, which has no time for us.
         }
     }
 

@@ -8,7 +8,6 @@ import io.millrace.node.replica.GroupReplica;
 import io.millrace.proto.internal.v1.MeasureShardsRequest;
 import io.millrace.proto.internal.v1.MeasureShardsResponse;
 import io.millrace.proto.internal.v1.ShardMeasure;
-import io.millrace.proto.internal.v1.ShardPosition;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -186,19 +185,12 @@ public final class Tips {
         return tips;
     }
 
-    /**
-     * Queries from the replica's end, so that an older server, which reads a record to respond, rarely finds one to
-     * read.
-     */
     private static MeasureShardsRequest question(GroupReplica replica, Collection<Long> shards) {
         MeasureShardsRequest.Builder question = MeasureShardsRequest.newBuilder()
                 .setGroup(replica.group().value())
                 .setLeaderOnly(true)
                 .setEndsOnly(true);
-        shards.forEach(uid -> replica.shard(uid)
-                .ifPresent(shard -> question.addPositions(ShardPosition.newBuilder()
-                        .setShardUid(uid)
-                        .setOffset(shard.offsets().end()))));
+        shards.forEach(uid -> question.addPositionsBuilder().setShardUid(uid));
         return question.build();
     }
 

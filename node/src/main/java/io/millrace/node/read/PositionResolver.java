@@ -17,7 +17,6 @@ import io.millrace.node.shard.MoveState;
 import io.millrace.node.shard.OpenTransaction;
 import io.millrace.proto.api.v1.EndOfWrites;
 import io.millrace.proto.api.v1.GetShardIteratorRequest;
-import io.millrace.proto.api.v1.GetShardIteratorResponse;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import java.util.Comparator;
@@ -133,15 +132,9 @@ public final class PositionResolver {
                 ? context.peers()
                         .iterator(notLeader.leaderEndpoint().get(), request(stream, shard, start))
                         .thenApply(answer -> new Position(
-                                offset(answer), answer.hasEnd() ? Optional.of(answer.getEnd()) : Optional.empty()))
+                                SequenceNumber.parse(answer.getSequenceNumber()).offset(),
+                                answer.hasEnd() ? Optional.of(answer.getEnd()) : Optional.empty()))
                 : CompletableFuture.failedFuture(notLeader);
-    }
-
-    /** Servers of older versions send the iterator alone, which can be read here only while their clocks agree with this one's. */
-    private long offset(GetShardIteratorResponse answer) {
-        return answer.getSequenceNumber().isEmpty()
-                ? context.tokens().read(answer.getShardIterator()).offset()
-                : SequenceNumber.parse(answer.getSequenceNumber()).offset();
     }
 
     private CompletableFuture<Position> tip(

@@ -6,7 +6,6 @@ import io.millrace.node.reader.Page;
 import io.millrace.node.shard.OffsetRange;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * The response to a poll.
@@ -17,7 +16,7 @@ import java.util.OptionalLong;
  * @param nextIterator the iterator for the next poll, or empty once a closed shard is read to its end
  * @param millisBehindLatest how far the last record is behind the tip, or 0 if the reader has caught up
  * @param children the shards that continue this one, set at its end
- * @param nextOffset the offset at which the next poll reads; empty if an older server was asked
+ * @param nextOffset the offset at which the next poll reads
  * @param completeBeforeMillis a time before which no further record will arrive, or 0 if it is not known
  */
 public record ReadBatch(
@@ -27,7 +26,7 @@ public record ReadBatch(
         Optional<String> nextIterator,
         long millisBehindLatest,
         List<ChildShard> children,
-        OptionalLong nextOffset,
+        long nextOffset,
         long completeBeforeMillis) {
 
     static ReadBatch of(ShardInfo shard, Page page, String nextIterator, long millisBehindLatest) {
@@ -38,12 +37,12 @@ public record ReadBatch(
                 Optional.of(nextIterator),
                 millisBehindLatest,
                 List.of(),
-                OptionalLong.of(page.next()),
+                page.next(),
                 0);
     }
 
     static ReadBatch end(ShardInfo shard, long endOffset, List<ChildShard> children) {
-        return new ReadBatch(shard, List.of(), List.of(), Optional.empty(), 0, children, OptionalLong.of(endOffset), 0);
+        return new ReadBatch(shard, List.of(), List.of(), Optional.empty(), 0, children, endOffset, 0);
     }
 
     /** Adds a time that was determined before the read. It applies only if the read reached the end of an open shard. */

@@ -20,7 +20,6 @@ import io.millrace.proto.api.v1.GetRecordsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Polls of shards without a replica on this node: forwarded to the leader or else to any node that has one. */
@@ -72,7 +71,7 @@ final class RemotePolls {
                 next.isEmpty() ? Optional.empty() : Optional.of(next),
                 answer.getMillisBehindLatest(),
                 answer.getChildShardsList().stream().map(RemotePolls::child).toList(),
-                answer.hasNextOffset() ? OptionalLong.of(answer.getNextOffset()) : OptionalLong.empty(),
+                answer.getNextOffset(),
                 0);
     }
 

@@ -13,7 +13,6 @@ import io.millrace.common.batch.RecordCursor;
 import io.millrace.common.batch.RecordHeader;
 import io.millrace.common.record.BatchBlocks;
 import io.millrace.common.record.Block;
-import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.node.write.ProducedBatches;
 import io.millrace.testkit.Seeds;
@@ -126,8 +125,7 @@ class BatchDecoderTest {
                     RecordBatch.of(batch).validate().rawBytes());
             List<StoredRecord> stored = new ArrayList<>();
             Block.read(block).forEach(stored::add);
-            assertThat(Block.read(BatchBlocks.dense(stored, BlockHeader.RECORDS, 0)))
-                    .hasSize(read.size());
+            assertThat(Block.read(BatchBlocks.dense(stored, 0))).hasSize(read.size());
         }
 
         assertThat(accepted).isBetween(MUTATIONS / 100, MUTATIONS * 9 / 10);

@@ -24,6 +24,7 @@ import io.millrace.client.StartPosition;
 import io.millrace.client.TransactionDescription;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.record.BlockHeader;
 import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.testkit.Await;
@@ -130,14 +131,10 @@ class CommittedRecordsIT {
         }
         List<String> visible = List.of("committed", "behind");
         assertThat(read("mixed")).isEqualTo(visible);
-        for (String commit : List.of("0f9e8b8", "69c4eae", "4654069", "aa66d540", "28823f99", "692da4e31")) {
-            try (ReleasedSdk sdk = new ReleasedSdk(commit, SdkReads.class)) {
-                @SuppressWarnings("unchecked") // It is an SdkReads of another class loader.
-                var reads = (BiFunction<String, String, List<List<String>>>) sdk.newProgram();
-                assertThat(values(reads.apply(cluster.endpoint(), "mixed")))
-                        .as(commit)
-                        .isEqualTo(visible);
-            }
+        try (ReleasedSdk sdk = new ReleasedSdk(SdkReads.class)) {
+            @SuppressWarnings("unchecked") // It is an SdkReads of another class loader.
+            var reads = (BiFunction<String, String, List<List<String>>>) sdk.newProgram();
+            assertThat(values(reads.apply(cluster.endpoint(), "mixed"))).isEqualTo(visible);
         }
         Set<String> received = new HashSet<>();
         Await.until("the queue's messages", () -> {
@@ -175,6 +172,7 @@ class CommittedRecordsIT {
             String iterator = client.getShardIterator("windowed", SHARD, StartPosition.trimHorizon());
             long watermark = StreamServiceGrpc.newBlockingStub(channel)
                     .getRecords(GetRecordsRequest.newBuilder()
+                            .setMaxBlockVersion(BlockHeader.SPARSE)
                             .setShardIterator(iterator)
                             .build())
                     .getCompleteBeforeMillis();

@@ -46,8 +46,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.kinesis.model.PutRecordsRequestEntry;
 
@@ -199,10 +197,9 @@ class CompactionIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0f9e8b8", "69c4eae", "4654069", "aa66d540", "28823f99", "692da4e31"})
-    void aReleasedSdkReadsToTheEnd(String commit) throws Exception {
-        try (ReleasedSdk sdk = new ReleasedSdk(commit, SdkReads.class)) {
+    @Test
+    void theReleasedSdkReadsToTheEnd() throws Exception {
+        try (ReleasedSdk sdk = new ReleasedSdk(SdkReads.class)) {
             @SuppressWarnings("unchecked") // It is an SdkReads of another class loader.
             var reads = (BiFunction<String, String, List<List<String>>>) sdk.newProgram();
             assertThat(reads.apply(cluster.endpoint(), TOPIC))

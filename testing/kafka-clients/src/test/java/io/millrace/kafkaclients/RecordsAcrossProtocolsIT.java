@@ -26,8 +26,6 @@ import io.millrace.client.ShardFilter;
 import io.millrace.client.StartPosition;
 import io.millrace.client.StreamReader;
 import io.millrace.common.hash.HashKeyRange;
-import io.millrace.common.record.Block;
-import io.millrace.proto.api.v1.BlockSlice;
 import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
@@ -187,44 +185,27 @@ class RecordsAcrossProtocolsIT {
         }
     }
 
-    /** Released SDKs send these requests, and know only version 1. */
+    /** SDKs that know only version 1 send these requests. */
     @Test
-    void aReaderThatAnnouncesNoVersionGetsVersion1() {
+    void aReaderThatCannotDecodeABlockIsToldToUpgrade() {
         ManagedChannel channel = Grpc.newChannelBuilder(cluster.endpoint(), InsecureChannelCredentials.create())
                 .build();
         try {
             var calls = StreamServiceGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
-            List<BlockSlice> polled = new ArrayList<>();
-            String iterator = client.getShardIterator(TOPIC, SHARD, StartPosition.trimHorizon());
-            for (int i = 0; i < 8; i++) {
-                var page = calls.getRecords(GetRecordsRequest.newBuilder()
-                        .setShardIterator(iterator)
-                        .setLimit(2)
-                        .build());
-                polled.addAll(page.getBlocksList());
-                iterator = page.getNextShardIterator();
-            }
+            GetRecordsRequest poll = GetRecordsRequest.newBuilder()
+                    .setShardIterator(client.getShardIterator(TOPIC, SHARD, StartPosition.trimHorizon()))
+                    .build();
             SubscribeRequest.Builder subscription =
                     SubscribeRequest.newBuilder().setStreamName(TOPIC).setShardId(SHARD);
             subscription.getStartBuilder().setType(StartType.TRIM_HORIZON);
 
-            assertThat(version1(polled)).isEqualTo(DERIVED);
-            assertThat(version1(calls.subscribe(subscription.build()).next().getBlocksList()))
-                    .isEqualTo(DERIVED);
+            String fix = "has version 2, but this reader decodes only version 1. Upgrade its Millrace SDK";
+            assertThatThrownBy(() -> calls.getRecords(poll)).hasMessageContaining(fix);
+            assertThatThrownBy(() -> calls.subscribe(subscription.build()).next())
+                    .hasMessageContaining(fix);
         } finally {
             channel.shutdownNow();
         }
-    }
-
-    private static List<String> version1(List<BlockSlice> slices) {
-        List<String> lines = new ArrayList<>();
-        for (BlockSlice slice : slices) {
-            assertThat(slice.getBlock().byteAt(0)).isEqualTo((byte) 1);
-            assertThat(slice.getBaseOffset() + slice.getSkip()).isEqualTo(lines.size());
-            Block.read(slice.getBlock().toByteArray())
-                    .forEach(record -> lines.add(record.partitionKey() + "|" + text(record.dataBytes())));
-        }
-        return lines;
     }
 
     @Test

@@ -3,15 +3,15 @@ package io.millrace.kafkaclients;
 import java.net.URL;
 import java.net.URLClassLoader;
 
-/** Loads the SDK of a released version, and one class of the tests that calls it, in place of the current SDK. */
+/** Loads the SDK of the latest release, and one class of the tests that calls it, in place of the current SDK. */
 final class ReleasedSdk extends URLClassLoader {
 
     private final String program;
 
-    ReleasedSdk(String commit, Class<?> program) {
+    ReleasedSdk(Class<?> program) {
         super(
                 new URL[] {
-                    ReleasedSdk.class.getResource("/released/sdk-" + commit + ".jar"),
+                    ReleasedSdk.class.getResource("/released/sdk-cb149ec01.jar"),
                     program.getProtectionDomain().getCodeSource().getLocation()
                 },
                 program.getClassLoader());

@@ -23,9 +23,7 @@ import io.millrace.common.batch.BatchBuilder;
 import io.millrace.common.batch.BatchCompression;
 import io.millrace.common.batch.BatchRecord;
 import io.millrace.common.batch.RecordHeaders;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.record.BatchBlocks;
-import io.millrace.common.record.Block;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.record.UserRecord;
@@ -33,9 +31,7 @@ import io.millrace.node.reader.RunMessages;
 import io.millrace.node.replica.state.Replacement;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
-import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.ListShardsRequest;
-import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.proto.internal.v1.FetchBlocksRequest;
 import io.millrace.proto.internal.v1.NodeServiceGrpc;
 import io.millrace.proto.internal.v1.ProposeRequest;
@@ -209,7 +205,7 @@ class ShardReaderIT {
                             arrival));
         }
         StoredBlock sparse = StoredBlock.verified(20, BatchBlocks.of(survivors, BatchCompression.NONE, arrival));
-        GroupCommand.Builder evict = GroupCommand.newBuilder().setFeatureLevel(FeatureLevels.GAPS);
+        GroupCommand.Builder evict = GroupCommand.newBuilder();
         evict.getEvictShardsBuilder().addEvictionsBuilder().setShardUid(uid).setLocalOffset(10);
         for (GroupCommand command : List.of(
                 new Replacement(uid, 0, List.of(gap(blocks.get(3)), sparse)).command(),
@@ -252,39 +248,13 @@ class ShardReaderIT {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0f9e8b8", "69c4eae", "4654069", "aa66d540", "28823f99", "692da4e31"})
-    void aReleasedSdkReadsThem(String commit) throws Exception {
-        try (ReleasedSdk sdk = new ReleasedSdk(commit, SdkReads.class)) {
+    @Test
+    void theReleasedSdkReadsThem() throws Exception {
+        try (ReleasedSdk sdk = new ReleasedSdk(SdkReads.class)) {
             @SuppressWarnings("unchecked") // It is an SdkReads of another class loader.
             var reads = (BiFunction<String, String, List<List<String>>>) sdk.newProgram();
 
             assertThat(reads.apply(cluster.endpoint(), STREAM)).containsExactly(AT_OFFSETS, AT_OFFSETS);
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {BlockHeader.RECORDS, BlockHeader.BATCH})
-    void aReaderGetsNoBlockOfALaterVersionThanItKnows(int version) {
-        ManagedChannel channel = Grpc.newChannelBuilder(cluster.endpoint(), InsecureChannelCredentials.create())
-                .build();
-        try {
-            var page = StreamServiceGrpc.newBlockingStub(channel)
-                    .getRecords(GetRecordsRequest.newBuilder()
-                            .setMaxBlockVersion(version)
-                            .setShardIterator(client.getShardIterator(STREAM, SHARD, StartPosition.after(fourteenth())))
-                            .build());
-
-            assertThat(page.getBlocksList())
-                    .extracting(slice -> slice.getBaseOffset() + "+" + slice.getTake())
-                    .containsExactly("21+2", "27+1", "29+1", "35+5");
-            assertThat(page.getBlocksList())
-                    .allMatch(slice -> Block.read(slice.getBlock().asReadOnlyByteBuffer())
-                                    .header()
-                                    .version()
-                            <= version);
-        } finally {
-            channel.shutdownNow();
         }
     }
 
@@ -452,15 +422,6 @@ class ShardReaderIT {
                 .map(GroupDescription::name)
                 .filter(name -> name.contains("archive") || name.contains(id))
                 .findFirst();
-    }
-
-    private SequenceNumber fourteenth() {
-        SequenceNumber first = client.getRecords(
-                        client.getShardIterator(STREAM, SHARD, StartPosition.trimHorizon()), 1, Duration.ZERO)
-                .records()
-                .get(0)
-                .sequenceNumber();
-        return new SequenceNumber(first.epochSeconds(), first.shardNumber(), 14);
     }
 
     private void awaitNoLag(String group) {

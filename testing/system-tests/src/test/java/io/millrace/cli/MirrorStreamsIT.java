@@ -11,6 +11,7 @@ import io.millrace.client.StreamReader;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
@@ -180,6 +181,7 @@ class MirrorStreamsIT {
         return calls.call(
                         StreamServiceGrpc.getGetRecordsMethod(),
                         GetRecordsRequest.newBuilder()
+                                .setMaxBlockVersion(BlockHeader.SPARSE)
                                 .setShardIterator(iterator)
                                 .build())
                 .getBlocksList();

@@ -7,7 +7,6 @@ import io.millrace.common.batch.RecordBatch;
 import io.millrace.common.batch.RecordHeaders;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 
 /** Converts between blocks and Kafka's record batches (ADR 0058). */
 public final class BatchBlocks {
@@ -52,21 +51,14 @@ public final class BatchBlocks {
     }
 
     /**
-     * Returns records that have consecutive offsets as an uncompressed block of an earlier version, for readers that know no
-     * later one.
+     * Returns records that have consecutive offsets as an uncompressed block of version 1.
      *
      * @param run records of a block of version 2 or 3
-     * @param version {@link BlockHeader#RECORDS} or {@link BlockHeader#BATCH}
      */
-    public static byte[] dense(List<StoredRecord> run, int version, long arrivalMillis) {
+    public static byte[] dense(List<StoredRecord> run, long arrivalMillis) {
         int bytes = run.stream()
                 .mapToInt(record -> record.keyUtf8().remaining() + record.data().remaining() + 8)
                 .sum();
-        if (version == BlockHeader.BATCH) {
-            BatchBuilder batch = new BatchBuilder(bytes, false);
-            run.forEach(record -> batch.add(Objects.requireNonNull(record.original())));
-            return of(batch, BatchCompression.NONE, arrivalMillis);
-        }
         BlockEncoder encoder = new BlockEncoder(bytes + BlockHeader.SIZE);
         run.forEach(record -> encoder.add(record.keyBytes(), record.explicitHashKey(), record.data()));
         return encoder.encode(arrivalMillis);
