@@ -116,9 +116,8 @@ const Begin = () => (
   </Panel>
 );
 
-function LastBackup({ cluster: { lastBackup: last, recordsBackups } }) {
-  if (last) return `${time(last.startedMillis)}, ${bytes(last.bytes)}, ${last.place}`;
-  return recordsBackups ? 'never' : 'not recorded until the upgrade is finalized';
+function LastBackup({ cluster: { lastBackup: last } }) {
+  return last ? `${time(last.startedMillis)}, ${bytes(last.bytes)}, ${last.place}` : 'never';
 }
 
 export function Overview() {

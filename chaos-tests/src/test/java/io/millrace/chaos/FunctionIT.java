@@ -94,14 +94,13 @@ class FunctionIT {
             write(client, 200);
             Await.until(
                     "the shard is reported as stalled",
-                    () -> !client.functions().describe("orders").blocked().isEmpty(),
+                    () -> !client.functions().describe("orders").stalled().isEmpty(),
                     cluster::logs);
-            assertThat(client.functions().describe("orders").blocked().get(0).reason())
+            assertThat(client.functions().describe("orders").stalled().get(0).reason())
                     .contains("after 2 attempts");
             assertThat(IntStream.range(0, ClusterUnderTest.SERVERS)
                             .mapToObj(i -> DeliveryRun.metrics(cluster.server(i))))
-                    .anyMatch(page -> page.contains("millrace_function_stalled_seconds{function=\"orders\"")
-                            && page.contains("millrace_function_blocked_seconds{function=\"orders\""));
+                    .anyMatch(page -> page.contains("millrace_function_stalled_seconds{function=\"orders\""));
             thirdAttemptAllowed.set(true);
 
             Counts all = new Counts(written + 1, written - expected.size(), expected.size(), 1, 0, 0);

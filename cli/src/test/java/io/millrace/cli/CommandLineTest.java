@@ -211,10 +211,6 @@ class CommandLineTest {
     @Test
     void showsTheLastBackup() {
         assertThat(cli.run("cluster", "status")).isZero();
-        assertThat(cli.out).containsPattern("last backup +not recorded until the upgrade");
-
-        cli.cluster.featureLevel = 9;
-        assertThat(cli.run("cluster", "status")).isZero();
         assertThat(cli.out).containsPattern("last backup +never");
 
         cli.cluster.lastBackup = Optional.of(
@@ -222,11 +218,7 @@ class CommandLineTest {
         assertThat(cli.run("cluster", "status")).isZero();
         assertThat(cli.out).contains("2026-03-01T02:00:00Z, 3.00 MiB, s3://b/p");
         assertThat(cli.run("cluster", "status", "--output", "JSON")).isZero();
-        assertThat(cli.out)
-                .contains(
-                        "\"recordsBackups\" : true",
-                        "\"started\" : \"2026-03-01T02:00:00.500Z\"",
-                        "\"sizeBytes\" : 3145728");
+        assertThat(cli.out).contains("\"started\" : \"2026-03-01T02:00:00.500Z\"", "\"sizeBytes\" : 3145728");
     }
 
     @Test

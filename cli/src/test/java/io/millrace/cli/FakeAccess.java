@@ -4,8 +4,10 @@ import io.millrace.client.AccessClient;
 import io.millrace.client.AccessKeyDescription;
 import io.millrace.client.AclBinding;
 import io.millrace.client.ClientIdQuota;
+import io.millrace.client.HashedPassword;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.NewAccessKey;
+import io.millrace.client.PasswordDescription;
 import io.millrace.client.PolicyDescription;
 import io.millrace.client.PolicySimulation;
 import io.millrace.client.UserQuota;
@@ -121,5 +123,25 @@ public final class FakeAccess implements AccessClient {
     @Override
     public void alterClientIdQuota(ClientIdQuota change) {
         clientQuotaChanges.add(change);
+    }
+
+    @Override
+    public List<PasswordDescription> passwords() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void setPassword(String user, String password) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void importPassword(String user, List<HashedPassword> credentials) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void deletePassword(String user) {
+        throw new UnsupportedOperationException();
     }
 }

@@ -12,9 +12,11 @@ import io.millrace.client.EncryptionClient;
 import io.millrace.client.ErasureClient;
 import io.millrace.client.FunctionClient;
 import io.millrace.client.GroupAdmin;
+import io.millrace.client.Header;
 import io.millrace.client.LimitsDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
+import io.millrace.client.NewRecord;
 import io.millrace.client.NewStream;
 import io.millrace.client.OperationsClient;
 import io.millrace.client.Producer;
@@ -35,11 +37,13 @@ import io.millrace.client.TransactionClient;
 import io.millrace.client.registry.RegistryClient;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.metadata.StreamMode;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.common.registry.RegistryError;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,6 +54,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster in memory that remembers what it was asked for. Streams are CREATING for two looks. For one thread. */
 public final class FakeCluster implements Cluster, AdminClient {
@@ -59,7 +64,6 @@ public final class FakeCluster implements Cluster, AdminClient {
     public final List<ReadRecord> records = new ArrayList<>();
     final List<String> problems = new ArrayList<>();
     final List<String> imbalances = new ArrayList<>();
-    int featureLevel = 3;
     Optional<ClusterDescription.Backup> lastBackup = Optional.empty();
     public ReaderOptions readerOptions;
     private final Map<String, StreamDescription> streams = new TreeMap<>();
@@ -110,16 +114,16 @@ public final class FakeCluster implements Cluster, AdminClient {
         return schemas;
     }
 
-    /** Fails like servers without a registry. ManualIT runs the commands of docs/build/schemas.md against a server. */
+    /** The registry is empty. ManualIT runs the commands of docs/build/schemas.md against a server. */
     @Override
     public RegistryClient registry() {
-        throw new MillraceException(ErrorCode.UNSUPPORTED, "Method not found");
+        throw RegistryError.SUBJECT_NOT_FOUND.exception("Subject not found.");
     }
 
-    /** Fails like a cluster whose upgrade is not finalized. TopicCommandsIT tests topics against a server. */
+    /** No stream is a topic. TopicCommandsIT tests topics against a server. */
     @Override
     public TopicClient topics() {
-        throw new MillraceException(ErrorCode.RESOURCE_IN_USE, "Kafka topics need a finalized upgrade.");
+        return new FakeTopics();
     }
 
     @Override
@@ -391,8 +395,8 @@ public final class FakeCluster implements Cluster, AdminClient {
                 4,
                 problems,
                 9,
-                featureLevel,
-                4,
+                FeatureLevels.KNOWN,
+                FeatureLevels.KNOWN,
                 imbalances,
                 lastBackup);
     }
@@ -454,6 +458,17 @@ public final class FakeCluster implements Cluster, AdminClient {
         public long pendingBytes() {
             return 0;
         }
+
+        @Override
+        public CompletableFuture<PutResult> send(NewRecord record) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<PutResult> sendTo(
+                HashKey partition, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     /** Gives three records per poll. */
@@ -500,5 +515,18 @@ public final class FakeCluster implements Cluster, AdminClient {
 
         @Override
         public void close() {}
+
+        @Override
+        public void skipRest(String shardId) {}
+    }
+
+    @Override
+    public void endRetentionGrace(String stream) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void setRetentionHold(String stream, String holder, boolean enabled) {
+        throw new UnsupportedOperationException();
     }
 }

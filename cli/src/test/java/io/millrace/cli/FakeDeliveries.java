@@ -5,6 +5,8 @@ import io.millrace.client.DeliveryDescription;
 import io.millrace.client.DeliveryDescription.Status;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectDestination;
+import io.millrace.client.RecordDecoding;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.RetriedErrors;
 import io.millrace.client.SearchDestination;
@@ -142,5 +144,25 @@ public final class FakeDeliveries implements DeliveryClient {
     @Override
     public DeliveryDescription delete(String name) {
         return put(at(describe(name), Status.DELETING, ""));
+    }
+
+    @Override
+    public Optional<RemoteDestination> describeRemote(String name) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public DeliveryDescription updateDecoding(String name, UnaryOperator<Optional<RecordDecoding>> change) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public DeliveryDescription updateEnvelope(String name, RecordEnvelope envelope) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public DeliveryDescription forceDelete(String name) {
+        throw new UnsupportedOperationException();
     }
 }

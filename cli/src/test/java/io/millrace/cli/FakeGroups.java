@@ -5,6 +5,7 @@ import io.millrace.client.GroupDescription;
 import io.millrace.client.GroupLag;
 import io.millrace.client.GroupPartition;
 import io.millrace.client.GroupReset;
+import io.millrace.client.IdleGroupDescription;
 import io.millrace.client.ShardExplanation;
 import io.millrace.client.StartPosition;
 import io.millrace.common.error.ErrorCode;
@@ -158,5 +159,36 @@ public final class FakeGroups implements GroupAdmin {
         if (!exists || !group.equals("billing")) {
             throw new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "Consumer group " + group + " not found.");
         }
+    }
+
+    @Override
+    public GroupReset resetOrCreate(
+            String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public GroupReset restoreOffsets(String group, List<GroupReset.Offset> offsets, boolean dryRun) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<IdleGroupDescription> listIdleGroups(Duration idle) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void deleteIdleGroup(String group, Duration idle, boolean dryRun) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void commitOffsets(String group, String stream, Map<String, Long> nextOffsets) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void commitOffset(String group, String stream, int partition, long offset) {
+        throw new UnsupportedOperationException();
     }
 }

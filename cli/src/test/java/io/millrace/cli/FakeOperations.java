@@ -1,9 +1,11 @@
 package io.millrace.cli;
 
+import io.millrace.client.BalanceDescription;
 import io.millrace.client.ClusterDescription;
 import io.millrace.client.DeletedStream;
 import io.millrace.client.NodesDescription;
 import io.millrace.client.OperationsClient;
+import io.millrace.client.TierDescription;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import java.time.Duration;
@@ -89,5 +91,40 @@ public final class FakeOperations implements OperationsClient {
     @Override
     public List<DeletedStream> deletedStreams() {
         return List.of();
+    }
+
+    @Override
+    public TierDescription tier() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void adoptTier(boolean force) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public BalanceDescription balance() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void pauseBalancer(boolean paused) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void movePartition(String stream, int partition, int toGroup) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void undeleteStream(String name, long uid, String newName) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void purgeStream(String name, long uid) {
+        throw new UnsupportedOperationException();
     }
 }

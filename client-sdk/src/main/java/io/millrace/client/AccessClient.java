@@ -33,14 +33,10 @@ public interface AccessClient {
      * @param role the complete new definition of the role, whose name begins with {@code role/}
      * @param trustPolicy who may assume the role, in the JSON format of AWS IAM; empty for no trust policy
      */
-    default void putRole(IdentityDescription role, String trustPolicy) {
-        throw new UnsupportedOperationException("this client cannot set trust policies");
-    }
+    void putRole(IdentityDescription role, String trustPolicy);
 
     /** {@return the trust policies of the roles that have one, by the names of the roles} */
-    default Map<String, String> trustPolicies() {
-        throw new UnsupportedOperationException("this client cannot list trust policies");
-    }
+    Map<String, String> trustPolicies();
 
     /**
      * Deletes an identity, which then has no permissions.
@@ -92,18 +88,14 @@ public interface AccessClient {
     PolicySimulation simulate(String identity, String action, String resource, Map<String, String> context);
 
     /** {@return all ACLs, sorted by resource and principal} */
-    default List<AclBinding> acls() {
-        throw new UnsupportedOperationException("this client cannot list ACLs");
-    }
+    List<AclBinding> acls();
 
     /**
      * Adds ACLs. If one is invalid, none is added. Those that exist already are left as they are.
      *
      * @param acls at most 1,000 ACLs
      */
-    default void createAcls(List<AclBinding> acls) {
-        throw new UnsupportedOperationException("this client cannot create ACLs");
-    }
+    void createAcls(List<AclBinding> acls);
 
     /**
      * Removes ACLs.
@@ -111,42 +103,30 @@ public interface AccessClient {
      * @param acls at most 1,000 ACLs, exactly as they were created
      * @return those of them that existed
      */
-    default List<AclBinding> deleteAcls(List<AclBinding> acls) {
-        throw new UnsupportedOperationException("this client cannot delete ACLs");
-    }
+    List<AclBinding> deleteAcls(List<AclBinding> acls);
 
     /** {@return the quotas of users, beginning with the default one} */
-    default List<UserQuota> quotas() {
-        throw new UnsupportedOperationException("this client cannot list quotas");
-    }
+    List<UserQuota> quotas();
 
     /**
      * Changes a quota.
      *
      * @param change the limits to change; an empty one stays as it is, and 0 removes it
      */
-    default void alterQuota(UserQuota change) {
-        throw new UnsupportedOperationException("this client cannot change quotas");
-    }
+    void alterQuota(UserQuota change);
 
     /** {@return the quotas of Kafka's client IDs, sorted by user and client ID} */
-    default List<ClientIdQuota> clientIdQuotas() {
-        throw new UnsupportedOperationException("this client cannot list quotas");
-    }
+    List<ClientIdQuota> clientIdQuotas();
 
     /**
      * Changes the quota of a Kafka client ID.
      *
      * @param change the rates to change; an empty one stays as it is, and 0 removes it
      */
-    default void alterClientIdQuota(ClientIdQuota change) {
-        throw new UnsupportedOperationException("this client cannot change quotas");
-    }
+    void alterClientIdQuota(ClientIdQuota change);
 
     /** {@return the passwords of all users, sorted by user and mechanism} */
-    default List<PasswordDescription> passwords() {
-        throw new UnsupportedOperationException("this client cannot list passwords");
-    }
+    List<PasswordDescription> passwords();
 
     /**
      * Sets a user's password for Kafka clients and the schema registry, and creates a missing user without policies. Only hashes
@@ -155,9 +135,7 @@ public interface AccessClient {
      * @param user the name of the user, without the {@code user/} prefix
      * @param password the new password, which must not be empty
      */
-    default void setPassword(String user, String password) {
-        throw new UnsupportedOperationException("this client cannot set passwords");
-    }
+    void setPassword(String user, String password);
 
     /**
      * Like {@link #setPassword}, but with credentials that another system has derived.
@@ -165,9 +143,7 @@ public interface AccessClient {
      * @param user the name of the user, without the {@code user/} prefix
      * @param credentials at most one for each mechanism
      */
-    default void importPassword(String user, List<HashedPassword> credentials) {
-        throw new UnsupportedOperationException("this client cannot import passwords");
-    }
+    void importPassword(String user, List<HashedPassword> credentials);
 
     /**
      * Removes a user's password for all mechanisms, which ends the connections that used it.
@@ -175,7 +151,5 @@ public interface AccessClient {
      * @param user the name of the user, without the {@code user/} prefix
      * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if the user has none
      */
-    default void deletePassword(String user) {
-        throw new UnsupportedOperationException("this client cannot delete passwords");
-    }
+    void deletePassword(String user);
 }

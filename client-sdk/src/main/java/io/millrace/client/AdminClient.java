@@ -203,9 +203,7 @@ public interface AdminClient {
      * @param stream the name of the stream
      * @return the description
      */
-    default RetentionDescription describeRetention(String stream) {
-        throw new UnsupportedOperationException("this client cannot describe the retention");
-    }
+    RetentionDescription describeRetention(String stream);
 
     /**
      * Ends the grace period that follows a change to stricter limits, so that the records beyond them are deleted at once. It does
@@ -213,9 +211,7 @@ public interface AdminClient {
      *
      * @param stream the name of the stream
      */
-    default void endRetentionGrace(String stream) {
-        throw new UnsupportedOperationException("this client cannot end a grace period");
-    }
+    void endRetentionGrace(String stream);
 
     /**
      * Gives up or restores the hold with which a delivery or function keeps the records that it has not read from expiring. Once
@@ -225,9 +221,7 @@ public interface AdminClient {
      * @param holder {@code delivery.NAME} or {@code function.NAME}
      * @param enabled {@code false} to give the hold up
      */
-    default void setRetentionHold(String stream, String holder, boolean enabled) {
-        throw new UnsupportedOperationException("this client cannot change a hold");
-    }
+    void setRetentionHold(String stream, String holder, boolean enabled);
 
     /**
      * Adds tags to a stream, overwriting existing tags that have the same keys.

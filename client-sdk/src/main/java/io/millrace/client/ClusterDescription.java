@@ -22,7 +22,7 @@ import java.util.Optional;
  *     {@code featureLevel} until an upgrade is finalized
  * @param imbalances the warnings and notes, such as imbalances that the cluster cannot fix by itself; they do not make
  *     it unhealthy
- * @param lastBackup the successful backup that began last; empty if there is none, and below feature level 9
+ * @param lastBackup the successful backup that began last; empty if there is none
  */
 public record ClusterDescription(
         String clusterId,
@@ -56,7 +56,7 @@ public record ClusterDescription(
      *     {@code featureLevel} until an upgrade is finalized
      * @param imbalances the warnings and notes, such as imbalances that the cluster cannot fix by itself; they do not make
      *     it unhealthy
-     * @param lastBackup the successful backup that began last; empty if there is none, and below feature level 9
+     * @param lastBackup the successful backup that began last; empty if there is none
      */
     public ClusterDescription {
         controllers = List.copyOf(controllers);

@@ -41,9 +41,7 @@ public interface ConsumerGroup extends AutoCloseable {
      *
      * @return the problems, or an empty list if the worker is healthy
      */
-    default List<Problem> problems() {
-        throw new UnsupportedOperationException("this worker cannot report its problems");
-    }
+    List<Problem> problems();
 
     /** {@return {@code true} until the worker leaves the group because it was closed or rejected by the servers} */
     boolean isRunning();

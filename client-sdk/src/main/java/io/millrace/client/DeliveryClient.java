@@ -1,6 +1,5 @@
 package io.millrace.client;
 
-import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import java.util.List;
 import java.util.Optional;
@@ -44,9 +43,7 @@ public interface DeliveryClient {
      * @return the settings, or empty if the delivery has no {@link RemoteDestination}
      * @throws MillraceException with RESOURCE_NOT_FOUND if no delivery has that name
      */
-    default Optional<RemoteDestination> describeRemote(String name) {
-        throw new MillraceException(ErrorCode.UNSUPPORTED, getClass().getName() + " does not implement describeRemote");
-    }
+    Optional<RemoteDestination> describeRemote(String name);
 
     /**
      * Changes where and how a delivery writes. The change takes effect with the next object.
@@ -84,11 +81,8 @@ public interface DeliveryClient {
      * @return the delivery, whose status is UPDATING until a server has checked the bucket and the remote system
      * @throws MillraceException with INVALID_ARGUMENT if the delivery has no such destination
      */
-    default DeliveryDescription updateRemote(
-            String name, UnaryOperator<ObjectDestination> change, UnaryOperator<RemoteDestination> remoteChange) {
-        // Implementations that were written before this method existed must still compile.
-        throw new MillraceException(ErrorCode.UNSUPPORTED, getClass().getName() + " does not implement updateRemote");
-    }
+    DeliveryDescription updateRemote(
+            String name, UnaryOperator<ObjectDestination> change, UnaryOperator<RemoteDestination> remoteChange);
 
     /**
      * Changes whether a delivery converts its records to JSON, and with which registry.
@@ -97,9 +91,7 @@ public interface DeliveryClient {
      * @param change receives the present settings and returns the new ones; empty means no decoding
      * @return the changed delivery
      */
-    default DeliveryDescription updateDecoding(String name, UnaryOperator<Optional<RecordDecoding>> change) {
-        throw new MillraceException(ErrorCode.UNSUPPORTED, getClass().getName() + " does not implement updateDecoding");
-    }
+    DeliveryDescription updateDecoding(String name, UnaryOperator<Optional<RecordDecoding>> change);
 
     /**
      * Changes what a delivery to files or a table takes for the row of a record.
@@ -108,9 +100,7 @@ public interface DeliveryClient {
      * @param envelope what surrounds the row
      * @return the changed delivery
      */
-    default DeliveryDescription updateEnvelope(String name, RecordEnvelope envelope) {
-        throw new MillraceException(ErrorCode.UNSUPPORTED, getClass().getName() + " does not implement updateEnvelope");
-    }
+    DeliveryDescription updateEnvelope(String name, RecordEnvelope envelope);
 
     /**
      * Pauses a delivery. The delivery keeps its position in the stream.
@@ -145,9 +135,7 @@ public interface DeliveryClient {
      * @param name the name of the delivery
      * @return the delivery
      */
-    default DeliveryDescription forceDelete(String name) {
-        throw new UnsupportedOperationException("this client cannot force a deletion");
-    }
+    DeliveryDescription forceDelete(String name);
 
     /**
      * Retries the records in the next error object of a delivery, using the current definition of the delivery. Records

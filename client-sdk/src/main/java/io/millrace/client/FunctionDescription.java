@@ -14,7 +14,7 @@ import java.util.List;
  * @param status what the function is doing
  * @param statusReason an explanation of the status, or empty
  * @param counts what became of the records since creation
- * @param blocked the same as {@link #stalled()}
+ * @param stalled the shards, queues and workers that make no progress, longest first
  */
 public record FunctionDescription(
         String name,
@@ -25,12 +25,7 @@ public record FunctionDescription(
         Status status,
         String statusReason,
         Counts counts,
-        List<Blocked> blocked) {
-
-    /** {@return the shards, queues and workers that make no progress, longest first} */
-    public List<Blocked> stalled() {
-        return blocked;
-    }
+        List<Blocked> stalled) {
 
     /** The states of a function. */
     public enum Status {

@@ -38,9 +38,7 @@ public interface GroupAdmin {
      * @param group the name of the group
      * @return every partition of the group's topics, sorted by topic and number; empty for other kinds of groups
      */
-    default List<GroupPartition> groupPartitions(String group) {
-        throw new UnsupportedOperationException("this client cannot list the partitions of groups");
-    }
+    List<GroupPartition> groupPartitions(String group);
 
     /**
      * Explains why each shard of the group's streams is or is not held by a worker.
@@ -62,10 +60,7 @@ public interface GroupAdmin {
      * @return the changes
      * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has workers or held leases
      */
-    default GroupReset resetOffsets(
-            String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
-        throw new UnsupportedOperationException("this client cannot report the changes of a reset");
-    }
+    GroupReset resetOffsets(String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun);
 
     /**
      * Does what {@link #resetOffsets} does, but creates a Kafka consumer group if no group has the name.
@@ -77,10 +72,7 @@ public interface GroupAdmin {
      * @return the changes
      * @throws io.millrace.common.error.MillraceException as {@link #resetOffsets} does
      */
-    default GroupReset resetOrCreate(
-            String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun) {
-        throw new UnsupportedOperationException("this client cannot create a group");
-    }
+    GroupReset resetOrCreate(String group, Map<String, StartPosition> streams, GroupReset.Clock clock, boolean dryRun);
 
     /**
      * Moves a group that has no workers to offsets, such as the {@link GroupReset#oldOffsets()} of a reset.
@@ -92,9 +84,7 @@ public interface GroupAdmin {
      * @throws io.millrace.common.error.MillraceException as {@link #resetOffsets} does, and with INVALID_ARGUMENT if an
      *     offset is beyond the end
      */
-    default GroupReset restoreOffsets(String group, List<GroupReset.Offset> offsets, boolean dryRun) {
-        throw new UnsupportedOperationException("this client cannot restore offsets");
-    }
+    GroupReset restoreOffsets(String group, List<GroupReset.Offset> offsets, boolean dryRun);
 
     /**
      * Deletes a group that has no workers, together with its checkpoints.
@@ -111,9 +101,7 @@ public interface GroupAdmin {
      * @param idle the minimum time since a group was last used
      * @return the groups, sorted by name
      */
-    default List<IdleGroupDescription> listIdleGroups(Duration idle) {
-        throw new UnsupportedOperationException("this client cannot list idle groups");
-    }
+    List<IdleGroupDescription> listIdleGroups(Duration idle);
 
     /**
      * Deletes a group together with its checkpoints or offsets, unless it has been used recently.
@@ -123,9 +111,7 @@ public interface GroupAdmin {
      * @param dryRun true to check the request, including its permission, without deleting the group
      * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has not been idle for that long
      */
-    default void deleteIdleGroup(String group, Duration idle, boolean dryRun) {
-        throw new UnsupportedOperationException("this client cannot delete idle groups");
-    }
+    void deleteIdleGroup(String group, Duration idle, boolean dryRun);
 
     /**
      * Publishes the progress of a reader that stores its positions itself, so that {@link #groupLag}, the console and
@@ -139,9 +125,7 @@ public interface GroupAdmin {
      * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has members or belongs to
      *     another kind of consumer
      */
-    default void commitOffsets(String group, String stream, Map<String, Long> nextOffsets) {
-        throw new UnsupportedOperationException("this client cannot commit offsets");
-    }
+    void commitOffsets(String group, String stream, Map<String, Long> nextOffsets);
 
     /**
      * Commits the offset of one partition for a Kafka group without members, which is created if necessary. The caller
@@ -154,9 +138,7 @@ public interface GroupAdmin {
      * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the group has members or belongs to
      *     another kind of consumer
      */
-    default void commitOffset(String group, String stream, int partition, long offset) {
-        throw new UnsupportedOperationException("this client cannot commit offsets");
-    }
+    void commitOffset(String group, String stream, int partition, long offset);
 
     /**
      * Imports the leases and checkpoints of a Kinesis Client Library application into its lease table, creating the
@@ -168,7 +150,5 @@ public interface GroupAdmin {
      *     {@code List} or {@code Map} of such values.
      * @return the number of items that were added
      */
-    default int importLeases(String application, List<Map<String, Object>> items) {
-        throw new UnsupportedOperationException("this client cannot import leases");
-    }
+    int importLeases(String application, List<Map<String, Object>> items);
 }

@@ -67,9 +67,7 @@ public interface OperationsClient {
     int finalizeUpgrade();
 
     /** {@return the state of tiered storage} */
-    default TierDescription tier() {
-        throw new UnsupportedOperationException("This implementation does not support tiered storage.");
-    }
+    TierDescription tier();
 
     /**
      * Lets a restored cluster delete the objects of the cluster that was backed up, once their records expire.
@@ -77,23 +75,17 @@ public interface OperationsClient {
      * @param force whether to adopt the objects even if another cluster has recently used the tier
      * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if another cluster may use the objects
      */
-    default void adoptTier(boolean force) {
-        throw new UnsupportedOperationException("This implementation does not support tiered storage.");
-    }
+    void adoptTier(boolean force);
 
     /** {@return the load of the replica groups, and the partitions that move between them} */
-    default BalanceDescription balance() {
-        throw new UnsupportedOperationException("This implementation does not support moves of partitions.");
-    }
+    BalanceDescription balance();
 
     /**
      * Pauses or resumes the balancer. Moves that have begun continue.
      *
      * @param paused false to resume
      */
-    default void pauseBalancer(boolean paused) {
-        throw new UnsupportedOperationException("This implementation does not support moves of partitions.");
-    }
+    void pauseBalancer(boolean paused);
 
     /**
      * Begins to move a partition to another replica group, unless it is there or on its way there. {@link #balance} shows the progress.
@@ -103,14 +95,10 @@ public interface OperationsClient {
      * @param toGroup the number of the group
      * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the partition cannot move now; the message says why
      */
-    default void movePartition(String stream, int partition, int toGroup) {
-        throw new UnsupportedOperationException("This implementation does not support moves of partitions.");
-    }
+    void movePartition(String stream, int partition, int toGroup);
 
     /** {@return the deleted streams that can be brought back, in the order of their deletion} */
-    default List<DeletedStream> deletedStreams() {
-        throw new UnsupportedOperationException("This implementation does not keep deleted streams.");
-    }
+    List<DeletedStream> deletedStreams();
 
     /**
      * Brings a deleted stream back with its records, settings and consumer offsets.
@@ -120,9 +108,7 @@ public interface OperationsClient {
      * @param newName the name under which it returns, which may be the same
      * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if it is not kept, or RESOURCE_IN_USE if the name is taken
      */
-    default void undeleteStream(String name, long uid, String newName) {
-        throw new UnsupportedOperationException("This implementation does not keep deleted streams.");
-    }
+    void undeleteStream(String name, long uid, String newName);
 
     /**
      * Begins to remove the records of a deleted stream for good.
@@ -131,7 +117,5 @@ public interface OperationsClient {
      * @param uid its UID, or 0 for all deleted streams with that name
      * @throws io.millrace.common.error.MillraceException with RESOURCE_NOT_FOUND if none is kept
      */
-    default void purgeStream(String name, long uid) {
-        throw new UnsupportedOperationException("This implementation does not keep deleted streams.");
-    }
+    void purgeStream(String name, long uid);
 }

@@ -1,6 +1,5 @@
 package io.millrace.client;
 
-import io.millrace.common.error.ErrorCode;
 import io.millrace.common.hash.HashKey;
 import java.time.Duration;
 import java.util.List;
@@ -43,18 +42,13 @@ public interface Producer extends AutoCloseable {
     CompletableFuture<PutResult> send(String partitionKey, HashKey explicitHashKey, byte[] data);
 
     /**
-     * Queues a record that may have headers, a binary key or a null value. Such a record is never aggregated, and needs a cluster
-     * at feature level 6. Encryption covers only the value, and a producer that encrypts rejects null values.
+     * Queues a record that may have headers, a binary key or a null value. Such a record is never aggregated.
+     * Encryption covers only the value, and a producer that encrypts rejects null values.
      *
      * @param record the record, which is copied before the call returns
      * @return a future that completes with the location of the stored record, or fails with {@link PutFailedException}
      */
-    default CompletableFuture<PutResult> send(NewRecord record) {
-        return CompletableFuture.failedFuture(new PutFailedException(
-                ErrorCode.UNSUPPORTED,
-                getClass().getName() + " does not support headers, binary keys or null values",
-                List.of()));
-    }
+    CompletableFuture<PutResult> send(NewRecord record);
 
     /**
      * Queues a record like {@link #send(NewRecord)}, but for a chosen partition of a topic with fixed shards. Other streams reject a
@@ -66,11 +60,8 @@ public interface Producer extends AutoCloseable {
      * @param headers the headers, in order
      * @return a future that completes with the location of the stored record, or fails with {@link PutFailedException}
      */
-    default CompletableFuture<PutResult> sendTo(
-            HashKey partition, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
-        return CompletableFuture.failedFuture(new PutFailedException(
-                ErrorCode.UNSUPPORTED, getClass().getName() + " cannot choose a partition", List.of()));
-    }
+    CompletableFuture<PutResult> sendTo(
+            HashKey partition, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers);
 
     /**
      * Queues a record from the {@link CloseReport} of another producer, in the way in which it was sent first.

@@ -144,8 +144,7 @@ public interface QueueClient {
 
     /**
      * Returns received messages that were not processed. Their receive does not count toward the queue's receive limit, and
-     * their handles become stale. The receive still counts in a cluster whose upgrade to feature level 7 is not finalized,
-     * and in the default implementation.
+     * their handles become stale.
      *
      * @param queue the name of the queue
      * @param handles 1 to 1,000 receipt handles
@@ -154,9 +153,7 @@ public interface QueueClient {
      * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if a handle is invalid, or the delay is
      *     longer than 12 hours
      */
-    default List<Boolean> release(String queue, List<String> handles, Duration delay) {
-        return changeVisibility(queue, handles, delay);
-    }
+    List<Boolean> release(String queue, List<String> handles, Duration delay);
 
     /**
      * Deletes received dead letters.

@@ -27,16 +27,13 @@ public interface ReplayProducer extends AutoCloseable {
 
     /**
      * Builds a batch like {@link #prepare}, in which a record without data is a tombstone: readers get a null value.
-     * Explicit hash keys select the shard but are not stored, and only a stream with fixed shards accepts them. The
-     * servers must have feature level 7 for that.
+     * Explicit hash keys select the shard but are not stored, and only a stream with fixed shards accepts them.
      *
      * @param records at least one record, in order
      * @return a batch of as many leading records as fit, which is at least one
      * @throws InterruptedException if the thread is interrupted while it waits
      */
-    default PreparedBatch prepareKeyed(List<UserRecord> records) throws InterruptedException {
-        throw new UnsupportedOperationException("this producer cannot write tombstones");
-    }
+    PreparedBatch prepareKeyed(List<UserRecord> records) throws InterruptedException;
 
     /**
      * Stores a batch, retrying with no time limit.

@@ -68,9 +68,7 @@ public interface ShardProcessor {
          *     next holder resumes after the last commit that took effect. Any other code, such as ACCESS_DENIED or
          *     RESOURCE_NOT_FOUND for an output stream, means that none of the output was committed.
          */
-        default void commit(List<OutputRecord> output) {
-            throw new UnsupportedOperationException("this checkpointer cannot commit output");
-        }
+        void commit(List<OutputRecord> output);
 
         /**
          * As {@link #commit(List)}, but marks only the records up to and including the given one as processed.
@@ -81,9 +79,7 @@ public interface ShardProcessor {
          * @throws io.millrace.common.error.MillraceException under the same conditions as {@link #commit(List)}, or with
          *     INVALID_ARGUMENT if the record is before the last checkpoint
          */
-        default void commit(ConsumerRecord record, List<OutputRecord> output) {
-            throw new UnsupportedOperationException("this checkpointer cannot commit output");
-        }
+        void commit(ConsumerRecord record, List<OutputRecord> output);
 
         /**
          * Records that the application is about to process a range of records as a unit, and waits until this is on
@@ -100,12 +96,9 @@ public interface ShardProcessor {
          * @param record the last record of the range, from the current batch or an earlier one
          * @param state the state to pass to the next holder of the shard, at most 4096 bytes
          * @throws IllegalArgumentException if this shard has not yet delivered the record, or the state is too large
-         * @throws io.millrace.common.error.MillraceException under the same conditions as {@link #checkpoint()}, or
-         *     with RESOURCE_IN_USE until the upgrade of the cluster is finalized
+         * @throws io.millrace.common.error.MillraceException under the same conditions as {@link #checkpoint()}
          */
-        default void prepare(ConsumerRecord record, byte[] state) {
-            throw new UnsupportedOperationException("this checkpointer cannot prepare a range");
-        }
+        void prepare(ConsumerRecord record, byte[] state);
     }
 
     /**

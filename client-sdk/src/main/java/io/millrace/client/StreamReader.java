@@ -68,7 +68,7 @@ public interface StreamReader extends AutoCloseable {
      *
      * @param shardId the ID of a shard from which a record has been delivered
      */
-    default void skipRest(String shardId) {}
+    void skipRest(String shardId);
 
     /** Stops reading and releases the resources of the reader. */
     @Override

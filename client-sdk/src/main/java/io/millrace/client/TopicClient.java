@@ -31,14 +31,10 @@ public interface TopicClient {
     TopicDescription describe(String name);
 
     /** {@return all topics, sorted by name, without the shards of their partitions} */
-    default List<TopicDescription> list() {
-        throw new UnsupportedOperationException("this client cannot list topics");
-    }
+    List<TopicDescription> list();
 
     /** {@return the topics of {@link #list()} except those that hold the messages of standalone queues} */
-    default List<TopicDescription> listWithoutInternal() {
-        return list();
-    }
+    List<TopicDescription> listWithoutInternal();
 
     /**
      * Returns the first and the end offset of partitions. The caller needs {@code kinesis:GetShardIterator}.
@@ -47,18 +43,14 @@ public interface TopicClient {
      * @param partitions the numbers of the partitions
      * @return the offsets by partition number, without the partitions that do not exist
      */
-    default Map<Integer, PartitionOffsets> offsets(String name, Collection<Integer> partitions) {
-        throw new UnsupportedOperationException("this client cannot list offsets");
-    }
+    Map<Integer, PartitionOffsets> offsets(String name, Collection<Integer> partitions);
 
     /**
      * Returns the addresses at which the running servers accept Kafka clients.
      *
      * @return a value for {@code bootstrap.servers} by the name of the listener; empty if no server has a Kafka port
      */
-    default Map<String, String> bootstrapServers() {
-        throw new UnsupportedOperationException("this client cannot list brokers");
-    }
+    Map<String, String> bootstrapServers();
 
     /**
      * Begins to add partitions, and makes the stream fixed.
@@ -82,9 +74,7 @@ public interface TopicClient {
      *
      * @param name the name of the stream
      */
-    default void startCleaning(String name) {
-        throw new UnsupportedOperationException("this client cannot start cleaning");
-    }
+    void startCleaning(String name);
 
     /**
      * Lets Kafka clients write to a stream, which can then no longer be resharded.

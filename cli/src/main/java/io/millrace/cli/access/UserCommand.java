@@ -150,7 +150,7 @@ public final class UserCommand {
             }
             return Optional.of(counts);
         } catch (MillraceException e) {
-            if (e.code() != ErrorCode.ACCESS_DENIED && e.code() != ErrorCode.UNSUPPORTED) {
+            if (e.code() != ErrorCode.ACCESS_DENIED) {
                 throw e;
             }
             connection.remark("The ACLs are not counted: " + e.getMessage());

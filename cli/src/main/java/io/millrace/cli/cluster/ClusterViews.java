@@ -5,7 +5,6 @@ import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
 import io.millrace.cli.terminal.Terminal;
 import io.millrace.client.ClusterDescription;
-import io.millrace.common.feature.FeatureLevels;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,15 +50,7 @@ final class ClusterViews {
         return status.lastBackup()
                 .map(last -> last.started().truncatedTo(ChronoUnit.SECONDS) + ", " + Human.bytes(last.sizeBytes())
                         + ", " + last.place())
-                .orElse(
-                        recordsBackups(status)
-                                ? "never"
-                                : "not recorded until the upgrade to feature level " + FeatureLevels.LAST_BACKUP
-                                        + " is finalized");
-    }
-
-    private static boolean recordsBackups(ClusterDescription status) {
-        return status.featureLevel() >= FeatureLevels.LAST_BACKUP;
+                .orElse("never");
     }
 
     private static String controllers(ClusterDescription status) {
@@ -122,7 +113,6 @@ final class ClusterViews {
         json.put("metadataVersion", status.metadataVersion());
         json.put("featureLevel", status.featureLevel());
         json.put("knownFeatureLevel", status.knownFeatureLevel());
-        json.put("recordsBackups", recordsBackups(status));
         status.lastBackup().ifPresent(last -> json.put("lastBackup", Json.of(last)));
         json.put("nodes", status.nodes().stream().map(Json::of).toList());
         json.put("groups", status.groups().stream().map(ClusterViews::json).toList());

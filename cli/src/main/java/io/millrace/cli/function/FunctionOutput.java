@@ -136,10 +136,8 @@ final class FunctionOutput {
         Map<String, Object> counts = Json.of(function.counts());
         counts.put("inProgress", function.counts().inProgress());
         json.put("counts", counts);
-        List<Map<String, Object>> stalls =
-                function.stalled().stream().map(FunctionOutput::json).toList();
-        json.put("stalled", stalls);
-        json.put("blocked", stalls); // Released scripts read this name.
+        json.put(
+                "stalled", function.stalled().stream().map(FunctionOutput::json).toList());
         return json;
     }
 

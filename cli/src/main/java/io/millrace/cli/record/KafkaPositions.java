@@ -70,7 +70,7 @@ final class KafkaPositions {
                                 shard.shardId(), Optional.of(new Position(partition.number(), shard.baseOffset()))));
             }
         } catch (MillraceException unavailable) {
-            // Older clusters have no partitions, and their records are printed without them.
+            // A reader need not be allowed to describe topics. Its records are printed without partitions.
         }
     }
 }

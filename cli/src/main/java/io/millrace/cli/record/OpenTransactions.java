@@ -72,8 +72,7 @@ final class OpenTransactions {
         try {
             return Optional.of(cluster.topics().describe(stream).partitioning());
         } catch (MillraceException e) {
-            boolean hasNoTopics = e.code() == ErrorCode.UNSUPPORTED || e.code() == ErrorCode.RESOURCE_IN_USE;
-            return hasNoTopics ? Optional.of(TopicDescription.Partitioning.UNDECIDED) : Optional.empty();
+            return Optional.empty();
         }
     }
 

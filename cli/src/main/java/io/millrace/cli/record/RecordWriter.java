@@ -80,7 +80,7 @@ final class RecordWriter {
         }
         int bytes = key.length + (value == null ? 0 : value.length);
         String text = new String(key, StandardCharsets.UTF_8);
-        // Such a record needs no feature level, and only such a record can have an explicit hash key.
+        // Only such a record can have an explicit hash key.
         boolean isPlain =
                 value != null && headers.isEmpty() && TextFile.isUtf8(key) && text.length() <= MAX_PARTITION_KEY_LENGTH;
         Optional<HashKey> explicit = placer.explicitHashKey(record);

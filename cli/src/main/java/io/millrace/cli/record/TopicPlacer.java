@@ -13,7 +13,6 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
 import io.millrace.formats.key.KeySample;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -89,9 +88,8 @@ final class TopicPlacer {
             if (isRequired || e.code() == ErrorCode.RESOURCE_NOT_FOUND) {
                 throw e;
             }
-            // Older clusters have no topics, and a writer of Kinesis records need not be allowed to describe them.
-            if (!EnumSet.of(ErrorCode.UNSUPPORTED, ErrorCode.RESOURCE_IN_USE, ErrorCode.ACCESS_DENIED)
-                    .contains(e.code())) {
+            // A writer of Kinesis records need not be allowed to describe topics.
+            if (e.code() != ErrorCode.ACCESS_DENIED) {
                 failure = e;
             }
             return Optional.empty();

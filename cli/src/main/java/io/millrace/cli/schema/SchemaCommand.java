@@ -448,12 +448,12 @@ public final class SchemaCommand {
         }
     }
 
-    /** Returns nothing if there is no such subject, or if the servers are too old to have a registry. */
+    /** Returns nothing if there is no such subject. */
     private static <T> Optional<T> inRegistry(Supplier<T> call) {
         try {
             return Optional.of(call.get());
         } catch (MillraceException e) {
-            if (RegistryError.SUBJECT_NOT_FOUND.caused(e) || e.code() == ErrorCode.UNSUPPORTED) {
+            if (RegistryError.SUBJECT_NOT_FOUND.caused(e)) {
                 return Optional.empty();
             }
             throw e;

@@ -93,7 +93,7 @@ final class StreamDeleteCommand implements Callable<Integer> {
         });
     }
 
-    /** The deletion has succeeded even if the caller may not list deleted streams, or the cluster is too old for that. */
+    /** The deletion has succeeded even if the caller may not list deleted streams. */
     private static Optional<Instant> keptUntil(OperationsClient operations, long uid) {
         try {
             return operations.deletedStreams().stream()

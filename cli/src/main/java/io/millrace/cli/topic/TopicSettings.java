@@ -28,13 +28,13 @@ public final class TopicSettings {
         info = new TopicInfo(Partitioning.UNDECIDED, false, topic.configs(), topic.defaults());
     }
 
-    /** Returns the settings of a stream, or empty if the cluster has no topics yet or the caller may not see them. */
+    /** Returns the settings of a stream, or empty if it is gone or the caller may not see them. */
     public static Optional<TopicSettings> ifAvailable(Cluster cluster, String stream) {
         try {
             return Optional.of(new TopicSettings(cluster.topics().describe(stream)));
         } catch (MillraceException e) {
             return switch (e.code()) {
-                case RESOURCE_IN_USE, RESOURCE_NOT_FOUND, ACCESS_DENIED, UNSUPPORTED -> Optional.empty();
+                case RESOURCE_NOT_FOUND, ACCESS_DENIED -> Optional.empty();
                 default -> throw e;
             };
         }

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /**
  * Sessions that were signed out. The cluster records them for all servers. This server also remembers those that it
- * ended, for the time until it hears of the record, and for clusters whose upgrade is not finalized. Thread-safe.
+ * ended, for the time until it hears of the record. Thread-safe.
  */
 final class EndedSessions {
     private static final int MAX_REMEMBERED = 20_000;
@@ -34,9 +34,7 @@ final class EndedSessions {
 
     /** Waits for the cluster. If that fails, the session stays valid everywhere, so that signing out can be repeated. */
     void add(EndSessionRequest session) {
-        if (guard.recordsEndedSessions()) {
-            cluster.accept(session);
-        }
+        cluster.accept(session);
         synchronized (remembered) {
             if (remembered.add(session.getId()) && remembered.size() > MAX_REMEMBERED) {
                 remembered.remove(remembered.iterator().next());

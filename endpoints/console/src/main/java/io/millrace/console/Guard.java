@@ -51,9 +51,6 @@ public interface Guard {
     /** Whether the cluster has recorded that this session was signed out. */
     boolean hasEnded(String sessionId);
 
-    /** Whether the cluster's feature level lets it record that. */
-    boolean recordsEndedSessions();
-
     /** Whether the caller's policies allow a call of the public API now. */
     boolean allows(Caller caller, String method, Message request);
 

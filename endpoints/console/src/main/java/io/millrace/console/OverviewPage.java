@@ -1,7 +1,6 @@
 package io.millrace.console;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.console.Attention.Finding;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.DescribeStreamLoadResponse;
@@ -114,7 +113,6 @@ final class OverviewPage {
                 cluster.getGroupsList().stream()
                         .filter(group -> group.getLeader().isEmpty())
                         .count());
-        json.put("recordsBackups", cluster.getFeatureLevel() >= FeatureLevels.LAST_BACKUP);
         if (cluster.hasLastBackup()) {
             json.putObject("lastBackup")
                     .put("startedMillis", cluster.getLastBackup().getStartedMillis())

@@ -285,7 +285,6 @@ final class Samples implements AutoCloseable {
                 known.bootstrapServers());
     }
 
-    /** There are none until the upgrade to a version with topics is finalized. */
     private Map<String, String> bootstrapServers() {
         return server.tryAll(
                         TopicServiceGrpc.getDescribeBrokersMethod(),
@@ -295,7 +294,7 @@ final class Samples implements AutoCloseable {
                 .orElse(Map.of());
     }
 
-    /** A node that is down, or whose version lacks the call, has no report. */
+    /** A node that is down or does not respond has no report. */
     private Map<String, Optional<DescribeUsageResponse>> reports(ClusterStatusResponse cluster) {
         Map<String, CompletableFuture<Optional<DescribeUsageResponse>>> calls = new HashMap<>();
         cluster.getNodesList()

@@ -160,7 +160,6 @@ final class StreamPages {
             json.set("rates", UsageJson.rates(known.history(List.of(stream.getStreamUid()))));
             addSilentNodes(json, visible, known);
         });
-        // A controller of an earlier version fails this call, and has no mirrors.
         visible
                 .lookAtAll(
                         MirrorStreamServiceGrpc.getListMirrorsMethod(),

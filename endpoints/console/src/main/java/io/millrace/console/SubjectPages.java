@@ -132,12 +132,11 @@ final class SubjectPages {
                 .replace('_', '-');
     }
 
-    /** During an upgrade, the leading controller may not have a registry yet. */
     private static <T> Optional<T> ifPresent(Supplier<T> call) {
         try {
             return Optional.of(call.get());
         } catch (MillraceException e) {
-            if (e.code() == ErrorCode.RESOURCE_NOT_FOUND || e.code() == ErrorCode.UNSUPPORTED) {
+            if (e.code() == ErrorCode.RESOURCE_NOT_FOUND) {
                 return Optional.empty();
             }
             throw e;

@@ -44,22 +44,15 @@ final class TopicLayout {
                 .orElseGet(() -> Topic.newBuilder().setName(stream).build()));
     }
 
-    /** Returns a response with one topic, or empty if the viewer may not see it or the cluster has no topics yet. */
+    /** Returns a response with one topic, or empty if the viewer may not see it. */
     static Optional<DescribeTopicsResponse> describe(Visible visible, String stream) {
-        try {
-            return visible.lookIfAllowed(
-                            TopicServiceGrpc.getDescribeTopicsMethod(),
-                            DescribeTopicsRequest.newBuilder()
-                                    .addNames(stream)
-                                    .setWithShards(true)
-                                    .build())
-                    .filter(response -> response.getTopicsCount() > 0);
-        } catch (MillraceException e) {
-            if (e.code() == ErrorCode.RESOURCE_IN_USE) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return visible.lookIfAllowed(
+                        TopicServiceGrpc.getDescribeTopicsMethod(),
+                        DescribeTopicsRequest.newBuilder()
+                                .addNames(stream)
+                                .setWithShards(true)
+                                .build())
+                .filter(response -> response.getTopicsCount() > 0);
     }
 
     boolean isFixed() {

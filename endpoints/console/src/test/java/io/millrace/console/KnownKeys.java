@@ -17,7 +17,6 @@ import java.util.function.Function;
 final class KnownKeys implements Guard {
 
     final Set<String> ended = new HashSet<>();
-    boolean recordsEndedSessions = true;
 
     private final Map<String, String> secrets;
 
@@ -65,11 +64,6 @@ final class KnownKeys implements Guard {
     @Override
     public boolean hasEnded(String sessionId) {
         return ended.contains(sessionId);
-    }
-
-    @Override
-    public boolean recordsEndedSessions() {
-        return recordsEndedSessions;
     }
 
     @Override

@@ -86,14 +86,14 @@ class SessionsTest {
     }
 
     @Test
-    void beforeTheUpgradeIsFinalizedTheServerThatEndedASessionRefusesIt() {
-        guard.recordsEndedSessions = false;
+    void theServerThatEndedASessionRefusesItBeforeItHearsOfTheRecord() {
+        Sessions behind = server(session -> {});
         String cookies = signedIn();
 
-        sessions.end(cookies, true);
+        behind.end(cookies, true);
 
         assertThat(guard.ended).isEmpty();
-        assertThatThrownBy(() -> sessions.caller(cookies)).hasMessageContaining("signed out");
+        assertThatThrownBy(() -> behind.caller(cookies)).hasMessageContaining("signed out");
     }
 
     @Test

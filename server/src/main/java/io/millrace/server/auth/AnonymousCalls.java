@@ -73,15 +73,6 @@ final class AnonymousCalls {
         admit("the console", address);
     }
 
-    /** As {@link #admit}, of a call that a server passes on and does not say for whom: older versions cannot. */
-    void admitPassedOn(String method, String address) {
-        if (cluster.mayHaveOldServers()) {
-            report(method, address);
-        } else {
-            admit(method, address);
-        }
-    }
-
     private void report(String method, String address) {
         served.inc();
         if (logged.size() < MAX_ADDRESSES && logged.add(address)) {

@@ -164,7 +164,7 @@ public final class CallerAuthentication implements ServerInterceptor {
             return passedOn;
         }
         if (trusted && headers.containsKey(Callers.FORWARDED)) {
-            anonymous.admitPassedOn(method, caller.getSourceIp());
+            anonymous.admit(method, caller.getSourceIp());
             return caller.build();
         }
         if (trusted) {

@@ -1,7 +1,6 @@
 package io.millrace.server.auth;
 
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.server.config.Authentication;
@@ -40,11 +39,6 @@ final class ClusterView {
 
     boolean isExposed() {
         return exposed;
-    }
-
-    /** Whether servers may run that cannot say for whom they pass a call on. */
-    boolean mayHaveOldServers() {
-        return !cluster().allows(FeatureLevels.CALLERS);
     }
 
     private ClusterInfo cluster() {

@@ -3,7 +3,6 @@ package io.millrace.server.auth;
 import com.google.protobuf.Message;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.TimeSource;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.console.Guard;
 import io.millrace.console.IdentityProvider;
@@ -90,11 +89,6 @@ public final class ConsoleGuard implements Guard {
     @Override
     public boolean hasEnded(String sessionId) {
         return ClusterView.known(image).access().endedSessions().containsKey(sessionId);
-    }
-
-    @Override
-    public boolean recordsEndedSessions() {
-        return ClusterView.known(image).cluster().allows(FeatureLevels.ENDED_SESSIONS);
     }
 
     @Override

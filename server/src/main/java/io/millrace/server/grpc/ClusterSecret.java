@@ -17,7 +17,6 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.server.config.Secret;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,6 @@ public final class ClusterSecret {
     /** Stands in for the secret of a cluster that has none. It proves nothing; it tells servers from applications. */
     private static final String NO_SECRET = "this cluster has no secret";
 
-    private final byte[] written;
     private final byte[] secret;
     private final List<byte[]> accepted;
 
@@ -45,8 +43,6 @@ public final class ClusterSecret {
     public ClusterSecret(List<Secret> secrets) {
         Secret secret = secrets.get(0);
         accepted = secrets.stream().map(ClusterSecret::bytes).toList();
-        // Servers of the first version compare also the line end.
-        this.written = secret.written().getBytes(StandardCharsets.UTF_8);
         this.secret = bytes(secret);
     }
 
@@ -110,7 +106,7 @@ public final class ClusterSecret {
                     @Override
                     public void start(Listener<B> listener, Metadata headers) {
                         if (secret.length > 0) {
-                            headers.put(HEADER, Arrays.copyOf(written, written.length));
+                            headers.put(HEADER, secret.clone());
                         }
                         super.start(listener, headers);
                     }

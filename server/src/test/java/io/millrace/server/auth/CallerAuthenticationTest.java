@@ -12,7 +12,6 @@ import io.millrace.common.auth.CallSignature;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.node.peer.Peers;
@@ -159,14 +158,10 @@ class CallerAuthenticationTest {
         assertThat(callerOfPut.get()).isEqualTo(alice);
     }
 
-    /** Servers of older versions pass calls on and do not say whose. */
     @Test
-    void servesCallsOfOlderServersUntilTheUpgradeIsFinal() {
+    void aCallThatIsPassedOnWithoutACallerIsAnonymous() {
         Metadata passedOn = new Metadata();
         passedOn.put(Callers.FORWARDED, "1");
-        port.image = GuardedPort.cluster(FeatureLevels.RAISED);
-        assertThat(call(port.servers(endpoint), passedOn).getPrincipal()).isEqualTo("anonymous");
-        port.image = GuardedPort.cluster(FeatureLevels.KNOWN);
         assertThat(codeOf(() -> call(port.servers(endpoint), passedOn))).isEqualTo(ErrorCode.UNAUTHENTICATED);
     }
 

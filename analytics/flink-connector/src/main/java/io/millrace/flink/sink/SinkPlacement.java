@@ -4,8 +4,6 @@ import io.millrace.client.KeyPlacement;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.Partitioner;
 import io.millrace.client.TopicDescription;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.UserRecord;
 import io.millrace.flink.MillraceOptions;
 import java.nio.charset.StandardCharsets;
@@ -44,16 +42,9 @@ final class SinkPlacement {
     }
 
     private static Optional<TopicDescription> topic(MillraceClient client, String stream) {
-        try {
-            return Optional.of(client.topics().describe(stream))
-                    .filter(topic -> topic.partitioning() == TopicDescription.Partitioning.FIXED
-                            && !topic.partitions().isEmpty());
-        } catch (MillraceException e) {
-            if (e.code() == ErrorCode.UNSUPPORTED) {
-                return Optional.empty(); // The cluster has no topics yet.
-            }
-            throw e;
-        }
+        return Optional.of(client.topics().describe(stream))
+                .filter(topic -> topic.partitioning() == TopicDescription.Partitioning.FIXED
+                        && !topic.partitions().isEmpty());
     }
 
     /** Learns of new partitions. */

@@ -122,7 +122,7 @@ public final class MillraceCatalog extends GenericInMemoryCatalog {
         });
     }
 
-    /** Streams without a subject stay readable on older servers, and for users who may not describe subjects. */
+    /** Streams without a subject stay readable, also for users who may not describe subjects. */
     private boolean isVisible(String subject) {
         try {
             return !client().registry().versions(subject, false).isEmpty();

@@ -29,9 +29,6 @@ record BlockVerdict(
         List<MapShard> children,
         boolean isStoredLongAgo) {
 
-    /** Released servers do not flag a repeat whose result they have forgotten, and say so only with these words. */
-    private static final String RELEASED_DUPLICATE_TEXT = " is older than the remembered ";
-
     enum Kind {
         /** On disk on a majority. */
         STORED,
@@ -58,14 +55,13 @@ record BlockVerdict(
                         GrpcErrors.code(result.getErrorCode()), result.getErrorMessage())
                 .withRetryAfter(Duration.ofMillis(result.getRetryAfterMillis()));
         Kind kind = kind(refusal.code(), Scope.BLOCK);
-        boolean duplicate = result.getDuplicate() || result.getErrorMessage().contains(RELEASED_DUPLICATE_TEXT);
         return new BlockVerdict(
                 kind,
                 0,
                 0,
                 refusal,
                 result.getChildrenList().stream().map(MapShard::of).toList(),
-                kind == Kind.OUT_OF_ORDER && duplicate);
+                kind == Kind.OUT_OF_ORDER && result.getDuplicate());
     }
 
     static BlockVerdict stored(long baseOffset, long arrivalMillis) {

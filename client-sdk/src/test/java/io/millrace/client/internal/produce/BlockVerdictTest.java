@@ -9,17 +9,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BlockVerdictTest {
     @ParameterizedTest
     @CsvSource({
-        "OUT_OF_ORDER_SEQUENCE, true,  any wording,                                                        true",
-        "OUT_OF_ORDER_SEQUENCE, false, sequence 1 of producer 7 is older than the remembered ones up to 9, true",
-        "OUT_OF_ORDER_SEQUENCE, false, sequence 3 of producer 7 came before 2,                             false",
-        "UNKNOWN_PRODUCER,      false, any wording,                                                        false",
+        "OUT_OF_ORDER_SEQUENCE, true, true",
+        "OUT_OF_ORDER_SEQUENCE, false, false",
+        "UNKNOWN_PRODUCER, false, false"
     })
-    void recognizesAnOldRepeatByItsFlagOrByTheMessageOfAReleasedServer(
-            String code, boolean duplicate, String message, boolean stored) {
+    void recognizesAnOldRepeatByItsFlag(String code, boolean duplicate, boolean stored) {
         BlockVerdict verdict = BlockVerdict.of(ShardBlockResult.newBuilder()
                 .setErrorCode(code)
                 .setDuplicate(duplicate)
-                .setErrorMessage(message)
+                .setErrorMessage("any wording")
                 .build());
 
         assertThat(verdict.isStoredLongAgo()).isEqualTo(stored);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.MillraceClient;
+import io.millrace.client.OutputRecord;
 import io.millrace.client.ShardProcessor;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.clock.ClusterTime;
@@ -214,5 +215,15 @@ class ShardRunnerTest implements ShardProcessor.Checkpointer {
     @Override
     public void checkpoint() {
         throw new UnsupportedOperationException("a function names the record of each checkpoint");
+    }
+
+    @Override
+    public void commit(List<OutputRecord> output) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void commit(ConsumerRecord record, List<OutputRecord> output) {
+        throw new UnsupportedOperationException();
     }
 }

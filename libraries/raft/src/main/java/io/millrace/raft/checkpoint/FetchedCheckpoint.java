@@ -6,6 +6,6 @@ import io.millrace.common.log.Checkpoint;
 /**
  * A checkpoint from another member.
  *
- * @param configuration the group's members at the checkpoint or later, as Ratis encodes them; empty if the sender runs an earlier version
+ * @param configuration the group's members at the checkpoint or later, as Ratis encodes them
  */
 public record FetchedCheckpoint(Checkpoint checkpoint, ByteString configuration) {}

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * ends when the member has caught up, when the log outgrows its budget, or when the member is gone.
  *
  * <p>The member does not renew its hold: it answers its leader's Raft requests during the download and the installation, however long
- * they take. So this also serves joining members and those of earlier versions. Thread-safe.
+ * they take. So this also serves joining members. Thread-safe.
  */
 public final class NeededLog {
     private static final Logger LOG = LoggerFactory.getLogger(NeededLog.class);

@@ -134,7 +134,7 @@ public final class RemoteCheckpoint implements CheckpointSource, AutoCloseable {
                 var unused = stub.withDeadlineAfter(1, TimeUnit.MINUTES).releaseCheckpointFiles(request.build());
             }
         } catch (StatusRuntimeException e) {
-            // A server of an earlier version keeps the files until the checkpoint is closed.
+            // The sender then keeps the files until the checkpoint is closed.
             return;
         }
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * exact after a process crash and a lower bound after a power failure. Thread-safe.
  *
  * <p>The file is {@code log-committed} in the group's directory. It holds a term (8 bytes), an index (8 bytes) and the
- * CRC-32C of both. Earlier versions ignore it.
+ * CRC-32C of both.
  */
 public final class CommitMark {
     private static final Logger LOG = LoggerFactory.getLogger(CommitMark.class);

@@ -74,7 +74,7 @@ final class Floors {
         Map<String, LogPosition> ends = new HashMap<>();
         List<LogPosition> floors = new ArrayList<>(List.of(withoutAnswers));
         answers.forEach((member, other) -> {
-            if (other.getRunning() && tellsItsEnd(other)) {
+            if (other.getRunning()) {
                 ends.put(member, end(other));
                 if (hasEverything.test(other)) {
                     floors.add(end(other));
@@ -85,11 +85,6 @@ final class Floors {
             floors.add(ends.values().stream().max(DoubtfulTail.RECENCY).orElse(LogPosition.NONE));
         }
         return Collections.min(floors, DoubtfulTail.RECENCY);
-    }
-
-    /** Earlier versions name no term if their log is empty, and the earliest never do. */
-    private static boolean tellsItsEnd(DescribeReplicaResponse other) {
-        return other.getLastLogTerm() > 0 || other.hasAppliedTerm();
     }
 
     /** A log is empty after a checkpoint has replaced it. */

@@ -74,16 +74,12 @@ public final class GracefulStop {
         return CompletableFuture.allOf(others.toArray(CompletableFuture[]::new))
                 .thenCompose(all -> others.stream()
                         .map(CompletableFuture::join)
-                        .filter(other -> mayLead(other.getValue()) && isSuitable.test(other.getValue()))
+                        .filter(other -> other.getValue().getRunning()
+                                && other.getValue().getVoter()
+                                && isSuitable.test(other.getValue()))
                         .max(Comparator.comparingLong(other -> other.getValue().getAppliedIndex()))
                         .map(other -> group.log().transferLeadership(other.getKey(), TRANSFER))
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));
-    }
-
-    /** A server of an older version does not say who votes; with it every replica does. */
-    private static boolean mayLead(DescribeReplicaResponse answer) {
-        return answer.getRunning()
-                && (answer.getVoter() || answer.getMembersList().isEmpty());
     }
 
     private CompletableFuture<Map.Entry<NodeId, DescribeReplicaResponse>> describe(

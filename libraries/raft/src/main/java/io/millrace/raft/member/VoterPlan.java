@@ -62,7 +62,7 @@ record VoterPlan(Set<NodeId> voters, Map<NodeId, String> pending, Set<NodeId> he
                 return Optional.of(id + " does not run as a controller");
             }
             if (!listedBy(answer).equals(listed)) {
-                return Optional.of(id + " has another value of cluster.controllers, or runs an earlier version");
+                return Optional.of(id + " has another value of cluster.controllers");
             }
             if (!voters.contains(id)
                     && answer.getVoter()

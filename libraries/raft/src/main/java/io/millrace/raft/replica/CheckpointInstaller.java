@@ -100,8 +100,8 @@ final class CheckpointInstaller implements SnapshotControl.Installer {
         transfer = checkpoints
                 .fetch(group, new NodeId(leader.toString()), neededIndex)
                 .thenCompose(fetched -> CompletableFuture.completedFuture(fetched.checkpoint())
-                        .thenCompose(checkpoint -> install(
-                                control, checkpoint.position(), membersOf(fetched, members), Optional.of(checkpoint)))
+                        .thenCompose(checkpoint ->
+                                install(control, checkpoint.position(), membersOf(fetched), Optional.of(checkpoint)))
                         .whenComplete((done, failure) -> {
                             fetched.checkpoint().close();
                             progress.copyEnded();
@@ -110,11 +110,9 @@ final class CheckpointInstaller implements SnapshotControl.Installer {
     }
 
     /** The members may have changed between the leader's request and the checkpoint. */
-    private static RaftConfigurationProto membersOf(FetchedCheckpoint fetched, RaftConfigurationProto requested) {
+    private static RaftConfigurationProto membersOf(FetchedCheckpoint fetched) {
         try {
-            return fetched.configuration().isEmpty()
-                    ? requested
-                    : RaftConfigurationProto.parseFrom(fetched.configuration().toByteArray());
+            return RaftConfigurationProto.parseFrom(fetched.configuration().toByteArray());
         } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException(e);
         }

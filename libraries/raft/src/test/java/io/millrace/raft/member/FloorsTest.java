@@ -47,11 +47,9 @@ class FloorsTest {
     }
 
     @Test
-    void aMemberThatDoesNotTellItsEndHasNotAnswered() {
+    void aMemberThatDoesNotRunHasNotAnswered() {
         DescribeReplicaResponse a = endsAt(5, 10).build();
         assertThat(floor(Map.of("a", a, "c", DescribeReplicaResponse.getDefaultInstance())))
-                .isEqualTo(LATER_TERMS);
-        assertThat(floor(Map.of("a", a, "c", endsAt(0, 0).setAppliedIndex(20).build())))
                 .isEqualTo(LATER_TERMS);
         DescribeReplicaResponse withoutLog =
                 DescribeReplicaResponse.newBuilder().setWaiting(true).build();
