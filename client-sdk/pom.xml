@@ -227,7 +227,41 @@
               <exclude>io.millrace.client.internal</exclude>
               <!-- Removed on purpose since that release. The changelog names the replacements. -->
               <exclude>io.millrace.client.GroupAdmin#resetGroup(java.lang.String,java.util.Map)</exclude>
+              <exclude>io.millrace.client.FunctionDescription#blocked()</exclude>
+              <exclude>io.millrace.client.CloseReport#CloseReport(java.util.List,java.util.List)</exclude>
+              <exclude>io.millrace.client.ClusterDescription#ClusterDescription(java.lang.String,java.util.Optional,java.util.List,java.util.List,java.util.List,int,long,java.util.List,long,int,int)</exclude>
+              <exclude>io.millrace.client.ClusterDescription#ClusterDescription(java.lang.String,java.util.Optional,java.util.List,java.util.List,java.util.List,int,long,java.util.List,long,int,int,java.util.List)</exclude>
+              <exclude>io.millrace.client.DeliveryDescription#DeliveryDescription(java.lang.String,java.lang.String,long,java.time.Instant,io.millrace.client.DeliveryDescription$Status,java.lang.String,java.lang.String,io.millrace.client.StartPosition,io.millrace.client.DeliveryFormat,io.millrace.client.ObjectDestination)</exclude>
+              <exclude>io.millrace.client.DeliveryDescription#DeliveryDescription(java.lang.String,java.lang.String,long,java.time.Instant,io.millrace.client.DeliveryDescription$Status,java.lang.String,java.lang.String,io.millrace.client.StartPosition,io.millrace.client.DeliveryFormat,io.millrace.client.ObjectDestination,java.lang.String,java.lang.String)</exclude>
+              <exclude>io.millrace.client.DeliveryDescription#DeliveryDescription(java.lang.String,java.lang.String,long,java.time.Instant,io.millrace.client.DeliveryDescription$Status,java.lang.String,java.lang.String,io.millrace.client.StartPosition,io.millrace.client.DeliveryFormat,io.millrace.client.ObjectDestination,java.lang.String,java.lang.String,java.util.Optional)</exclude>
+              <exclude>io.millrace.client.FunctionSettings#FunctionSettings(java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.util.Optional,int,java.time.Duration,int,int,int,java.time.Duration,boolean,boolean,java.util.List,java.time.Duration,boolean,java.time.Duration,java.util.Optional)</exclude>
+              <exclude>io.millrace.client.GroupDescription#GroupDescription(java.lang.String,io.millrace.client.GroupDescription$State,int,int,int,java.time.Instant,java.util.Map,java.time.Duration,java.time.Duration,java.util.List,java.util.List)</exclude>
+              <exclude>io.millrace.client.GroupDescription#GroupDescription(java.lang.String,io.millrace.client.GroupDescription$State,int,int,int,java.time.Instant,java.util.Map,java.time.Duration,java.time.Duration,java.util.List,java.util.List,java.util.Optional)</exclude>
+              <exclude>io.millrace.client.GroupLag#GroupLag(java.util.List,long,long,java.time.Duration,double,double,java.util.Optional,java.util.List)</exclude>
+              <exclude>io.millrace.client.GroupLag$Shard#GroupLag$Shard(java.lang.String,java.lang.String,java.util.Optional,long,long,java.time.Duration,java.util.Optional,boolean)</exclude>
+              <exclude>io.millrace.client.GroupPartition#GroupPartition(java.lang.String,int,java.util.Optional,java.util.OptionalLong,java.util.Optional,java.util.Optional)</exclude>
+              <exclude>io.millrace.client.GroupReset$Change#GroupReset$Change(java.lang.String,int,java.util.OptionalLong,java.util.OptionalLong,java.util.OptionalLong,long,long)</exclude>
+              <exclude>io.millrace.client.PolicyDescription#PolicyDescription(java.lang.String,java.lang.String,boolean)</exclude>
+              <exclude>io.millrace.client.PutResult#PutResult(java.lang.String,io.millrace.common.record.SequenceNumber,long)</exclude>
+              <exclude>io.millrace.client.QueueMessage#QueueMessage(java.lang.String,java.lang.String,byte[],java.util.Map,java.lang.String,java.lang.String,java.lang.String,java.time.Instant,java.time.Instant,int,java.lang.String,java.lang.String)</exclude>
+              <exclude>io.millrace.client.ReadRecord#ReadRecord(java.lang.String,io.millrace.common.record.SequenceNumber,java.lang.String,byte[],long)</exclude>
+              <exclude>io.millrace.client.ReadRecord#ReadRecord(java.lang.String,io.millrace.common.record.SequenceNumber,long,java.lang.String,io.millrace.common.hash.HashKey,byte[],long)</exclude>
+              <exclude>io.millrace.client.ShardExplanation#ShardExplanation(java.lang.String,java.util.Optional,java.lang.String,java.util.Optional,java.lang.String)</exclude>
+              <exclude>io.millrace.client.TopicDescription#TopicDescription(java.lang.String,io.millrace.client.TopicDescription$Partitioning,java.util.List,java.util.Map)</exclude>
             </excludes>
+            <!-- The SDK implements its own interfaces. ImplementedInterfacesTest guards those that applications implement. -->
+            <overrideCompatibilityChangeParameters>
+              <overrideCompatibilityChangeParameter>
+                <compatibilityChange>METHOD_ADDED_TO_INTERFACE</compatibilityChange>
+                <binaryCompatible>true</binaryCompatible>
+                <sourceCompatible>true</sourceCompatible>
+              </overrideCompatibilityChangeParameter>
+              <overrideCompatibilityChangeParameter>
+                <compatibilityChange>METHOD_NOW_ABSTRACT</compatibilityChange>
+                <binaryCompatible>true</binaryCompatible>
+                <sourceCompatible>true</sourceCompatible>
+              </overrideCompatibilityChangeParameter>
+            </overrideCompatibilityChangeParameters>
           </parameter>
         </configuration>
         <executions>

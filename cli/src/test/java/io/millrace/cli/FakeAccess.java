@@ -68,7 +68,7 @@ public final class FakeAccess implements AccessClient {
     @Override
     public List<PolicyDescription> policies() {
         return policies.entrySet().stream()
-                .map(policy -> new PolicyDescription(policy.getKey(), policy.getValue(), false))
+                .map(policy -> new PolicyDescription(policy.getKey(), policy.getValue(), false, List.of()))
                 .toList();
     }
 

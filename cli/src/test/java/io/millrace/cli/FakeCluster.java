@@ -429,8 +429,9 @@ public final class FakeCluster implements Cluster, AdminClient {
                     .findFirst()
                     .orElseThrow();
             SequenceNumber number = new SequenceNumber(1, (int) shard.uid(), records.size());
-            records.add(new ReadRecord(shard.shardId(), number, partitionKey, data.clone(), 1000 + records.size()));
-            return CompletableFuture.completedFuture(new PutResult(shard.shardId(), number, 1000));
+            records.add(new ReadRecord(
+                    shard.shardId(), number, 0, partitionKey, null, data.clone(), 1000 + records.size(), null));
+            return CompletableFuture.completedFuture(new PutResult(shard.shardId(), number, 0, 1000, List.of()));
         }
 
         @Override
@@ -448,7 +449,7 @@ public final class FakeCluster implements Cluster, AdminClient {
 
         @Override
         public CloseReport close(Duration deadline) {
-            return new CloseReport(List.of(), List.of());
+            return new CloseReport(List.of(), List.of(), List.of(), List.of());
         }
 
         @Override
@@ -528,5 +529,12 @@ public final class FakeCluster implements Cluster, AdminClient {
     @Override
     public void setRetentionHold(String stream, String holder, boolean enabled) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void awaitDeleted(String name, Duration timeout) {
+        if (streams.containsKey(name)) {
+            throw new MillraceException(ErrorCode.TIMEOUT, "stream " + name + " still exists");
+        }
     }
 }

@@ -45,7 +45,11 @@ public final class FakeDeliveries implements DeliveryClient {
                 delivery.stream(),
                 delivery.start(),
                 delivery.format(),
-                delivery.destination()));
+                delivery.destination(),
+                "",
+                "",
+                Optional.empty(),
+                RecordEnvelope.AUTO));
     }
 
     private DeliveryDescription put(DeliveryDescription delivery) {
@@ -80,7 +84,11 @@ public final class FakeDeliveries implements DeliveryClient {
                 it.stream(),
                 it.start(),
                 it.format(),
-                it.destination());
+                it.destination(),
+                "",
+                "",
+                Optional.empty(),
+                RecordEnvelope.AUTO);
     }
 
     @Override
@@ -96,7 +104,11 @@ public final class FakeDeliveries implements DeliveryClient {
                 it.stream(),
                 it.start(),
                 it.format(),
-                change.apply(it.destination())));
+                change.apply(it.destination()),
+                "",
+                "",
+                Optional.empty(),
+                RecordEnvelope.AUTO));
     }
 
     @Override

@@ -64,7 +64,8 @@ public final class FakeGroups implements GroupAdmin {
                                 GroupDescription.Position.START,
                                 Optional.empty(),
                                 Optional.empty())),
-                kafkaProtocol);
+                kafkaProtocol,
+                0);
     }
 
     @Override
@@ -80,7 +81,8 @@ public final class FakeGroups implements GroupAdmin {
                                 2_500_000,
                                 Duration.ofSeconds(3),
                                 Optional.of(Duration.ofSeconds(1)),
-                                true),
+                                true,
+                                Optional.empty()),
                         new GroupLag.Shard(
                                 "orders",
                                 "shardId-000000000001",
@@ -89,14 +91,16 @@ public final class FakeGroups implements GroupAdmin {
                                 0,
                                 Duration.ZERO,
                                 Optional.empty(),
-                                false)),
+                                false,
+                                Optional.empty())),
                 1200,
                 2_500_000,
                 Duration.ofSeconds(3),
                 300,
                 100,
                 Optional.of(Duration.ofSeconds(6)),
-                List.of("no server that knows the end of shardId-000000000001 of orders has answered"));
+                List.of("no server that knows the end of shardId-000000000001 of orders has answered"),
+                List.of());
     }
 
     @Override
@@ -108,9 +112,16 @@ public final class FakeGroups implements GroupAdmin {
                         Optional.of("w1"),
                         OptionalLong.of(4712),
                         Optional.of(Instant.EPOCH),
-                        Optional.of(new GroupPartition.Lag(5912, 1200, Duration.ofSeconds(3)))),
+                        Optional.of(new GroupPartition.Lag(5912, 1200, Duration.ofSeconds(3))),
+                        Optional.empty()),
                 new GroupPartition(
-                        "orders", 1, Optional.empty(), OptionalLong.empty(), Optional.empty(), Optional.empty()));
+                        "orders",
+                        1,
+                        Optional.empty(),
+                        OptionalLong.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     @Override
@@ -118,13 +129,19 @@ public final class FakeGroups implements GroupAdmin {
         known(group);
         return List.of(
                 new ShardExplanation(
-                        "orders", Optional.of("shardId-000000000000"), "HELD", Optional.of("w1"), "w1 holds it"),
+                        "orders",
+                        Optional.of("shardId-000000000000"),
+                        "HELD",
+                        Optional.of("w1"),
+                        "w1 holds it",
+                        Optional.empty()),
                 new ShardExplanation(
                         "orders",
                         Optional.of("shardId-000000000001"),
                         "NO_WORKER",
                         Optional.empty(),
-                        "the group has no workers"));
+                        "the group has no workers",
+                        Optional.empty()));
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.millrace.client;
 
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.metadata.StreamMode;
 import java.time.Duration;
@@ -73,27 +71,14 @@ public interface AdminClient {
 
     /**
      * Waits until a stream no longer exists, so that its name can be reused. Returns immediately if there is no such
-     * stream, or if a new stream has taken the name in the meantime. The default implementation checks once and does
-     * not wait.
+     * stream, or if a new stream has taken the name in the meantime.
      *
      * @param name the name of the stream
      * @param timeout the maximum time to wait
      * @throws io.millrace.common.error.MillraceException with TIMEOUT if the timeout expires first, or if the deletion
      *     was never requested
      */
-    default void awaitDeleted(String name, Duration timeout) {
-        StreamDescription left;
-        try {
-            left = describeStream(name);
-        } catch (MillraceException e) {
-            if (e.code() == ErrorCode.RESOURCE_NOT_FOUND) {
-                return;
-            }
-            throw e;
-        }
-        throw new MillraceException(
-                ErrorCode.TIMEOUT, "stream " + name + " still exists; its status is " + left.status());
-    }
+    void awaitDeleted(String name, Duration timeout);
 
     /**
      * Describes a stream, without listing its shards.

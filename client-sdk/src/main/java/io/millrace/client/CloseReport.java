@@ -2,7 +2,6 @@ package io.millrace.client;
 
 import io.millrace.common.record.UserRecord;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The records that had no result when a producer was closed. To save or resend them, use {@link #notStoredRecords} and
@@ -35,16 +34,6 @@ public record CloseReport(
     }
 
     /**
-     * Creates a report of records that have only partition keys and data.
-     *
-     * @param notStored the records that were definitely not stored, in send order within each shard
-     * @param outcomeUnknown the records that were in flight and may have been stored
-     */
-    public CloseReport(List<UserRecord> notStored, List<UserRecord> outcomeUnknown) {
-        this(notStored, outcomeUnknown, whole(notStored), whole(outcomeUnknown));
-    }
-
-    /**
      * Creates a report of whole records.
      *
      * @param notStored the records that were definitely not stored, in send order within each shard
@@ -53,17 +42,6 @@ public record CloseReport(
      */
     public static CloseReport of(List<SentRecord> notStored, List<SentRecord> outcomeUnknown) {
         return new CloseReport(reduced(notStored), reduced(outcomeUnknown), notStored, outcomeUnknown);
-    }
-
-    private static List<SentRecord> whole(List<UserRecord> records) {
-        return records.stream()
-                .map(record -> new SentRecord(
-                        record.partitionKey(),
-                        Optional.ofNullable(record.explicitHashKey()),
-                        Optional.empty(),
-                        record.data(),
-                        null))
-                .toList();
     }
 
     private static List<UserRecord> reduced(List<SentRecord> records) {

@@ -52,32 +52,6 @@ public record GroupLag(
     }
 
     /**
-     * Creates the lag report of a group that is not a Kafka group.
-     *
-     * @param shards the shards that have not been read to their end
-     * @param records the number of records after the last checkpoint
-     * @param bytes the estimated size of those records: their number times the average size of the records stored in
-     *     the shard
-     * @param longest the age of the oldest record after a checkpoint
-     * @param recordsPerSecond the recent processing rate of the group, or 0 if it is unknown
-     * @param incomingPerSecond the recent rate of incoming records
-     * @param drain the time until the group catches up at the current rates, or empty if it is not catching up or the
-     *     time is unknown
-     * @param problems sentences that describe what could not be determined
-     */
-    public GroupLag(
-            List<Shard> shards,
-            long records,
-            long bytes,
-            Duration longest,
-            double recordsPerSecond,
-            double incomingPerSecond,
-            Optional<Duration> drain,
-            List<String> problems) {
-        this(shards, records, bytes, longest, recordsPerSecond, incomingPerSecond, drain, problems, List.of());
-    }
-
-    /**
      * How far a consumer group lags behind in one shard.
      *
      * @param stream the name of the stream
@@ -100,31 +74,5 @@ public record GroupLag(
             Duration behind,
             Optional<Duration> checkpointAge,
             boolean known,
-            Optional<String> blockingTransaction) {
-
-        /**
-         * Creates the lag of a shard that no transaction blocks.
-         *
-         * @param stream the name of the stream
-         * @param shardId the ID of the shard
-         * @param worker the worker that holds the lease, or empty if there is none
-         * @param records the number of records after the checkpoint
-         * @param bytes the estimated size of those records
-         * @param behind the age of the first record after the checkpoint, or zero if there is no such record
-         * @param checkpointAge the time since the last checkpoint, or empty if there has been none
-         * @param known {@code false} if no server that knows the end of the shard responded, in which case the measurements
-         *     are 0
-         */
-        public Shard(
-                String stream,
-                String shardId,
-                Optional<String> worker,
-                long records,
-                long bytes,
-                Duration behind,
-                Optional<Duration> checkpointAge,
-                boolean known) {
-            this(stream, shardId, worker, records, bytes, behind, checkpointAge, known, Optional.empty());
-        }
-    }
+            Optional<String> blockingTransaction) {}
 }

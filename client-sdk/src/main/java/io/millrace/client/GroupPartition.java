@@ -25,26 +25,6 @@ public record GroupPartition(
         Optional<Lag> lag,
         Optional<Share> share) {
     /**
-     * Creates the position of a group that is not a share group.
-     *
-     * @param stream the name of the stream
-     * @param partition the number of the partition
-     * @param worker the member to which the partition is assigned, or empty if there is none
-     * @param committedOffset the next offset that the group reads
-     * @param committed the time of that commit
-     * @param lag the lag, or empty if it was not requested or could not be measured
-     */
-    public GroupPartition(
-            String stream,
-            int partition,
-            Optional<String> worker,
-            OptionalLong committedOffset,
-            Optional<Instant> committed,
-            Optional<Lag> lag) {
-        this(stream, partition, worker, committedOffset, committed, lag, Optional.empty());
-    }
-
-    /**
      * The records of a share group in a partition. Discarded records are counted since its start was last set.
      *
      * @param locked the records that consumers hold now

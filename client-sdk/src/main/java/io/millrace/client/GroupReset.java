@@ -47,30 +47,7 @@ public record GroupReset(
             long skipped,
             long repeated,
             String streamId,
-            String oldMetadata) {
-
-        /**
-         * Creates a change without a stream ID and metadata.
-         *
-         * @param stream the name of the stream
-         * @param number the number of the partition or shard
-         * @param oldOffset the next offset to read before the reset
-         * @param newOffset the same after the reset
-         * @param endOffset the offset of the next record to be written
-         * @param skipped the unread records that the group will not read
-         * @param repeated the records that the group will read again
-         */
-        public Change(
-                String stream,
-                int number,
-                OptionalLong oldOffset,
-                OptionalLong newOffset,
-                OptionalLong endOffset,
-                long skipped,
-                long repeated) {
-            this(stream, number, oldOffset, newOffset, endOffset, skipped, repeated, "", "");
-        }
-    }
+            String oldMetadata) {}
 
     /**
      * The next offset that a group reads in one partition or shard.

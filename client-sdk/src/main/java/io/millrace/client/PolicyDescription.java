@@ -23,15 +23,4 @@ public record PolicyDescription(String name, String document, boolean builtIn, L
     public PolicyDescription {
         warnings = List.copyOf(warnings);
     }
-
-    /**
-     * Creates a description of a policy without warnings.
-     *
-     * @param name the name of the policy
-     * @param document the policy document, in the JSON format of AWS IAM
-     * @param builtIn whether the policy is predefined in every cluster
-     */
-    public PolicyDescription(String name, String document, boolean builtIn) {
-        this(name, document, builtIn, List.of());
-    }
 }

@@ -35,16 +35,4 @@ public record PutResult(
     public PutResult {
         attempts = List.copyOf(attempts);
     }
-
-    /**
-     * Creates a result for a record that was not aggregated.
-     *
-     * @param shardId the ID of the shard that contains the record
-     * @param sequenceNumber the position in the shard
-     * @param arrivalMillis the time at which the service accepted the record, in milliseconds since the epoch, or 0 if
-     *     it was not reported
-     */
-    public PutResult(String shardId, SequenceNumber sequenceNumber, long arrivalMillis) {
-        this(shardId, sequenceNumber, 0, arrivalMillis, List.of());
-    }
 }

@@ -37,51 +37,6 @@ public record QueueMessage(
         String deadLetterSource,
         String traceHeader) {
 
-    /**
-     * Creates a message without a trace header.
-     *
-     * @param messageId the ID
-     * @param receiptHandle identifies this receive
-     * @param body the body
-     * @param attributes the attributes by name
-     * @param groupId the message group, or empty
-     * @param deduplicationId the deduplication ID, or empty
-     * @param sequenceNumber a decimal number that increases within a group
-     * @param sent when the message was sent
-     * @param firstReceived when the message was first received
-     * @param receiveCount the number of receives
-     * @param senderId the identity that sent the message, or empty
-     * @param deadLetterSource the queue from which the message was moved, or empty
-     */
-    public QueueMessage(
-            String messageId,
-            String receiptHandle,
-            byte[] body,
-            Map<String, MessageAttribute> attributes,
-            String groupId,
-            String deduplicationId,
-            String sequenceNumber,
-            Instant sent,
-            Instant firstReceived,
-            int receiveCount,
-            String senderId,
-            String deadLetterSource) {
-        this(
-                messageId,
-                receiptHandle,
-                body,
-                attributes,
-                groupId,
-                deduplicationId,
-                sequenceNumber,
-                sent,
-                firstReceived,
-                receiveCount,
-                senderId,
-                deadLetterSource,
-                "");
-    }
-
     /** {@return the body, decoded as UTF-8} */
     public String text() {
         return new String(body, StandardCharsets.UTF_8);

@@ -32,42 +32,6 @@ public record ReadRecord(
         long arrivalMillis,
         @Nullable RecordDetails details) {
 
-    /**
-     * Creates a record that has only a partition key and data.
-     *
-     * @param shardId the ID of the shard that contains the record
-     * @param sequenceNumber the position in the shard
-     * @param subSequenceNumber the zero-based index within the aggregate, or 0 if the record was not aggregated
-     * @param partitionKey the partition key that the producer supplied
-     * @param explicitHashKey the hash key that the producer supplied, or {@code null}
-     * @param data the payload, which is not copied
-     * @param arrivalMillis the time at which the service accepted the record, in milliseconds since the epoch
-     */
-    public ReadRecord(
-            String shardId,
-            SequenceNumber sequenceNumber,
-            long subSequenceNumber,
-            String partitionKey,
-            @Nullable HashKey explicitHashKey,
-            byte[] data,
-            long arrivalMillis) {
-        this(shardId, sequenceNumber, subSequenceNumber, partitionKey, explicitHashKey, data, arrivalMillis, null);
-    }
-
-    /**
-     * Creates a record that was not aggregated and has no explicit hash key.
-     *
-     * @param shardId the ID of the shard that contains the record
-     * @param sequenceNumber the position in the shard
-     * @param partitionKey the partition key that the producer supplied
-     * @param data the payload, which is not copied
-     * @param arrivalMillis the time at which the service accepted the record, in milliseconds since the epoch
-     */
-    public ReadRecord(
-            String shardId, SequenceNumber sequenceNumber, String partitionKey, byte[] data, long arrivalMillis) {
-        this(shardId, sequenceNumber, 0, partitionKey, null, data, arrivalMillis);
-    }
-
     /** {@return the hash key that the producer used to select the shard} */
     public HashKey hashKey() {
         return Optional.ofNullable(explicitHashKey).orElseGet(() -> HashKey.ofPartitionKey(partitionKey));
@@ -88,7 +52,8 @@ public record ReadRecord(
                 user.partitionKey(),
                 user.explicitHashKey(),
                 user.data(),
-                arrivalMillis);
+                arrivalMillis,
+                null);
     }
 
     /**

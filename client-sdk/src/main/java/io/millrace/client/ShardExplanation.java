@@ -23,20 +23,6 @@ public record ShardExplanation(
         Optional<Failure> failure) {
 
     /**
-     * Creates the explanation of a shard without a failure.
-     *
-     * @param stream the name of the stream
-     * @param shardId the ID of the shard, or empty if the stream does not exist
-     * @param state the lifecycle state of the lease
-     * @param worker the worker that holds the lease, or empty if there is none
-     * @param reason a human-readable explanation
-     */
-    public ShardExplanation(
-            String stream, Optional<String> shardId, String state, Optional<String> worker, String reason) {
-        this(stream, shardId, state, worker, reason, Optional.empty());
-    }
-
-    /**
      * Why a worker makes no progress in a shard.
      *
      * @param sequenceNumber the first record of the call that has failed, or empty if the failure concerns no record

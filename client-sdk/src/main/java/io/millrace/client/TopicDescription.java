@@ -24,19 +24,6 @@ public record TopicDescription(
         Cleaning cleaning,
         String cleaningProblem) {
 
-    /**
-     * Creates the description of a topic that has the built-in defaults.
-     *
-     * @param name the name of the stream
-     * @param partitioning whether its shards may change
-     * @param partitions its partitions by number
-     * @param configs the configs that are set, by name
-     */
-    public TopicDescription(
-            String name, Partitioning partitioning, List<Partition> partitions, Map<String, String> configs) {
-        this(name, partitioning, partitions, configs, Map.of(), Cleaning.NONE, "");
-    }
-
     /** What the cleaner does with a stream. */
     public enum Cleaning {
         /** Nothing, because the stream is not compacted. */

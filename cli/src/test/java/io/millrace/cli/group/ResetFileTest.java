@@ -24,7 +24,8 @@ class ResetFileTest {
     private static final String JSON = Json.pretty(ResetViews.addTo(new HashMap<>(Map.of("name", "billing")), RESET));
 
     private static GroupReset.Change change(int partition, OptionalLong old) {
-        return new GroupReset.Change("orders", partition, old, OptionalLong.of(7), OptionalLong.of(7), 0, 12_345);
+        return new GroupReset.Change(
+                "orders", partition, old, OptionalLong.of(7), OptionalLong.of(7), 0, 12_345, "", "");
     }
 
     private static List<GroupReset.Offset> read(String text) {

@@ -159,8 +159,8 @@ class RecordCommandsTest {
         SequenceNumber number = new SequenceNumber(1, 0, 0);
         byte[] binary = {(byte) 0xff, 1};
         byte[] escape = "\u001b[2Jhi\u009b".getBytes(StandardCharsets.UTF_8);
-        cli.cluster.records.add(new ReadRecord("shardId-000000000000", number, "k\u0007", binary, 0));
-        cli.cluster.records.add(new ReadRecord("shardId-000000000000", number, "k", escape, 0));
+        cli.cluster.records.add(new ReadRecord("shardId-000000000000", number, 0, "k\u0007", null, binary, 0, null));
+        cli.cluster.records.add(new ReadRecord("shardId-000000000000", number, 0, "k", null, escape, 0, null));
 
         assertThat(cli.run("get", "orders")).isZero();
         assertThat(cli.outLines().get(1)).endsWith("0xff01").contains(" 0x6b07 ");

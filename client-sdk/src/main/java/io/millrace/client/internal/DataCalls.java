@@ -57,7 +57,7 @@ public final class DataCalls {
                 .build();
         PutRecordResponse stored = calls.write(
                 timeout, (channel, left, reply) -> stub(channel, left).putRecord(request, reply));
-        return new PutResult(stored.getShardId(), SequenceNumber.parse(stored.getSequenceNumber()), 0);
+        return new PutResult(stored.getShardId(), SequenceNumber.parse(stored.getSequenceNumber()), 0, 0, List.of());
     }
 
     public List<PutEntryResult> putRecords(String stream, List<UserRecord> records) {
@@ -112,7 +112,9 @@ public final class DataCalls {
     private static PutEntryResult entry(PutRecordsResult result) {
         if (result.getErrorCode().isEmpty()) {
             return new PutEntryResult(
-                    new PutResult(result.getShardId(), SequenceNumber.parse(result.getSequenceNumber()), 0), null);
+                    new PutResult(
+                            result.getShardId(), SequenceNumber.parse(result.getSequenceNumber()), 0, 0, List.of()),
+                    null);
         }
         return new PutEntryResult(null, refusal(result.getErrorCode(), result.getErrorMessage()));
     }

@@ -161,6 +161,7 @@ class KplAggregationTest {
                 record.partitionKey(),
                 record.explicitHashKey(),
                 record.data(),
-                7);
+                7,
+                null);
     }
 }

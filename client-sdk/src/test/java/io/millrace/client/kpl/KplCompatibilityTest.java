@@ -135,7 +135,8 @@ class KplCompatibilityTest {
                         record.partitionKey(),
                         record.explicitHashKey(),
                         record.data(),
-                        0))
+                        0,
+                        null))
                 .flatMap(record -> KplDeaggregator.deaggregate(record).stream())
                 .toList();
     }

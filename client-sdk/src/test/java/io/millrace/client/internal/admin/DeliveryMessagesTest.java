@@ -8,6 +8,7 @@ import io.millrace.client.DeliveryFormat;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectCompression;
 import io.millrace.client.ObjectDestination;
+import io.millrace.client.RecordEnvelope;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.StartPosition;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
@@ -62,7 +63,11 @@ class DeliveryMessagesTest {
                                     "s",
                                     start,
                                     format,
-                                    destination));
+                                    destination,
+                                    "",
+                                    "",
+                                    Optional.empty(),
+                                    RecordEnvelope.AUTO));
                 }
             }
         }

@@ -33,7 +33,7 @@ class RecordDecoderTest {
     }
 
     private static ReadRecord stored(byte[] data) {
-        return new ReadRecord("shardId-000000000000", NUMBER, "pk", data, 5);
+        return new ReadRecord("shardId-000000000000", NUMBER, 0, "pk", null, data, 5, null);
     }
 
     private static ReadRecord aggregate(int count) {

@@ -39,9 +39,12 @@ final class FakeShards implements ShardReader {
         stored.add(new ReadRecord(
                 new ShardId(shard).toString(),
                 new SequenceNumber(EPOCH, shard, ends.merge(shard, 1L, Long::sum) - 1),
+                0,
                 key,
+                null,
                 data.getBytes(StandardCharsets.UTF_8),
-                millis));
+                millis,
+                null));
     }
 
     /** Leaves the next offsets of a shard without records. */

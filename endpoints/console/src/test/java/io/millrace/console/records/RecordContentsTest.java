@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RecordContentsTest {
 
     private static ReadRecord record(byte[] data) {
-        return new ReadRecord("shardId-000000000000", new SequenceNumber(1000, 0, 1), "key", data, 0);
+        return new ReadRecord("shardId-000000000000", new SequenceNumber(1000, 0, 1), 0, "key", null, data, 0, null);
     }
 
     private static byte[] bytes(String text) {

@@ -99,8 +99,8 @@ class KeySampleTest {
     @Test
     void aKinesisRecordIsExplainedOnlyByMd5() {
         for (int n = 0; n < 50; n++) {
-            ReadRecord plain =
-                    new ReadRecord("shardId-000000000000", new SequenceNumber(1, 0, 0), "key-" + n, VALUE, 1);
+            ReadRecord plain = new ReadRecord(
+                    "shardId-000000000000", new SequenceNumber(1, 0, 0), 0, "key-" + n, null, VALUE, 1, null);
             KeySample beforeGrowth = new KeySample(List.of(new KeySample.Entry(0, HashKeyRange.ALL, plain)));
 
             assertThat(beforeGrowth.choose(PLACEMENT, key(n + 1))).isEqualTo(certain(Partitioner.MD5));
