@@ -27,6 +27,11 @@ import org.junit.jupiter.api.condition.OS;
  * Histories in which the cluster must serve new clients during each fault. See {@link LastingRun}.
  *
  * <p>The long history inflicts every fault. The regular one has three, which last until new clients have succeeded.
+ * The Kafka clients have a request timeout of 6 seconds, because their default is the whole limit for a new client.
+ *
+ * <p>Each {@link LastingFault} of the long history lasts 70 seconds. Afterward, each kind of file is corrupted on one server
+ * while another is behind. {@code -Dlasting.only=REGEX} selects faults and kinds of files, {@code -Dlasting.seconds} sets the
+ * length, and {@code -Dlasting.rounds} repeats them.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs several loopback addresses")
 class LastingFaultsHistoryIT {

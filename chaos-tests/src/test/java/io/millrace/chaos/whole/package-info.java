@@ -12,6 +12,9 @@
  *
  * <p>At the end, the history is checked. A backup then replaces the cluster, the writers continue, and it is checked
  * again.
+ *
+ * <p>The summary has the duration, faults, record counts and findings. It also shows each server's live heap, direct
+ * memory, threads, file handles and disk, and marks steady growth, which does not fail the test.
  */
 @NullMarked
 package io.millrace.chaos.whole;

@@ -14,7 +14,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rules of Raft hold under delayed, repeated and lost messages, stalled disks, crashes and changes of members. */
+/**
+ * The rules of Raft hold under delayed, repeated and lost messages, stalled disks, kills, power failures, transfers of leadership
+ * and changes of members. {@link RaftRules} checks them at each message, and that no term has two leaders. A run continues until it
+ * has seen a truncation, an installation and a change of members.
+ *
+ * <p>A seed repeats the choice of faults, but not the order of Ratis' threads. To reproduce a failure reliably, write its sequence
+ * of messages as a test with {@code ScriptedGroup}.
+ */
 class RaftRulesIT {
 
     private static final Set<String> EVENTS = Set.of(
