@@ -101,9 +101,14 @@ public final class ProcessCluster implements HistoryCluster, AutoCloseable {
 
     /** Starts servers that are down with the classes of a version, and waits until they are ready. */
     public void start(List<ProcessServer> some, String classPath) {
-        aged &= classPath.equals(THIS_VERSION);
-        some.forEach(server -> server.launch(classPath, controllers()));
+        some.forEach(server -> launch(server, classPath));
         some.forEach(ProcessServer::awaitReady);
+    }
+
+    /** Starts a server without waiting for it. */
+    void launch(ProcessServer server, String classPath) {
+        aged &= classPath.equals(THIS_VERSION);
+        server.launch(classPath, controllers());
     }
 
     /** Starts a server with this version unless it runs, and does not wait. */

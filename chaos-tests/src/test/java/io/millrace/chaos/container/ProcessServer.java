@@ -234,6 +234,10 @@ public final class ProcessServer implements HistoryCluster.Node, AutoCloseable {
         }
     }
 
+    int exitCode() {
+        return program.orElseThrow().exitCode(TIMEOUT);
+    }
+
     boolean isRunning() {
         return program.filter(Program::isAlive).isPresent();
     }
