@@ -73,15 +73,11 @@ class ArchitectureTest {
         "io.millrace.controller.autoscale..",
         "io.millrace.controller..command..",
         "io.millrace.controller.coordination",
-        "io.millrace.controller.coordination.assign..",
-        "io.millrace.controller.coordination.kafka..",
-        "io.millrace.controller.coordination.kafkastate..",
-        "io.millrace.controller.coordination.lag..",
-        "io.millrace.controller.coordination.session..",
-        "io.millrace.controller.coordination.table..",
-        "io.millrace.controller.coordination.transaction..",
-        "io.millrace.controller.coordination.transactionstate..",
-        "io.millrace.controller.registry.state..",
+        "io.millrace.controller..state..",
+        "io.millrace.controller..live..",
+        "io.millrace.controller.group.assign..",
+        "io.millrace.controller.group.lag..",
+        "io.millrace.controller.group.session..",
         "io.millrace.controller.placement.."
     };
 
@@ -515,9 +511,14 @@ class ArchitectureTest {
             @Override
             public SliceIdentifier getIdentifierOf(JavaClass type) {
                 return type.getPackageName().startsWith("io.millrace.controller.")
-                        ? SliceIdentifier.of(
-                                type.getPackageName().split("\\.", -1)[3], pure.test(type) ? "decisions" : "services")
+                        ? SliceIdentifier.of(type.getPackageName().split("\\.", -1)[3], layer(type))
                         : SliceIdentifier.ignore();
+            }
+
+            private String layer(JavaClass type) {
+                String last =
+                        type.getPackageName().substring(type.getPackageName().lastIndexOf('.') + 1);
+                return Set.of("state", "command").contains(last) ? last : pure.test(type) ? "logic" : "services";
             }
 
             @Override

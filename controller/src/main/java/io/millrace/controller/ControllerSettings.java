@@ -1,10 +1,10 @@
 package io.millrace.controller;
 
 import io.millrace.controller.autoscale.AutoscaleSettings;
-import io.millrace.controller.coordination.kafkastate.SessionTimeouts;
-import io.millrace.controller.coordination.transactionstate.TransactionLimits;
+import io.millrace.controller.kafkagroup.state.SessionTimeouts;
 import io.millrace.controller.memory.MemoryLimit;
 import io.millrace.controller.placement.PlacementSettings;
+import io.millrace.controller.transaction.state.TransactionLimits;
 import io.millrace.controller.undelete.PurgePolicy;
 import java.time.Duration;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.record.SequenceNumber;
-import io.millrace.controller.coordination.transactionstate.Transactions;
+import io.millrace.controller.transaction.state.Transactions;
 import io.millrace.proto.api.v1.BeginOutputRequest;
 import io.millrace.proto.api.v1.CommitOutputRequest;
 import io.millrace.proto.api.v1.CoordinatorMessage;

@@ -10,7 +10,7 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.controller.coordination.table.ItemExpiry;
+import io.millrace.controller.table.state.ItemExpiry;
 import io.millrace.proto.api.v1.AttributeChange;
 import io.millrace.proto.api.v1.AttributeTest;
 import io.millrace.proto.api.v1.AttributeValue;

@@ -5,8 +5,8 @@ import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.cluster.command.LimitUsage;
 import io.millrace.controller.command.Quotas;
-import io.millrace.controller.coordination.kafkastate.KafkaGroupLimits;
-import io.millrace.controller.coordination.table.LeaseTables;
+import io.millrace.controller.kafkagroup.state.KafkaGroupLimits;
+import io.millrace.controller.table.state.LeaseTables;
 import java.util.List;
 
 /**

@@ -1,10 +1,13 @@
 package io.millrace.controller.coordination;
 
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.controller.coordination.kafkastate.KafkaGroup;
-import io.millrace.controller.coordination.kafkastate.KafkaGroups;
-import io.millrace.controller.coordination.table.LeaseTables;
-import io.millrace.controller.coordination.transactionstate.Transactions;
+import io.millrace.controller.group.state.ConsumerGroup;
+import io.millrace.controller.group.state.CoordinationCodec;
+import io.millrace.controller.group.state.Lease;
+import io.millrace.controller.kafkagroup.state.KafkaGroup;
+import io.millrace.controller.kafkagroup.state.KafkaGroups;
+import io.millrace.controller.table.state.LeaseTables;
+import io.millrace.controller.transaction.state.Transactions;
 import io.millrace.proto.storage.v1.CoordinationRecord;
 import java.util.ArrayList;
 import java.util.Collection;

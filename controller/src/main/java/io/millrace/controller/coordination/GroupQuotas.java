@@ -2,6 +2,7 @@ package io.millrace.controller.coordination;
 
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.Creators;
+import io.millrace.controller.group.state.ConsumerGroup;
 import io.millrace.proto.api.v1.Quota;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 /**
- * Replicated state of consumer groups: who may read which shard, and how far it was read. Immutable values and
- * the rules that follow from them; pure.
+ * What consumer groups, Kafka groups, share groups, transactions and lease tables share: one state in the metadata log, its limits, and the
+ * queues of its writes. Pure.
  */
 @NullMarked
 package io.millrace.controller.coordination;

@@ -11,7 +11,7 @@ import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.command.Stamp;
-import io.millrace.controller.coordination.command.CoordinationOutcome;
+import io.millrace.controller.coordination.CoordinationOutcome;
 import io.millrace.controller.placement.Loads;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.MetadataEntry;

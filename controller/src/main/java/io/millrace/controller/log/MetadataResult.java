@@ -2,7 +2,7 @@ package io.millrace.controller.log;
 
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.Outcome;
-import io.millrace.controller.coordination.command.CoordinationOutcome;
+import io.millrace.controller.coordination.CoordinationOutcome;
 import java.util.Optional;
 
 /**

@@ -18,7 +18,7 @@ import io.millrace.controller.command.CommandRefusals;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
-import io.millrace.controller.coordination.api.CheckpointImports;
+import io.millrace.controller.group.CheckpointImports;
 import io.millrace.controller.mirror.command.FollowSourceHandler;
 import io.millrace.controller.mirror.command.MirrorSettings;
 import io.millrace.controller.topic.command.TopicCommands;

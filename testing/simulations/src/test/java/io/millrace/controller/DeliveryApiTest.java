@@ -14,7 +14,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.controller.coordination.lag.UndeliveredRecords;
+import io.millrace.controller.group.lag.UndeliveredRecords;
 import io.millrace.proto.api.v1.CoordinatorMessage;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;

@@ -4,7 +4,7 @@ import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.command.MetadataCommands;
-import io.millrace.controller.coordination.lag.UndeliveredRecords;
+import io.millrace.controller.group.lag.UndeliveredRecords;
 import io.millrace.controller.log.MetadataProposer;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;

@@ -1,9 +1,9 @@
 package io.millrace.controller.coordination.job;
 
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.controller.coordination.lag.LagReports;
-import io.millrace.controller.coordination.session.GroupReports;
-import io.millrace.controller.coordination.session.GroupView;
+import io.millrace.controller.group.lag.LagReports;
+import io.millrace.controller.group.session.GroupReports;
+import io.millrace.controller.group.session.GroupView;
 import io.millrace.controller.stall.Stalls;
 import java.util.ArrayDeque;
 import java.util.Deque;

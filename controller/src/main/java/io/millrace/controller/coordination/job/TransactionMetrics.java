@@ -1,6 +1,6 @@
 package io.millrace.controller.coordination.job;
 
-import io.millrace.controller.coordination.transactionstate.Transactions;
+import io.millrace.controller.transaction.state.Transactions;
 import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionPhase;
 import io.millrace.proto.storage.v1.TransactionState;

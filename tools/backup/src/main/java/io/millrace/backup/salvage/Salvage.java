@@ -13,7 +13,7 @@ import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.controller.codec.MetadataSnapshot;
-import io.millrace.controller.coordination.transactionstate.Transactions;
+import io.millrace.controller.transaction.state.Transactions;
 import io.millrace.node.replica.NodeStorage;
 import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.node.shard.ShardOffsets;

@@ -1,7 +1,7 @@
 package io.millrace.backup.salvage;
 
 import io.millrace.cli.terminal.Human;
-import io.millrace.controller.coordination.transactionstate.Transactions;
+import io.millrace.controller.transaction.state.Transactions;
 import io.millrace.node.replica.offline.SalvagedGroup;
 import io.millrace.proto.storage.v1.TransactionOutcome;
 import io.millrace.proto.storage.v1.TransactionPhase;

@@ -12,7 +12,7 @@ import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
-import io.millrace.controller.coordination.api.StreamPositions;
+import io.millrace.controller.group.StreamPositions;
 import io.millrace.controller.mirror.MirrorStreamApi;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.offline.DecidedTransactions;

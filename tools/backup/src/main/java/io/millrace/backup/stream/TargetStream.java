@@ -6,7 +6,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.MirrorStreams;
-import io.millrace.controller.coordination.api.StreamPositions;
+import io.millrace.controller.group.StreamPositions;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
 import io.millrace.proto.api.v1.AdminServiceGrpc;

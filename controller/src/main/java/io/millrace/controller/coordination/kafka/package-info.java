@@ -1,5 +1,0 @@
-/** Kafka consumer groups: their stored state, and the two protocols as pure state machines (ADR 0062). */
-@NullMarked
-package io.millrace.controller.coordination.kafka;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The Kafka groups as the metadata log stores them, and their errors and limits. */
-@NullMarked
-package io.millrace.controller.coordination.kafkastate;
-
-import org.jspecify.annotations.NullMarked;
