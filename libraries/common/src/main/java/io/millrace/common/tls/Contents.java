@@ -2,26 +2,22 @@ package io.millrace.common.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.PrivateKey;
-import java.security.PublicKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
 /** What is in files of certificates and keys, in each form that the JDK can make something of. */
 final class Contents {
-
-    private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
 
     private Contents() {}
 
@@ -32,11 +28,14 @@ final class Contents {
      */
     static CertifiedKey pair(Path certificate, Path privateKey) throws UnusableFileException {
         List<X509Certificate> certificates = certificates(certificate);
+        boolean holdsKey = false;
         for (Block key : keys(privateKey)) {
+            holdsKey |= key.isPem();
             for (X509Certificate own : certificates) {
                 try {
-                    CertifiedKey pair =
-                            new CertifiedKey(privateKey(key, own.getPublicKey()), Chain.of(own, certificates));
+                    CertifiedKey pair = new CertifiedKey(
+                            PrivateKeys.read(key.der(), own.getPublicKey()), Chain.of(own, certificates));
+                    holdsKey = true;
                     if (pair.fits()) {
                         return pair;
                     }
@@ -45,80 +44,87 @@ final class Contents {
                 }
             }
         }
-        throw new UnusableFileException(privateKey, "is not the private key of the certificate in " + certificate);
+        throw new UnusableFileException(
+                privateKey,
+                holdsKey
+                        ? "is not the private key of the certificate in " + certificate
+                        : "holds no private key for the certificate in " + certificate
+                                + ": none without a password was found" + otherFormats(privateKey, "-nocerts -nodes"));
     }
 
     /** All certificates of a file, at least one. */
     static List<X509Certificate> certificates(Path file) throws UnusableFileException {
         List<Block> blocks = blocks(file);
         List<X509Certificate> certificates = new ArrayList<>();
-        try {
-            for (Block block : blocks) {
-                if (Form.of(block).isCertificate()) {
-                    certificates.addAll(certificates(block));
-                }
+        for (Block block : blocks) {
+            if (block.mayBeCertificates()) {
+                certificates(file, block).forEach(found -> certificates.add((X509Certificate) found));
             }
-        } catch (CertificateException e) {
-            throw new UnusableFileException(file, "holds no certificates that can be read: " + e.getMessage(), e);
         }
         if (certificates.isEmpty()) {
             throw new UnusableFileException(
-                    file,
-                    blocks.isEmpty()
-                            ? "holds no certificates that can be read: none was found in PEM or DER format"
-                            : Form.of(blocks.get(0)).noCertificates(file));
+                    file, "holds no certificate, but " + blocks.get(0).label());
         }
         return List.copyOf(certificates);
     }
 
-    private static List<X509Certificate> certificates(Block block) throws CertificateException {
-        // Behind a "trusted certificate" of OpenSSL stands what it is trusted for.
-        byte[] der = Der.values(block.der()).get(0).bytes();
-        List<X509Certificate> certificates = new ArrayList<>();
-        for (Certificate found :
-                CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(der))) {
-            certificates.add((X509Certificate) found);
+    private static Collection<? extends Certificate> certificates(Path file, Block block) throws UnusableFileException {
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            InputStream der = new ByteArrayInputStream(block.der());
+            // Behind a trusted certificate of OpenSSL stands what it is trusted for.
+            Collection<? extends Certificate> found = block.label().equals(Block.TRUSTED_CERTIFICATE)
+                    ? List.of(factory.generateCertificate(der))
+                    : factory.generateCertificates(der);
+            if (found.isEmpty()) {
+                throw new CertificateException("it is empty");
+            }
+            return found;
+        } catch (CertificateException e) {
+            throw new UnusableFileException(
+                    file,
+                    block.isPem()
+                            ? "is corrupt: the content after BEGIN " + block.label() + " is not valid: "
+                                    + e.getMessage()
+                            : "holds no certificates that can be read: none was found" + otherFormats(file, "-nokeys"),
+                    e);
         }
-        return certificates;
     }
 
     private static List<Block> keys(Path file) throws UnusableFileException {
         List<Block> blocks = blocks(file);
-        List<Block> keys =
-                blocks.stream().filter(block -> Form.of(block).isKey()).toList();
-        if (keys.isEmpty()) {
-            // Parameters of a curve may stand in front of its key.
-            throw new UnusableFileException(
-                    file,
-                    blocks.isEmpty()
-                            ? "holds no private key in PEM or DER format"
-                            : Form.of(blocks.get(blocks.size() - 1)).noKey(file));
+        List<Block> keys = blocks.stream().filter(Block::mayBeKey).toList();
+        if (!keys.isEmpty()) {
+            return keys;
         }
-        return keys;
+        // Parameters of a curve may stand in front of its key.
+        String label = blocks.get(blocks.size() - 1).label();
+        String problem = switch (label) {
+            case Block.ENCRYPTED_KEY ->
+                "holds a private key with a password; convert it: openssl pkey -in %1$s -out %1$s.pem"
+                        .formatted(argument(file));
+            case Block.OPENSSH_KEY ->
+                "holds a private key in OpenSSH format; convert it: ssh-keygen -p -m PKCS8 -f " + argument(file);
+            default -> "holds no private key, but " + label;
+        };
+        throw new UnusableFileException(file, problem);
     }
 
-    /**
-     * The key in a block.
-     *
-     * @param certified the public key that should belong to it
-     * @throws GeneralSecurityException when it is corrupt, or of another kind than the public one
-     */
-    private static PrivateKey privateKey(Block key, PublicKey certified) throws GeneralSecurityException {
-        byte[] pkcs8 = Form.of(key) == Form.PKCS8 ? key.der() : pkcs8(key.der(), certified.getEncoded());
-        return KeyFactory.getInstance(certified.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+    /** The advice for a file that is neither PEM nor the expected DER. */
+    private static String otherFormats(Path file, String selection) {
+        return " in PEM or DER format. If it is text, save it as UTF-8. If it is a PKCS#12 store, convert it:"
+                + " openssl pkcs12 -in %1$s %2$s -out %1$s.pem".formatted(argument(file), selection);
     }
 
-    /** PKCS#8 is an older format (PKCS#1, SEC 1) in an envelope that names the algorithm, as the public key does. */
-    private static byte[] pkcs8(byte[] key, byte[] publicKey) {
-        byte[] algorithm = Der.values(publicKey).get(0).parts().get(0).bytes();
-        return Der.write(Der.SEQUENCE, VERSION_0, algorithm, Der.write(Der.OCTET_STRING, key));
+    private static String argument(Path file) {
+        String name = file.toString();
+        return name.matches("[\\w./:@%+,=-]+") ? name : "'" + name + "'";
     }
 
     private static List<Block> blocks(Path file) throws UnusableFileException {
+        byte[] bytes;
         try {
-            return Block.read(Files.readAllBytes(file));
-        } catch (DamagedException e) {
-            throw new UnusableFileException(file, String.valueOf(e.getMessage()), e);
+            bytes = Files.readAllBytes(file);
         } catch (NoSuchFileException e) {
             throw new UnusableFileException(file, "does not exist", e);
         } catch (AccessDeniedException e) {
@@ -126,5 +132,6 @@ final class Contents {
         } catch (IOException e) {
             throw new UnusableFileException(file, "cannot be read: " + e.getMessage(), e);
         }
+        return Block.read(file, bytes);
     }
 }

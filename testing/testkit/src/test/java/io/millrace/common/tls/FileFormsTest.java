@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files that people have, as OpenSSL and editors write them. */
 @Needs(Tool.OPENSSL)
@@ -65,6 +66,7 @@ class FileFormsTest {
         PKCS7_DER("openssl crl2pkcs7 -nocrl -certfile $in -outform DER -out $out"),
         FOR_A_PURPOSE("openssl x509 -in $in -trustout -addtrust serverAuth -out $out"),
         TEXT_AROUND("{ echo '0 s:CN = me'; openssl x509 -in $in -text; echo; echo the end; } > $out"),
+        LATIN_1_AROUND("{ printf 'K\\366ln\\n'; cat $in; } > $out"),
         BYTE_ORDER_MARK("{ printf '\\357\\273\\277'; cat $in; } > $out"),
         CARRIAGE_RETURNS("awk '{ printf \"%s\\r\\n\", $0 }' $in > $out"),
         UTF_16("{ printf '\\377\\376'; iconv -f US-ASCII -t UTF-16LE $in; } > $out");
@@ -164,21 +166,16 @@ class FileFormsTest {
     /** What cannot be read, what is said of it, and whether a command is named. */
     private enum Unreadable {
         LOCKED("holds a private key with a password", "openssl pkcs8 -topk8 -in $in -passout pass:secret -out $out"),
-        LOCKED_DER(
-                "holds a private key with a password",
-                "openssl pkcs8 -topk8 -in $in -passout pass:secret -outform DER -out $out"),
         LOCKED_SEC1("holds a private key with a password", "openssl ec -in $in -aes256 -passout pass:secret -out $out"),
-        PKCS12("holds a PKCS#12 store", "openssl pkcs12 -export -inkey $in -in tls.crt -passout pass:secret -out $out"),
-        JAVA_KEY_STORE("holds a Java key store", "printf '\\376\\355\\376\\355\\0\\0\\0\\2' > $out"),
+        PKCS12(
+                "If it is a PKCS#12 store",
+                "openssl pkcs12 -export -inkey $in -in tls.crt -passout pass:secret -out $out"),
         OPENSSH(
                 "holds a private key in OpenSSH format",
                 "printf -- '-----BEGIN OPENSSH PRIVATE KEY-----\\nb3BlbnNzaA==\\n-----END OPENSSH PRIVATE KEY-----' > $out"),
-        CERTIFICATE("holds a certificate and no private key", "cp tls.crt $out"),
-        PUBLIC_KEY("holds a public key and no private key", "openssl pkey -in $in -pubout -out $out"),
-        REQUEST(
-                "holds a certificate signing request and no private key",
-                "openssl req -new -key $in -subj /CN=x -out $out"),
-        NOTHING("holds no private key in PEM or DER format", "echo hello > $out");
+        CERTIFICATE("holds no private key, but CERTIFICATE", "cp tls.crt $out"),
+        PUBLIC_KEY("holds no private key, but PUBLIC KEY", "openssl pkey -in $in -pubout -out $out"),
+        REQUEST("holds no private key, but CERTIFICATE REQUEST", "openssl req -new -key $in -subj /CN=x -out $out");
 
         private final String words;
         private final String command;
@@ -196,11 +193,47 @@ class FileFormsTest {
 
         String refusal = catchThrowable(() -> open(key)).getMessage();
 
-        assertThat(refusal).startsWith(key + " " + form.words);
+        assertThat(refusal).startsWith(key + " holds ").contains(form.words);
         String before = "convert it: openssl ";
         if (refusal.contains(before)) {
             run(refusal.substring(refusal.indexOf(before) + "convert it: ".length()) + " -passin " + PASSWORD);
             assertThat(shown(open(dir.resolve("tls.key.pem")))).containsExactly("CN=me");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "openssl pkcs8 -topk8 -in $in -passout pass:secret -outform DER -out $out",
+                "iconv -f US-ASCII -t UTF-16LE $in > $out",
+                "openssl x509 -in tls.crt -outform DER -out $out",
+                "echo hello > $out",
+                ": > $out"
+            })
+    void saysWhatAKeyMustBe(String command) throws Exception {
+        certify("me", "EC", "cp $in $out", command);
+
+        assertThat(catchThrowable(() -> open(key)))
+                .hasMessageStartingWith(key + " holds no private key for the certificate in " + certificate
+                        + ": none without a password was found in PEM or DER format. If it is text, save it as UTF-8.");
+    }
+
+    /** Otherwise a renewal would drop an authority silently. */
+    @Test
+    void oneDamagedCertificateMakesTheFileUnusable() throws Exception {
+        run("""
+                openssl x509 -in ca.crt -outform DER -out one
+                cat one one > two
+                head -c $(($(wc -c < two) - 9)) two > cut
+                { cat ca.crt; sed 2,3d ca.crt; } > gap
+                { cat ca.crt; grep -e ----- ca.crt; } > empty
+                """);
+
+        assertThat(Contents.certificates(dir.resolve("two"))).hasSize(2);
+        for (String name : List.of("cut", "gap", "empty")) {
+            assertThat(catchThrowable(() -> Contents.certificates(dir.resolve(name))))
+                    .as(name)
+                    .isInstanceOf(UnusableFileException.class);
         }
     }
 
@@ -211,7 +244,7 @@ class FileFormsTest {
 
         String refusal = catchThrowable(() -> open(key)).getMessage();
 
-        assertThat(refusal).startsWith(certificate + " holds a PKCS#12 store, which cannot be read here; convert it: ");
+        assertThat(refusal).startsWith(certificate + " holds no certificates that can be read");
         run(refusal.substring(refusal.indexOf("openssl")) + " -passin " + PASSWORD);
         certificate = dir.resolve("tls.crt.pem");
         assertThat(shown(open(key))).containsExactly("CN=me");
