@@ -1,5 +1,7 @@
 package io.millrace.functions.plan;
 
+import io.millrace.common.error.ExponentialBackoff;
+
 /**
  * The settings of a function that decide about batches. A duration of 0 turns its feature off.
  *
@@ -18,12 +20,11 @@ public record BatchRules(
         boolean spreadsKeyless,
         boolean ordersEmptyKeys) {
 
-    private static final long FIRST_PAUSE_MILLIS = 100;
-    private static final long MAX_PAUSE_MILLIS = 30_000;
+    private static final ExponentialBackoff PAUSES = ExponentialBackoff.ofMillis(100, 30_000);
 
     /** Returns the pause after a number of consecutive failures, which is at least 1. */
     public static long pauseMillis(int failures) {
-        return Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(failures - 1, 20));
+        return PAUSES.delay(failures).toMillis();
     }
 
     boolean isExhausted(int attempts) {

@@ -4,8 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.millrace.gateway.operation.AwsException;
+import io.millrace.gateway.operation.SqsError;
 import java.io.IOException;
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.Map;
@@ -28,27 +29,20 @@ final class FormBody {
 
     static ObjectNode parse(byte[] body) throws IOException {
         FormBody root = new FormBody();
-        for (String field : new String(body, StandardCharsets.UTF_8).trim().split("&", -1)) {
-            int equals = field.indexOf('=');
-            if (equals > 0) {
-                root.at(decoded(field.substring(0, equals))).text = decoded(field.substring(equals + 1));
-            }
+        // A form that is posted from a file may end with a line feed.
+        byte[] trimmed = new String(body, StandardCharsets.ISO_8859_1).trim().getBytes(StandardCharsets.ISO_8859_1);
+        try {
+            QueryForm.fields(trimmed, (name, value) -> root.at(name).text = value);
+        } catch (AwsException malformed) {
+            throw new IOException("not a form", malformed);
         }
         return root.structure();
     }
 
-    private static String decoded(String text) throws IOException {
-        try {
-            return URLDecoder.decode(text, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException malformed) {
-            throw new IOException("not a form", malformed);
-        }
-    }
-
-    private FormBody at(String path) throws IOException {
+    private FormBody at(String path) {
         String[] names = path.split("\\.", MAX_PARTS + 1);
         if (names.length > MAX_PARTS) {
-            throw new IOException("a form is nested too deeply");
+            throw SqsError.MALFORMED.exception("A form is nested too deeply.");
         }
         FormBody part = this;
         for (String name : names) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -52,17 +53,26 @@ public final class QueryForm {
     public static QueryForm parse(byte[]... encoded) {
         QueryForm form = new QueryForm();
         for (byte[] bytes : encoded) {
-            int start = 0;
-            while (start < bytes.length) {
-                int end = find(bytes, '&', start, bytes.length);
-                int equals = find(bytes, '=', start, end);
-                if (equals > start) {
-                    form.add(decode(bytes, start, equals), decode(bytes, Math.min(equals + 1, end), end));
-                }
-                start = end + 1;
-            }
+            fields(bytes, form::add);
         }
         return form;
+    }
+
+    /**
+     * Passes on the name and value of each URL-encoded field. The JDK's decoder would replace bytes that are not UTF-8.
+     *
+     * @throws AwsException if an escape is malformed or the bytes are not UTF-8
+     */
+    static void fields(byte[] bytes, BiConsumer<String, String> field) {
+        int start = 0;
+        while (start < bytes.length) {
+            int end = find(bytes, '&', start, bytes.length);
+            int equals = find(bytes, '=', start, end);
+            if (equals > start) {
+                field.accept(decode(bytes, start, equals), decode(bytes, Math.min(equals + 1, end), end));
+            }
+            start = end + 1;
+        }
     }
 
     private void add(String name, String value) {

@@ -1,6 +1,7 @@
 package io.millrace.delivery.destination.splunk;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.delivery.format.Failure;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
@@ -38,8 +39,7 @@ final class Attempt {
             + " with --splunk-acks optional";
 
     private static final int TOO_LARGE = 413;
-    private static final long FIRST_PAUSE_MILLIS = 100;
-    private static final long MAX_PAUSE_MILLIS = 10_000;
+    private static final ExponentialBackoff POLLS = ExponentialBackoff.ofMillis(100, 10_000);
 
     private final EndpointCalls calls;
     private final Channel channel;
@@ -161,11 +161,11 @@ final class Attempt {
     void awaitAcks(Endpoint endpoint, Duration timeout) throws InterruptedException {
         long deadline = clock.getAsLong() + timeout.toMillis();
         long waited = 0;
-        long pause = FIRST_PAUSE_MILLIS;
+        Duration pause = Duration.ZERO;
         while (!unacknowledged.isEmpty()) {
-            calls.pause(Duration.ofMillis(pause));
-            waited += pause;
-            pause = Math.min(MAX_PAUSE_MILLIS, pause * 2);
+            pause = POLLS.next(pause);
+            calls.pause(pause);
+            waited += pause.toMillis();
             String advice = "check its indexers, and that a load balancer has sticky sessions";
             try {
                 Channel.Response response = channel.queryAcks(calls, endpoint, unacknowledged.keySet());

@@ -157,6 +157,18 @@ class LibraryOperationsTest {
         taken();
     }
 
+    @Test
+    void aMalformedFormIsRejected() throws Exception {
+        for (String field : List.of("Namespace=%E4", "Namespace=100%", "a.".repeat(20) + "a=1")) {
+            HttpResponse<byte[]> response = gateway.send(HttpRequest.newBuilder(gateway.uri())
+                    .header("Content-Type", "application/x-www-form-urlencoded")
+                    .POST(BodyPublishers.ofString("Action=PutMetricData&Namespace=n&MetricData.member.1.MetricName=m"
+                            + "&MetricData.member.1.Value=1&" + field)));
+            assertThat(response.statusCode()).as(field).isEqualTo(400);
+        }
+        assertThat(metrics).isEmpty();
+    }
+
     private void taken() {
         assertThat(metrics)
                 .containsExactly(PutMetricsRequest.newBuilder()
