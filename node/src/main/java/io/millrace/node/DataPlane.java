@@ -51,8 +51,6 @@ import io.millrace.node.load.LoadMeters;
 import io.millrace.node.load.LoadSnapshot;
 import io.millrace.node.metrics.TrafficMetrics;
 import io.millrace.node.partition.PartitionApi;
-import io.millrace.node.partition.ReadDenials;
-import io.millrace.node.partition.SharePlane;
 import io.millrace.node.peer.OriginInterceptor;
 import io.millrace.node.peer.Peers;
 import io.millrace.node.peer.Tips;
@@ -66,6 +64,8 @@ import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.serving.ServingContext;
+import io.millrace.node.share.ReadDenials;
+import io.millrace.node.share.SharePlane;
 import io.millrace.node.subscribe.SubscriptionEngine;
 import io.millrace.node.subscribe.SubscriptionMetrics;
 import io.millrace.node.subscribe.SubscriptionSettings;
@@ -225,7 +225,7 @@ public final class DataPlane implements AutoCloseable {
                 settings.waitingPolls());
         shares.start(jobs, threads.shares(), channels);
         partitions = new PartitionApi(
-                context, freshness, writes.batches(), reader, shares, partitionThreads, settings.waitingPolls());
+                context, freshness, writes.batches(), reader, shares::serve, partitionThreads, settings.waitingPolls());
         queues = new QueuePlane(context, keys, writes, reader, channels, freshness, threads.queues(), registry);
         imports = new ImportApi(context, freshness, new ImportWriter(env.time(), keys, disks), threads.retries());
         queueApi = new QueueApi(queues.router(), freshness);

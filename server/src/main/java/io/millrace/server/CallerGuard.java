@@ -9,7 +9,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.console.Guard;
 import io.millrace.console.IdentityProvider;
 import io.millrace.controller.registry.SubjectAccess;
-import io.millrace.node.partition.ReadDenials;
+import io.millrace.node.share.ReadDenials;
 import io.millrace.proto.api.v1.DescribeSubjectRequest;
 import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.server.accesslog.AccessLog;

@@ -22,7 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Validates the batches of one request and makes them blocks. It bounds the work that compressed batches can cause. One thread. */
-final class BatchChecks {
+public final class BatchChecks {
     /** The most bytes that the compressed batches of one request may expand to. They are expanded one at a time. */
     static final long MAX_EXPANDED_BYTES = 256 << 20;
 
@@ -102,7 +102,7 @@ final class BatchChecks {
     }
 
     /** Returns the size of the largest batch that a stream accepts. */
-    static int maxBytes(StreamInfo stream) {
+    public static int maxBytes(StreamInfo stream) {
         return Math.min(TopicConfigs.maxMessageBytes(stream.maxRecordKib()), configuredBytes(stream));
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The reads of evicted blocks that one fetch has started. They run side by side, and outlast its attempts. Thread-safe. */
-final class ColdReads {
+public final class ColdReads {
     /** A group that does not respond delays the other partitions of a fetch by this much. */
     private static final Duration MAX_DELAY = Duration.ofSeconds(1);
 
@@ -26,7 +26,7 @@ final class ColdReads {
     private record Position(long shardUid, long offset) {}
 
     /** @param changed runs when a read that was not complete at once has ended, or may no longer delay the response */
-    ColdReads(Timers timers, Runnable changed) {
+    public ColdReads(Timers timers, Runnable changed) {
         this.timers = timers;
         this.changed = changed;
     }

@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** One reading of all partitions of a fetch, in the order of the request. It reads from disk on the calling thread. */
-final class FetchAttempt {
+public final class FetchAttempt {
     /** A response with one more block of the largest size still fits a gRPC message. */
     private static final int MAX_BYTES = 12 << 20;
 
@@ -55,7 +55,7 @@ final class FetchAttempt {
      */
     private boolean awaitsSource;
 
-    FetchAttempt(
+    public FetchAttempt(
             ShardReader reader, FetchBatchesRequest request, ZoneReads zones, List<Lookup> lookups, ColdReads cold) {
         this.cold = cold;
 
@@ -69,7 +69,7 @@ final class FetchAttempt {
     }
 
     /** Makes the attempt stop after some records, which may be within a block. It must be called before {@link #run}. */
-    FetchAttempt limitedTo(int records) {
+    public FetchAttempt limitedTo(int records) {
         recordRoom = records;
         return this;
     }
@@ -108,7 +108,7 @@ final class FetchAttempt {
     }
 
     /** Reads the partitions. It waits for another replica, but leaves out a partition whose blocks are being downloaded. */
-    CompletableFuture<FetchAttempt> run() {
+    public CompletableFuture<FetchAttempt> run() {
         while (reads.size() < lookups.size()) {
             CompletableFuture<PartitionRead> read;
             try {
@@ -239,7 +239,7 @@ final class FetchAttempt {
     }
 
     /** Returns whether the caller should get this result without waiting any longer. */
-    boolean isEnough() {
+    public boolean isEnough() {
         if (awaitsSource) {
             return false;
         }
@@ -263,12 +263,12 @@ final class FetchAttempt {
     }
 
     /** Returns whether the caller should wait beyond its deadline for a running read, which ends within a few seconds. */
-    boolean awaitsDownload() {
+    public boolean awaitsDownload() {
         return awaitsSource || (downloading && !any);
     }
 
     /** Returns what a partition of the request has yielded, or throws its failure. */
-    PartitionRead result(int index) {
+    public PartitionRead result(int index) {
         return reads.get(index).join();
     }
 

@@ -27,7 +27,7 @@ import java.util.Optional;
  * @param epoch Kafka's leader epoch for that term
  * @param followed whether the node was a follower, whose end may be behind the leader's
  */
-record LedPartition(
+public record LedPartition(
         StreamInfo stream, PartitionInfo info, GroupReplica replica, long term, int epoch, boolean followed) {
 
     /**
@@ -94,7 +94,7 @@ record LedPartition(
     }
 
     /** Looks up a partition by the UID of its stream, or returns empty if this node does not serve it. */
-    static Optional<LedPartition> ifLed(ClusterView view, long streamUid, int number) {
+    public static Optional<LedPartition> ifLed(ClusterView view, long streamUid, int number) {
         return view.image()
                 .visibleStream(streamUid)
                 .flatMap(stream -> Lookup.of(
@@ -107,7 +107,7 @@ record LedPartition(
     }
 
     /** Returns this partition, unless it belongs to another stream with the same name. */
-    LedPartition ofStream(long uid) {
+    public LedPartition ofStream(long uid) {
         if (stream.uid() != uid) {
             throw new PartitionException(
                     PartitionError.PARTITION_ERROR_UNKNOWN_TOPIC_ID,
@@ -116,17 +116,17 @@ record LedPartition(
         return this;
     }
 
-    boolean isStillLed() {
+    public boolean isStillLed() {
         Leadership now = replica.log().leadership();
         return now.ready() && now.term() == term;
     }
 
-    ShardInfo shard(PartitionInfo.Link link) {
+    public ShardInfo shard(PartitionInfo.Link link) {
         return stream.shard(link.shard()).orElseThrow();
     }
 
     /** Returns the newest shard, unless all have expired. */
-    Optional<ShardInfo> lastShard() {
+    public Optional<ShardInfo> lastShard() {
         return info.lastLink().map(this::shard);
     }
 
@@ -140,7 +140,7 @@ record LedPartition(
      *
      * @throws PartitionException if the last shard has been sealed, because its successor may already have records
      */
-    long endOffset() {
+    public long endOffset() {
         if (info.isIdle()) {
             return info.endOffset().orElseThrow();
         }
@@ -167,12 +167,12 @@ record LedPartition(
     }
 
     /** Returns the offset at which a consumer has to wait. */
-    long readableEnd(boolean uncommitted) {
+    public long readableEnd(boolean uncommitted) {
         return uncommitted ? endOffset() : stableOffset();
     }
 
     /** Returns the first offset from which all records are retained. */
-    long startOffset() {
+    public long startOffset() {
         long start = info.endOffset().orElse(0);
         for (int i = info.links().size() - 1; i >= 0; i--) {
             PartitionInfo.Link link = info.links().get(i);
@@ -189,7 +189,7 @@ record LedPartition(
     }
 
     /** Runs a short task after each change of the partition's shards, until the results are closed. */
-    List<AutoCloseable> listen(ShardReader reader, Runnable changed) {
+    public List<AutoCloseable> listen(ShardReader reader, Runnable changed) {
         List<AutoCloseable> listeners = new ArrayList<>(1);
         for (PartitionInfo.Link link : info.links()) {
             long uid = shard(link).uid();

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The result of looking up one partition of a request: the partition, or the reason why it cannot be served. */
-final class Lookup {
+public final class Lookup {
     /** Replaces a result that needs confirmed metadata while no controller responds. */
     static final Lookup UNCONFIRMED =
             failed(PartitionException.retry("no controller confirms this node's metadata at the moment"));
@@ -33,14 +33,14 @@ final class Lookup {
     }
 
     /** Returns the partition, or throws the failure. */
-    LedPartition get() {
+    public LedPartition get() {
         if (failure != null) {
             throw failure;
         }
         return Objects.requireNonNull(partition);
     }
 
-    Optional<LedPartition> found() {
+    public Optional<LedPartition> found() {
         return Optional.ofNullable(partition);
     }
 
@@ -48,7 +48,7 @@ final class Lookup {
         return failure != null && failure.error() == PartitionError.PARTITION_ERROR_UNKNOWN_TOPIC_OR_PARTITION;
     }
 
-    boolean dependsOnMetadata() {
+    public boolean dependsOnMetadata() {
         return failure != null && failure.dependsOnMetadata();
     }
 }

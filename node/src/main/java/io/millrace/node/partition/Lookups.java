@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Looks up the partitions of a request so that no answer is stale. A consumer resets its position after a wrong "out of range",
  * and starts in the wrong place after a wrong end offset. Thread-safe.
  */
-final class Lookups {
+public final class Lookups {
     private static final int MAX_PARTITIONS = 100_000;
 
     private final ServingContext context;
@@ -31,7 +31,7 @@ final class Lookups {
     private final Executor executor;
 
     /** @param executor continues after the controller has been asked; may throw OVERLOADED */
-    Lookups(ServingContext context, MetadataFreshness freshness, Executor executor) {
+    public Lookups(ServingContext context, MetadataFreshness freshness, Executor executor) {
         this.context = context;
         this.freshness = freshness;
         this.executor = executor;
@@ -46,7 +46,7 @@ final class Lookups {
         }
     }
 
-    LedPartition find(String stream, int partition, int leaderEpoch) {
+    public LedPartition find(String stream, int partition, int leaderEpoch) {
         return LedPartition.find(context.view(), stream, partition, leaderEpoch);
     }
 
@@ -67,7 +67,7 @@ final class Lookups {
      * @param check runs once that is so, and may throw a {@link PartitionException}
      * @param doubtful selects the results that need confirmed metadata
      */
-    <T> CompletableFuture<List<Lookup>> current(
+    public <T> CompletableFuture<List<Lookup>> current(
             List<T> items,
             Function<T, LedPartition> find,
             BiConsumer<T, LedPartition> check,

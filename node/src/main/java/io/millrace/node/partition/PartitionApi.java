@@ -25,6 +25,7 @@ import io.millrace.proto.api.v1.TrimPartitionsResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /** Implements PartitionService, the data path of the Kafka port. Calls arrive on the gRPC server's executor. */
 public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImplBase {
@@ -35,7 +36,7 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
     private final Lookups lookups;
     private final Executor searches;
     private final Fetcher fetcher;
-    private final SharePlane shares;
+    private final Function<ShareRecordsRequest, CompletableFuture<ShareRecordsResponse>> shares;
     private final PartitionOffsets offsets;
 
     /**
@@ -47,13 +48,18 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
      */
     public record Threads(Executor retries, Executor wakeUps, Executor searches) {}
 
-    /** @param maxWaiting the maximum number of waiting fetches */
+    /**
+     * Creates the service.
+     *
+     * @param shares serves a call of a share group, whose wait ends when its future is completed
+     * @param maxWaiting the maximum number of waiting fetches
+     */
     public PartitionApi(
             ServingContext context,
             MetadataFreshness freshness,
             BatchWriter writer,
             ShardReader reader,
-            SharePlane shares,
+            Function<ShareRecordsRequest, CompletableFuture<ShareRecordsResponse>> shares,
             Threads threads,
             int maxWaiting) {
         this.shares = shares;
@@ -91,7 +97,7 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
         ServerCallStreamObserver<ShareRecordsResponse> call = (ServerCallStreamObserver<ShareRecordsResponse>) observer;
         Replies.send(call, () -> {
             Lookups.checkCount(request.getPartitionsCount());
-            CompletableFuture<ShareRecordsResponse> response = shares.serve(request);
+            CompletableFuture<ShareRecordsResponse> response = shares.apply(request);
             call.setOnCancelHandler(() -> response.complete(ShareRecordsResponse.getDefaultInstance()));
             return response;
         });

@@ -11,14 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The failure of one partition of a request, which does not affect the others. */
-final class PartitionException extends RuntimeException {
+public final class PartitionException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final Logger LOG = LoggerFactory.getLogger(PartitionException.class);
 
     private final PartitionError error;
     private final transient List<InvalidRecord> invalidRecords;
 
-    PartitionException(PartitionError error, String message) {
+    public PartitionException(PartitionError error, String message) {
         this(error, message, List.of());
     }
 
@@ -30,11 +30,11 @@ final class PartitionException extends RuntimeException {
     }
 
     /** Returns the error after which a client asks for the leader again and repeats its request. */
-    static PartitionException retry(String message) {
+    public static PartitionException retry(String message) {
         return new PartitionException(PartitionError.PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER, message);
     }
 
-    static PartitionException of(Throwable failure) {
+    public static PartitionException of(Throwable failure) {
         Throwable cause = GrpcErrors.unwrap(failure);
         if (cause instanceof PartitionException known) {
             return known;
@@ -82,7 +82,7 @@ final class PartitionException extends RuntimeException {
         };
     }
 
-    PartitionError error() {
+    public PartitionError error() {
         return error;
     }
 
@@ -90,7 +90,7 @@ final class PartitionException extends RuntimeException {
         return invalidRecords;
     }
 
-    String text() {
+    public String text() {
         return String.valueOf(getMessage());
     }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param debt how long the shard's read rate allows no more
  * @param preferredBroker the number of the broker that should serve the partition instead, or 0
  */
-record PartitionRead(
+public record PartitionRead(
         LedPartition partition,
         @Nullable ShardInfo shard,
         long baseOffset,
@@ -67,12 +67,12 @@ record PartitionRead(
     }
 
     /** Encodes the blocks as batches, and charges them to the shard. */
-    PartitionBatches deliver(ReadQuotas quotas) {
+    public PartitionBatches deliver(ReadQuotas quotas) {
         return deliver(quotas, null, 0);
     }
 
     /** Like {@link #deliver(ReadQuotas)}, but leaves the batches in the buffer of the read, if it had one, as the result with a number. */
-    PartitionBatches deliver(ReadQuotas quotas, @Nullable FetchBuffer buffer, int number) {
+    public PartitionBatches deliver(ReadQuotas quotas, @Nullable FetchBuffer buffer, int number) {
         PartitionBatches.Builder result = PartitionBatches.newBuilder()
                 .setStartOffset(partition.startOffset())
                 .setStableOffset(partition.stableOffset())

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * Finds a partition's records by their Kafka timestamps (ADR 0059). It reads from disk, and waits for blocks that are not local or are
  * corrupt. One search, on one thread.
  */
-final class TimestampSearch {
+public final class TimestampSearch {
     private static final int READ_BYTES = 256 << 10;
 
     /** The number of spans with the highest timestamps that one pass over a time index selects. */
@@ -34,7 +34,7 @@ final class TimestampSearch {
             Comparator.comparingLong(TimeIndex.Span::maxTimestampMillis).thenComparingLong(TimeIndex.Span::from);
 
     /** A record's offset in its partition, and its timestamp. */
-    record Match(long offset, long timestampMillis) {}
+    public record Match(long offset, long timestampMillis) {}
 
     private final ShardReader reader;
     private final LedPartition partition;
@@ -46,7 +46,7 @@ final class TimestampSearch {
     private record Part(long uid, long baseOffset, long from, long indexed, long to) {}
 
     /** @param uncommitted whether the search also covers open and aborted transactions, and what follows an open one */
-    TimestampSearch(ShardReader reader, LedPartition partition, boolean uncommitted) {
+    public TimestampSearch(ShardReader reader, LedPartition partition, boolean uncommitted) {
         this.uncommitted = uncommitted;
         this.reader = reader;
         this.partition = partition;
@@ -67,7 +67,7 @@ final class TimestampSearch {
     }
 
     /** Returns the first record with this timestamp or a later one. */
-    Optional<Match> firstFrom(long millis) {
+    public Optional<Match> firstFrom(long millis) {
         for (Part part : parts) {
             Optional<Match> match = part.from() < part.indexed()
                     ? scan(

@@ -6,13 +6,13 @@ import io.millrace.proto.api.v1.FetchBatchesRequest;
 import io.millrace.proto.api.v1.PartitionFetch;
 
 /** Decides which node serves a fetch that names the consumer's zone, as in Kafka's KIP-392. Thread-safe. */
-final class ZoneReads {
+public final class ZoneReads {
 
     private final ClusterView view;
     private final String zone;
     private final boolean inZone;
 
-    ZoneReads(ClusterView view, FetchBatchesRequest request) {
+    public ZoneReads(ClusterView view, FetchBatchesRequest request) {
         this.view = view;
         zone = request.getZone();
         inZone = !zone.isEmpty()

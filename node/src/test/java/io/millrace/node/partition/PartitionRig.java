@@ -69,12 +69,12 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** One node that leads a fixed stream of two partitions on a real replica, with a log and a clock that the test controls. */
-final class PartitionRig implements AutoCloseable {
-    static final ShardInfo FIRST = Samples.shard(0, 2, ReplicaRig.GROUP);
+public final class PartitionRig implements AutoCloseable {
+    public static final ShardInfo FIRST = Samples.shard(0, 2, ReplicaRig.GROUP);
     static final ShardInfo SECOND = Samples.shard(1, 2, ReplicaRig.GROUP);
 
-    final ManualEnvironment env = new ManualEnvironment();
-    final ServingNode node;
+    public final ManualEnvironment env = new ManualEnvironment();
+    public final ServingNode node;
     final FakeLog log;
     final PartitionServiceGrpc.PartitionServiceBlockingStub calls;
     final PartitionServiceGrpc.PartitionServiceFutureStub futures;
@@ -88,7 +88,7 @@ final class PartitionRig implements AutoCloseable {
     private ReplicaRig disk;
     private ShardInfo last = FIRST;
 
-    PartitionRig(Path directory, DataPlaneSettings settings) throws IOException {
+    public PartitionRig(Path directory, DataPlaneSettings settings) throws IOException {
         this(directory, settings, machine -> machine);
     }
 
@@ -145,7 +145,7 @@ final class PartitionRig implements AutoCloseable {
      * Small appends do not linger, because the clock stands still. Retention is never due, because it asks the controllers on a
      * thread of its own, at a moment that the test does not control.
      */
-    static DataPlaneSettings settings(BatcherSettings batcher) {
+    public static DataPlaneSettings settings(BatcherSettings batcher) {
         DataPlaneSettings d = DataPlaneSettings.DEFAULTS;
         return new DataPlaneSettings(
                 batcher,
@@ -167,7 +167,7 @@ final class PartitionRig implements AutoCloseable {
     }
 
     /** Loads the replica from its files again. */
-    synchronized void restart() {
+    public synchronized void restart() {
         disk.persist();
         disk.close();
         open();
@@ -181,7 +181,7 @@ final class PartitionRig implements AutoCloseable {
         }
     }
 
-    synchronized GroupResult apply(GroupCommand command) {
+    public synchronized GroupResult apply(GroupCommand command) {
         return disk.apply(command);
     }
 
@@ -190,12 +190,12 @@ final class PartitionRig implements AutoCloseable {
     }
 
     /** Returns the open shard of the first partition. */
-    ShardInfo lastShard() {
+    public ShardInfo lastShard() {
         return last;
     }
 
     /** Seals the first partition's shard and opens its heir, and returns the step that tells the node's metadata. */
-    Runnable continueFirstPartition() {
+    public Runnable continueFirstPartition() {
         ShardInfo heir = Samples.child(chain.size() + 1, last.range(), last);
         GroupCommand.Builder reshard = Samples.reshard(List.of(last), List.of(heir)).toBuilder();
         reshard.getReshardBuilder().getOpenShardsBuilder(0).setHeirOfShardUid(last.uid());
@@ -240,7 +240,7 @@ final class PartitionRig implements AutoCloseable {
     }
 
     /** Returns a batch without keys that has a record of this size for each timestamp. */
-    static ByteBuffer batch(int valueBytes, long... timestamps) {
+    public static ByteBuffer batch(int valueBytes, long... timestamps) {
         BatchBuilder builder = new BatchBuilder(0, false);
         for (long timestamp : timestamps) {
             builder.add(new BatchRecord(null, ByteBuffer.allocate(valueBytes), RecordHeaders.NONE, timestamp));
@@ -292,7 +292,7 @@ final class PartitionRig implements AutoCloseable {
     }
 
     /** Appends to the first partition. */
-    PartitionAppend append(ByteBuffer batch) {
+    public PartitionAppend append(ByteBuffer batch) {
         send(to(0, batch));
         return response().getResults(0);
     }

@@ -1,4 +1,4 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.node.DataPlaneSettings;
 import io.millrace.node.cluster.ShareCoordinator;
 import io.millrace.node.fake.Samples;
+import io.millrace.node.partition.PartitionRig;
 import io.millrace.node.replica.ReplicaRig;
 import io.millrace.proto.internal.v1.GetShareGroupResponse;
 import io.millrace.proto.storage.v1.GroupCommand;

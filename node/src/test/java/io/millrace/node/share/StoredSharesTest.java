@@ -1,10 +1,12 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.node.DataPlaneSettings;
 import io.millrace.node.fake.Samples;
+import io.millrace.node.partition.LedPartition;
+import io.millrace.node.partition.PartitionRig;
 import io.millrace.node.replica.Commands;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import io.millrace.proto.storage.v1.ShareRow;
@@ -54,7 +56,11 @@ class StoredSharesTest {
     }
 
     private static Optional<Long> nextOffset(PartitionRig rig) {
-        return StoredShares.progress(LedPartition.find(rig.node.cluster, Samples.STREAM, 0, -1), "workers", START)
+        return StoredShares.progress(
+                        LedPartition.ifLed(rig.node.cluster, Samples.STREAM_UID, 0)
+                                .orElseThrow(),
+                        "workers",
+                        START)
                 .map(ShareRow::getNextOffset);
     }
 }

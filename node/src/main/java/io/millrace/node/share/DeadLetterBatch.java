@@ -1,4 +1,4 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import io.millrace.common.batch.BatchBuilder;
 import io.millrace.common.batch.BatchCompression;

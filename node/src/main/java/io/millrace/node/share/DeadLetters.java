@@ -1,4 +1,4 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import io.millrace.common.batch.BatchRecord;
 import io.millrace.common.batch.RecordBatch;
@@ -12,6 +12,9 @@ import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.record.BatchBlocks;
+import io.millrace.node.partition.BatchChecks;
+import io.millrace.node.partition.LedPartition;
+import io.millrace.node.partition.PartitionException;
 import io.millrace.node.reader.BlockSlice;
 import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ReadLimit;

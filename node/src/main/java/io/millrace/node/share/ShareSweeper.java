@@ -1,7 +1,8 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.cluster.MetadataFreshness;
+import io.millrace.node.partition.LedPartition;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.storage.v1.ShareRange;

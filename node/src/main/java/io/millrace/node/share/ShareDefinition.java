@@ -1,6 +1,7 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import io.millrace.common.metadata.GroupConfigs;
+import io.millrace.node.partition.LedPartition;
 import io.millrace.proto.internal.v1.GetShareGroupResponse;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import java.util.Map;

@@ -1,5 +1,7 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
+import io.millrace.node.partition.LedPartition;
+import io.millrace.node.partition.PartitionException;
 import io.millrace.node.sharestate.ShareRules;
 import io.millrace.node.sharestate.ShareWindow;
 import io.millrace.proto.storage.v1.ShareRow;

@@ -1,4 +1,4 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import io.millrace.common.concurrent.Coalesced;
 import io.millrace.common.env.Timers;
@@ -12,6 +12,8 @@ import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.cluster.ShareCoordinator;
 import io.millrace.node.job.JobKind;
 import io.millrace.node.job.JobRunner;
+import io.millrace.node.partition.Lookups;
+import io.millrace.node.partition.PartitionApi;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.proto.api.v1.ShareRecordsRequest;
@@ -90,7 +92,7 @@ public final class SharePlane implements AutoCloseable {
     }
 
     /** Serves a call. Completing the future ends its wait. */
-    CompletableFuture<ShareRecordsResponse> serve(ShareRecordsRequest request) {
+    public CompletableFuture<ShareRecordsResponse> serve(ShareRecordsRequest request) {
         if (!node.context().view().image().cluster().isLoaded()) {
             throw ClusterInfo.notLoaded();
         }

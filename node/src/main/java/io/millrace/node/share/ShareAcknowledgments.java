@@ -1,6 +1,7 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import io.millrace.common.metadata.GroupConfigs;
+import io.millrace.node.partition.PartitionException;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.sharestate.Acknowledgment;
 import io.millrace.proto.api.v1.PartitionError;

@@ -1,10 +1,18 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import io.millrace.common.concurrent.Signals;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.node.cluster.Listening;
+import io.millrace.node.partition.ColdReads;
+import io.millrace.node.partition.FetchAttempt;
+import io.millrace.node.partition.LedPartition;
+import io.millrace.node.partition.Lookup;
+import io.millrace.node.partition.Lookups;
+import io.millrace.node.partition.PartitionException;
+import io.millrace.node.partition.PartitionRead;
+import io.millrace.node.partition.ZoneReads;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.sharestate.Claim;

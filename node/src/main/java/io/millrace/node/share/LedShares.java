@@ -1,4 +1,4 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
@@ -6,6 +6,9 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
 import io.millrace.common.job.JobFailures;
 import io.millrace.common.metadata.GroupConfigs;
+import io.millrace.node.partition.LedPartition;
+import io.millrace.node.partition.PartitionException;
+import io.millrace.node.partition.TimestampSearch;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.sharestate.Holder;
 import io.millrace.node.sharestate.ShareRules;

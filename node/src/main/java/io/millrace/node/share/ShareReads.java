@@ -1,5 +1,6 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
+import io.millrace.node.partition.PartitionRead;
 import io.millrace.node.reader.BlockSlice;
 import io.millrace.node.reader.Page;
 import io.millrace.node.reader.ReadQuotas;

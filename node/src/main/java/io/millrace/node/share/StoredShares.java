@@ -1,7 +1,9 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.ShardInfo;
+import io.millrace.node.partition.LedPartition;
+import io.millrace.node.partition.PartitionException;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import io.millrace.proto.storage.v1.ShareRow;
 import java.util.List;

@@ -1,7 +1,8 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.node.cluster.ClusterView;
+import io.millrace.node.partition.LedPartition;
 import io.millrace.node.reader.ShardPositions;
 import io.millrace.node.sharestate.ShareRules;
 import io.millrace.node.sharestate.ShareWindow;

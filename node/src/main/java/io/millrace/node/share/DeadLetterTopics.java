@@ -1,4 +1,4 @@
-package io.millrace.node.partition;
+package io.millrace.node.share;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Channel;
