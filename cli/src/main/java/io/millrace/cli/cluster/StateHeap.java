@@ -1,5 +1,7 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.node.shard.ProducerRetention;
+
 /**
  * The bytes of heap that the state of an aged cluster takes on each server. The constants are measurements of docs/reference/benchmarks.md.
  * Pure.
@@ -15,11 +17,6 @@ record StateHeap(double logFiles, double producers, double shards, double metada
 
     /** An offset of a Kafka group takes 150 bytes, and a lease of a Millrace consumer group 250. */
     private static final double PER_POSITION = 200;
-
-    // These are the limits of ProducerRetention.
-    private static final double LATEST_PRODUCERS_PER_SHARD = 1_000;
-    private static final double IDLE_PRODUCERS_PER_GROUP = 100_000;
-    private static final double SURPLUS_PRODUCERS_PER_GROUP = 250_000;
 
     /** The metadata may take a third of the heap, and the status warns at 80% of that. */
     private static final double HEAP_PER_METADATA_BYTE = 3 / 0.8;
@@ -37,9 +34,10 @@ record StateHeap(double logFiles, double producers, double shards, double metada
      */
     static StateHeap of(CapacityPlan.Load load, int shards, int sets, int groups, double storedBytes) {
         double own = (double) shards / sets;
-        double latest = own * LATEST_PRODUCERS_PER_SHARD;
-        double idle = Math.min(latest, groups * IDLE_PRODUCERS_PER_GROUP);
-        double recent = Math.min(own * load.producers(), latest + groups * SURPLUS_PRODUCERS_PER_GROUP);
+        double latest = own * ProducerRetention.MIN_PER_SHARD;
+        double idle = Math.min(latest, (double) groups * ProducerRetention.ROOM_PER_GROUP);
+        double recent =
+                Math.min(own * load.producers(), latest + (double) groups * ProducerRetention.MAX_SURPLUS_PER_GROUP);
         return new StateHeap(
                 storedBytes * PER_STORED_BYTE,
                 Math.max(idle, recent) * PER_PRODUCER,

@@ -6,9 +6,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.common.metadata.MetadataRecords;
+import io.millrace.node.cluster.ImageAssembler;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.ClusterStatusRequest;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
@@ -18,11 +17,9 @@ import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.FollowImageRequest;
 import io.millrace.proto.internal.v1.ImageUpdate;
-import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.server.config.ControllerAddress;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.grpc.ServerChannels;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -104,20 +101,14 @@ public final class ServerList {
                             .setReadsResharded(true)
                             .build());
             MetadataImage image = MetadataImage.EMPTY;
-            List<MetadataRecord> records = new ArrayList<>();
+            ImageAssembler images = new ImageAssembler(image);
             while (image.version() < minVersion) {
                 if (!updates.hasNext()) {
                     throw Status.UNAVAILABLE
                             .withDescription("the server is stopping")
                             .asRuntimeException();
                 }
-                ImageUpdate update = updates.next();
-                update.getRecordsList().forEach(record -> records.add(MetadataRecords.parse(record)));
-                if (update.getComplete()) {
-                    image = MetadataDelta.next(
-                            update.getSnapshot() ? MetadataImage.EMPTY : image, update.getVersion(), records);
-                    records.clear();
-                }
+                image = images.add(updates.next()).orElse(image);
             }
             return image;
         } finally {

@@ -8,15 +8,11 @@ import io.millrace.common.env.Timers;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.NodeId;
-import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.FollowImageRequest;
 import io.millrace.proto.internal.v1.ImageUpdate;
-import io.millrace.proto.storage.v1.MetadataRecord;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -145,13 +141,12 @@ public final class ImageFollower implements AutoCloseable {
     private final class Following implements ClientResponseObserver<FollowImageRequest, ImageUpdate> {
 
         private final String endpoint;
-        private final List<MetadataRecord> snapshot = new ArrayList<>();
-        private MetadataImage latest;
+        private final ImageAssembler images;
         private @Nullable ClientCallStreamObserver<FollowImageRequest> call;
 
         Following(String endpoint, MetadataImage from) {
             this.endpoint = endpoint;
-            this.latest = from;
+            images = new ImageAssembler(from);
         }
 
         @Override
@@ -162,12 +157,7 @@ public final class ImageFollower implements AutoCloseable {
         @Override
         public void onNext(ImageUpdate update) {
             try {
-                List<MetadataRecord> records = decode(update);
-                if (update.getSnapshot()) {
-                    snapshot(update, records);
-                } else if (update.getVersion() > latest.version()) {
-                    publish(MetadataDelta.next(latest, update.getVersion(), records));
-                }
+                images.add(update).ifPresent(this::publish);
             } catch (RuntimeException e) {
                 // All later changes depend on this one, so reconnect, which fetches a snapshot if necessary.
                 LOG.error("Cannot apply metadata version {} from {}", update.getVersion(), endpoint, e);
@@ -193,24 +183,10 @@ public final class ImageFollower implements AutoCloseable {
             }
         }
 
-        private void snapshot(ImageUpdate update, List<MetadataRecord> records) {
-            snapshot.addAll(records);
-            if (update.getComplete()) {
-                MetadataImage whole = MetadataDelta.next(MetadataImage.EMPTY, update.getVersion(), snapshot);
-                snapshot.clear();
-                publish(whole);
-            }
-        }
-
         private void publish(MetadataImage next) {
-            latest = next;
             if (accept(this, next)) {
                 listener.accept(next);
             }
-        }
-
-        private static List<MetadataRecord> decode(ImageUpdate update) {
-            return update.getRecordsList().stream().map(MetadataRecords::parse).toList();
         }
     }
 }

@@ -32,9 +32,13 @@ import java.util.stream.Collectors;
  */
 public final class ProducerRetention {
 
-    static final int MIN_PER_SHARD = 1_000;
+    /** The number of latest producers that a shard keeps for at least a day. */
+    public static final int MIN_PER_SHARD = 1_000;
+
     private static final int MAX_PER_SHARD = 100_000;
-    private static final int MAX_SURPLUS_PER_GROUP = 250_000;
+
+    /** The number of producers beyond the latest of each shard that a replica group keeps at most. */
+    public static final int MAX_SURPLUS_PER_GROUP = 250_000;
 
     /** The number of producers up to which the open shards of a replica group keep the idle ones among their latest. */
     public static final int ROOM_PER_GROUP = 100_000;

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ResumingProducersTest {
     private static final ClusterInfo CLUSTER = new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.KNOWN);
 
-    private static final int CROWD = ProducerRetention.maxPerShard(FeatureLevels.PRODUCERS_BY_TIME - 1) + 1;
+    private static final int CROWD = ProducerRetention.MIN_PER_SHARD + 1;
 
     private PartitionRig rig;
 

@@ -1,10 +1,10 @@
 package io.millrace.mirror.cluster;
 
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.mirror.PartitionEnds;
 import io.millrace.proto.api.v1.ImportState;
 import io.millrace.proto.api.v1.LayoutShard;
 import io.millrace.proto.api.v1.StreamLayout;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -68,10 +68,7 @@ record StreamState(StreamLayout layout, Map<Integer, LayoutShard> shards, Map<In
 
     /** Returns the Kafka offset at which each partition ends. */
     Map<Integer, Long> partitionEnds() {
-        Map<Integer, Long> ends = new HashMap<>(layout.getIdlePartitionsMap());
-        ends().forEach((number, end) ->
-                ends.put(shard(number).getPartition(), shard(number).getBaseOffset() + end));
-        return ends;
+        return PartitionEnds.of(layout, shard -> state(shard).getEndOffset());
     }
 
     /** Returns whether the cleaner has passed an offset of a shard. It stores its progress in the last shard of the partition. */

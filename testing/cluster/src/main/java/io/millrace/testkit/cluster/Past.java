@@ -3,7 +3,6 @@ package io.millrace.testkit.cluster;
 import io.millrace.client.BalanceDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.ShardDescription;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.node.shard.ProducerRetention;
 import io.millrace.testkit.Await;
 import java.util.List;
@@ -24,8 +23,8 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class Past implements AutoCloseable {
 
-    /** More than a shard always remembers, which is the limit of the feature levels that do not go by time. */
-    public static final int PRODUCERS = ProducerRetention.maxPerShard(FeatureLevels.PRODUCERS_BY_TIME - 1) + 50;
+    /** More than a shard always remembers. */
+    public static final int PRODUCERS = ProducerRetention.MIN_PER_SHARD + 50;
 
     private final MillraceClient client;
     private final Admin admin;

@@ -1,9 +1,8 @@
 package io.millrace.backup.stream;
 
 import io.millrace.backup.stream.TargetStream.State;
+import io.millrace.mirror.PartitionEnds;
 import io.millrace.proto.api.v1.LayoutShard;
-import io.millrace.proto.api.v1.StreamLayout;
-import java.util.HashMap;
 import java.util.Map;
 
 /** Measures how far a stream has grown beyond a backup, so that a restore need not skip more offsets than that. Pure. */
@@ -36,13 +35,7 @@ final class NeededGap {
     }
 
     private static Map<Integer, Long> partitionEnds(State state) {
-        StreamLayout layout = state.layout();
-        Map<Integer, Long> ends = new HashMap<>(layout.getIdlePartitionsMap());
-        layout.getShardsList().stream()
-                .filter(LayoutShard::hasPartition)
-                .forEach(shard ->
-                        ends.merge(shard.getPartition(), shard.getBaseOffset() + end(state, shard), Math::max));
-        return ends;
+        return PartitionEnds.of(state.layout(), shard -> state.of(shard).getEndOffset());
     }
 
     private static long end(State state, LayoutShard shard) {
