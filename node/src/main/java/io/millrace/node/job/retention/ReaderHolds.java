@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.RetentionHolders;
 import io.millrace.common.metadata.StreamInfo;
@@ -47,6 +48,25 @@ public final class ReaderHolds {
 
     private volatile Optional<Run> lastAnswered = Optional.empty();
 
+    private volatile HolderIndex lastIndex = HolderIndex.of(MetadataImage.EMPTY);
+
+    /** The IDs of the holders whose hold is not released, by the name of their stream. */
+    private record HolderIndex(Definitions definitions, Map<String, Set<String>> byStream) {
+        static HolderIndex of(MetadataImage image) {
+            return new HolderIndex(
+                    image.definitions(),
+                    RetentionHolders.all(image)
+                            .filter(holder -> !holder.getHoldReleased())
+                            .collect(Collectors.groupingBy(
+                                    DefinitionState::getStreamName,
+                                    Collectors.mapping(DefinitionState::getId, Collectors.toSet()))));
+        }
+
+        Set<String> ids(StreamInfo stream) {
+            return byStream.getOrDefault(stream.name(), Set.of());
+        }
+    }
+
     private record Holder(long streamUid, String name) {}
 
     private record Position(String holder, ShardHold hold) {}
@@ -69,9 +89,9 @@ public final class ReaderHolds {
      * the image, so it knows all of the image's shards.
      */
     Run begin(MetadataImage image, List<GroupReplica> led) {
-        Set<Long> withHolders = RetentionHolders.all(image)
-                .filter(holder -> !holder.getHoldReleased())
-                .flatMap(holder -> image.stream(holder.getStreamName()).stream())
+        HolderIndex holders = index(image);
+        Set<Long> withHolders = holders.byStream().keySet().stream()
+                .flatMap(name -> image.stream(name).stream())
                 .map(StreamInfo::uid)
                 .collect(Collectors.toSet());
         Set<Long> streams = led.stream()
@@ -79,7 +99,7 @@ public final class ReaderHolds {
                 .map(ShardView::streamUid)
                 .filter(withHolders::contains)
                 .collect(Collectors.toSet());
-        Run run = new Run(image, led, streams);
+        Run run = new Run(image, holders, led, streams);
         var response = source.exchange(report.toBuilder()
                 .setNodeId(self.value())
                 .addAllStreamUids(streams)
@@ -99,29 +119,35 @@ public final class ReaderHolds {
 
     /** Returns the holds on a shard as of the last answer. If that does not cover the shard and its holders, all records are held. */
     public List<ShardHold> lastKnown(MetadataImage image, StreamInfo stream, ShardView shard) {
-        Set<String> holders = holderIds(image, stream);
+        Set<String> holders = index(image).ids(stream);
         if (holders.isEmpty()) {
             return List.of();
         }
         return lastAnswered
-                .filter(run -> run.covers(stream, shard)
-                        && holderIds(run.image, stream).containsAll(holders))
+                .filter(run ->
+                        run.covers(stream, shard) && run.holders.ids(stream).containsAll(holders))
                 .map(run -> run.byShard.getOrDefault(shard.uid(), List.of()).stream()
                         .map(Position::hold)
                         .toList())
                 .orElseGet(() -> List.of(ShardHold.getDefaultInstance()));
     }
 
-    private static Set<String> holderIds(MetadataImage image, StreamInfo stream) {
-        return RetentionHolders.of(image, stream.name())
-                .filter(holder -> !holder.getHoldReleased())
-                .map(DefinitionState::getId)
-                .collect(Collectors.toSet());
+    @SuppressWarnings(
+            "ReferenceEquality") // Images share unchanged definitions, and comparing them would cost as much as the
+    // index.
+    private HolderIndex index(MetadataImage image) {
+        HolderIndex index = lastIndex;
+        if (index.definitions() != image.definitions()) {
+            index = HolderIndex.of(image);
+            lastIndex = index;
+        }
+        return index;
     }
 
     /** The holds during one run. */
     final class Run {
         private final MetadataImage image;
+        private final HolderIndex holders;
         private final List<GroupReplica> led;
         private final Set<Long> streams;
         private final Map<Long, List<Position>> byShard = new HashMap<>();
@@ -129,8 +155,9 @@ public final class ReaderHolds {
         private List<HeldRecords> elsewhere = List.of();
         private Optional<CompletionException> failure = Optional.empty();
 
-        private Run(MetadataImage image, List<GroupReplica> led, Set<Long> streams) {
+        private Run(MetadataImage image, HolderIndex holders, List<GroupReplica> led, Set<Long> streams) {
             this.image = image;
+            this.holders = holders;
             this.led = led;
             this.streams = streams;
         }
