@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * <p>Corruption in records that nobody reads can go unnoticed for 30 periods. The leader tracks rewritten shards only in
  * memory, so blocks that were replaced before its last start wait for their slice, as do records that are imported with old
- * arrival times. An older server is not told of an incremental pass, and starts a whole one when it leads.
+ * arrival times.
  *
  * @param sinceMillis the start of the interval
  * @param untilMillis its end, at which the pass first began

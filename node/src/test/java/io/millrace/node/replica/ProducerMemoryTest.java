@@ -27,16 +27,16 @@ class ProducerMemoryTest {
 
     @Test
     void isBoundedAndForgetsAlikeAfterRestartAndInstall() {
-        try (ReplicaRig steady = new ReplicaRig(directory.resolve("steady"));
-                ReplicaRig installed = new ReplicaRig(directory.resolve("installed"))) {
-            try (ReplicaRig restarted = new ReplicaRig(directory.resolve("restarted"))) {
+        try (ReplicaRig steady = beforeTheUpgrade(directory.resolve("steady"));
+                ReplicaRig installed = beforeTheUpgrade(directory.resolve("installed"))) {
+            try (ReplicaRig restarted = beforeTheUpgrade(directory.resolve("restarted"))) {
                 fill(steady);
                 fill(restarted);
             }
             try (Checkpoint checkpoint = steady.replica.checkpoint()) {
                 installed.replica.install(checkpoint);
             }
-            try (ReplicaRig restarted = new ReplicaRig(directory.resolve("restarted"))) {
+            try (ReplicaRig restarted = beforeTheUpgrade(directory.resolve("restarted"))) {
                 long at = steady.index();
                 for (int i = 0; i < 300; i++) {
                     BlockAppend[] blocks = {next(LIMIT + 100 + i, 0), next(500 + i, 1), next(i, 1)};
@@ -56,18 +56,23 @@ class ProducerMemoryTest {
 
     @Test
     void aShardRemembersMoreOnlyAfterTheUpgradeAndExpiredProducersStayForgotten() {
-        try (ReplicaRig rig = new ReplicaRig(directory)) {
+        try (ReplicaRig rig = beforeTheUpgrade(directory)) {
             fill(rig);
             assertThat(rig.replica.transactions().producers(1)).hasSize(LIMIT);
             appendUpgraded(rig, 2_000, 5);
         }
-        try (ReplicaRig rig = new ReplicaRig(directory)) {
+        try (ReplicaRig rig = beforeTheUpgrade(directory)) {
             assertThat(rig.replica.transactions().producers(1)).hasSize(LIMIT + 300);
             appendUpgraded(rig, 2_000, Duration.ofDays(2).toMillis());
         }
-        try (ReplicaRig rig = new ReplicaRig(directory)) {
+        try (ReplicaRig rig = beforeTheUpgrade(directory)) {
             assertThat(rig.replica.transactions().producers(1)).hasSize(LIMIT);
         }
+    }
+
+    /** Returns a replica that replays entries of a level at which a shard remembers only its latest producers. */
+    private static ReplicaRig beforeTheUpgrade(Path directory) {
+        return new ReplicaRig(directory).atLevel(FeatureLevels.PRODUCERS_BY_TIME - 1);
     }
 
     private static void appendUpgraded(ReplicaRig rig, int firstProducer, long nowMillis) {

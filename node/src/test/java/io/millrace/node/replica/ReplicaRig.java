@@ -68,7 +68,7 @@ public final class ReplicaRig implements AutoCloseable {
     public final RocksGroupReplica replica;
     final RigLog log;
     private final GroupId group;
-    private int featureLevel = FeatureLevels.BLOCKS_IN_THE_LOG;
+    private int featureLevel = FeatureLevels.KNOWN;
     private final SystemEnvironment environment = new SystemEnvironment();
 
     /** The size of a disk that has only this replica on it. */
@@ -147,9 +147,15 @@ public final class ReplicaRig implements AutoCloseable {
         replica.attach(log, () -> ClusterInfo.NONE);
     }
 
+    /** From now on, commands that name no level are applied as entries of this one. */
+    ReplicaRig atLevel(int level) {
+        featureLevel = level;
+        return this;
+    }
+
     /** From now on blocks are stored whole beside the log, as before that feature level. */
     ReplicaRig storingWhole() {
-        featureLevel = FeatureLevels.BASE;
+        featureLevel = FeatureLevels.BLOCKS_IN_THE_LOG - 1;
         packsAllowed = false;
         return this;
     }
@@ -170,7 +176,7 @@ public final class ReplicaRig implements AutoCloseable {
     /** Leaves it to the caller to close the log's file. */
     GroupResult applyInOpenFile(LogPosition position, GroupCommand command) {
         ByteBuffer bytes = ByteBuffer.wrap(command.toBuilder()
-                .setFeatureLevel(Math.max(command.getFeatureLevel(), featureLevel))
+                .setFeatureLevel(command.getFeatureLevel() == 0 ? featureLevel : command.getFeatureLevel())
                 .build()
                 .toByteArray());
         log.add(position.index(), bytes);

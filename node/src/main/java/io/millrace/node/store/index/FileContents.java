@@ -24,8 +24,7 @@ import org.rocksdb.Slice;
  * what follows the shards, and write only the first of those three, or none. The ends come from the index, so all entries of the file must be applied.
  *
  * <p>Versions up to feature level 7 could store an incomplete row after a crash, so each log file of such a version is read once before it
- * is packed or deleted. This happens even before the upgrade is finalized, because those versions can read the new rows. Versions that have
- * packs but no final files turn a final file into a pack by linking it.
+ * is packed or deleted.
  *
  * @param last index of the file's last entry
  * @param reliable whether the row has the mark
