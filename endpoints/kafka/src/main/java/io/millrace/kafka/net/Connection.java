@@ -1,7 +1,5 @@
 package io.millrace.kafka.net;
 
-import io.millrace.common.auth.Callers;
-import io.millrace.common.auth.ConnectionQuota;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.kafka.api.Client;
@@ -10,15 +8,12 @@ import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.protocol.BadRequestException;
 import io.millrace.kafka.protocol.Request;
 import io.millrace.kafka.protocol.Response;
-import io.millrace.kafka.sasl.Authentication;
-import io.millrace.kafka.sasl.Peer;
 import io.millrace.proto.api.v1.Caller;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.NotSslRecordException;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
@@ -37,13 +32,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.SaslAuthenticateRequestData;
-import org.apache.kafka.common.message.SaslAuthenticateResponseData;
-import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -56,76 +46,38 @@ import org.slf4j.LoggerFactory;
  * Produce requests are in progress, and any other waits until all earlier ones are answered. The socket is read only
  * while another request could be accepted. Used only on the channel's thread, unless {@link Client} says otherwise.
  */
-final class Connection extends ChannelInboundHandlerAdapter implements Client, ConnectionMemory.Watched {
+final class Connection extends ChannelInboundHandlerAdapter
+        implements Client, ConnectionMemory.Watched, Login.Transport {
 
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
     static final int MAX_IN_PROGRESS = 32;
 
-    /** For authenticating, for sending one request, and for reading one response. */
-    static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
-
-    /** As in Kafka, whose Java client closes an idle connection after nine minutes. */
-    static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
-
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
-
-    private static final int MAX_USER_AGENT_LENGTH = 256;
 
     private final Shared shared;
     private final String listener;
     private final Channel channel;
     private final InetAddress address;
     private final FrameReader frames;
-    private final Authentication authentication;
+    private final Login login;
+    private final Timeouts timeouts;
     private final Deque<Exchange> inProgress = new ArrayDeque<>();
     private final Map<Class<?>, Object> attachments = new HashMap<>();
     private final ConnectionMemory memory;
-    private final ConnectionQuota quota;
     private final WriteThrottle writes;
-    private final long openedNanos;
     private final long acceptedMicros;
     private final long acceptedEra;
 
     private @Nullable Exchange waiting;
     private @Nullable ScheduledFuture<?> checks;
-    private Caller caller = Callers.ANONYMOUS;
-    private String userAgent = "";
 
     /** The client ID of the latest write. */
     private String writerId = "";
 
-    private long authenticatedNanos;
-    private long readNanos;
-    private long writtenNanos;
     private int pauses;
     private boolean expired;
     private boolean closing;
-
-    /** A request, and its response when there is one. */
-    private static final class Exchange {
-        final Request request;
-        final FrameReader.Frame frame;
-        final int bytes;
-        long startedNanos;
-        boolean done;
-
-        @Nullable RequestContext context;
-
-        @Nullable ApiMessage response;
-
-        Exchange(Request request, FrameReader.Frame frame) {
-            this.request = request;
-            this.frame = frame;
-            bytes = frame.bytes().limit();
-        }
-
-        void releaseBuffers() {
-            if (context != null) {
-                context.releaseBuffers();
-            }
-        }
-    }
 
     Connection(Shared shared, String listener, Channel channel, InetAddress address) {
         this.shared = shared;
@@ -133,17 +85,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         this.channel = channel;
         this.address = address;
         frames = new FrameReader(() -> channel.eventLoop().execute(this::memoryGranted));
-        authentication = new Authentication(shared.mechanisms, () -> new Peer(address, tls(), userAgent));
-        memory = new ConnectionMemory(shared, channel, address.getHostAddress(), authentication, frames, this);
-        quota = shared.mechanisms.authenticator().connectionQuota();
-        writes = new WriteThrottle(() -> shared.mechanisms.authenticator().writeUsage(caller, writerId), shared::nanos);
-        openedNanos = shared.nanos();
+        login = new Login(shared, channel, address, this);
+        memory = new ConnectionMemory(shared, channel, address.getHostAddress(), login.authentication(), frames, this);
+        writes = new WriteThrottle(
+                () -> shared.mechanisms.authenticator().writeUsage(login.caller(), writerId), shared::nanos);
+        timeouts = new Timeouts(shared::nanos);
         // A jump between these two readings must not give a time from before it the new era.
         acceptedEra = shared.era();
         acceptedMicros = shared.acceptedMicros();
-        authenticatedNanos = openedNanos;
-        readNanos = openedNanos;
-        writtenNanos = openedNanos;
     }
 
     @Override
@@ -162,7 +111,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         }
         ByteBuf bytes = (ByteBuf) message;
         if (!frames.isInFrame()) {
-            readNanos = shared.nanos();
+            timeouts.restartReading();
         }
         memory.received(bytes.readableBytes());
         frames.add(bytes);
@@ -205,7 +154,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
             checks.cancel(false);
         }
         frames.close();
-        quota.close();
+        login.close();
         if (waiting != null) {
             waiting.frame.release();
             waiting = null;
@@ -235,7 +184,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
     }
 
     private void memoryGranted() {
-        readNanos = shared.nanos();
+        timeouts.restartReading();
         memory.granted();
         advance();
     }
@@ -251,7 +200,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
             close(CloseReason.BAD_REQUEST, String.valueOf(e.getMessage()));
         } catch (MillraceException e) {
             if (e.code() == ErrorCode.UNAUTHENTICATED) {
-                var unused = authentication.failed();
+                var unused = login.authentication().failed();
                 close(CloseReason.AUTHENTICATION, String.valueOf(e.getMessage()));
             } else if (e.code() == ErrorCode.THROUGHPUT_EXCEEDED) {
                 close(CloseReason.TOO_MANY_CONNECTIONS, String.valueOf(e.getMessage()));
@@ -283,23 +232,21 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
                 }
                 return false;
             }
-            readNanos = shared.nanos();
+            timeouts.restartReading();
             shared.metrics.receivedBytes.inc(Integer.BYTES + frame.bytes().remaining());
-            if (authentication.expectsBareToken()) {
+            if (login.authentication().expectsBareToken()) {
                 frame.release();
-                authenticateBare(frame.bytes().array());
+                login.authenticateBare(frame.bytes().array());
                 return true;
             }
             waiting = parse(frame);
         }
         Exchange next = waiting;
-        if (!mayStart(next.request)
-                || (next.request.data() instanceof SaslAuthenticateRequestData sasl
-                        && pausesFor(sasl.authBytes(), () -> {}))) {
+        if (!mayStart(next.request) || login.pausesFor(next.request)) {
             return false;
         }
         next.startedNanos = shared.nanos();
-        readNanos = next.startedNanos;
+        timeouts.restartReading();
         CompletableFuture<? extends ApiMessage> response = start(next);
         waiting = null;
         inProgress.add(next);
@@ -356,93 +303,28 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         Request request = exchange.request;
         return switch (request.key()) {
             case API_VERSIONS -> CompletableFuture.completedFuture(apiVersions(request));
-            case SASL_HANDSHAKE ->
-                sasl(request, authentication.handshake((SaslHandshakeRequestData) request.data(), request.version()));
-            case SASL_AUTHENTICATE ->
-                sasl(request, authentication.authenticate(((SaslAuthenticateRequestData) request.data()).authBytes()));
+            case SASL_HANDSHAKE, SASL_AUTHENTICATE -> CompletableFuture.completedFuture(login.respond(request));
             default -> handle(exchange);
         };
     }
 
     private ApiMessage apiVersions(Request request) {
         ApiVersionsResponseData response = shared.versions.respond(request, shared.backend);
-        if (response.errorCode() == Errors.NONE.code()
-                && request.data() instanceof ApiVersionsRequestData data
-                && !data.clientSoftwareName().isEmpty()) {
-            userAgent = data.clientSoftwareName() + "/" + data.clientSoftwareVersion();
-            userAgent = userAgent.substring(0, Math.min(userAgent.length(), MAX_USER_AGENT_LENGTH));
+        if (response.errorCode() == Errors.NONE.code() && request.data() instanceof ApiVersionsRequestData data) {
+            login.introduced(data);
         }
         return response;
     }
 
     private CompletableFuture<? extends ApiMessage> handle(Exchange exchange) {
         Request request = exchange.request;
-        caller = authentication.caller();
-        quota.admit(caller);
+        login.admit();
         if (!shared.backend.image().get().cluster().isLoaded()) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "this server is still starting");
         }
         RequestContext context = new RequestContext(shared.backend, this, request.version(), request.clientId());
         exchange.context = context;
         return shared.handlers.find(request.key()).orElseThrow().handle(context, request.data());
-    }
-
-    private CompletableFuture<ApiMessage> sasl(Request request, Authentication.Outcome outcome) {
-        if (outcome.failure().isEmpty()) {
-            return CompletableFuture.completedFuture(outcome.response());
-        }
-        refuse(outcome.failure().get(), () -> write(request, outcome.response(), () -> {}));
-        return CompletableFuture.completedFuture(outcome.response());
-    }
-
-    /** Returns whether the connection must wait until another thread has verified a password. It then resumes with the step. */
-    private boolean pausesFor(byte[] saslMessage, Step resumed) {
-        CompletableFuture<?> prepared = authentication.prepare(saslMessage);
-        if (prepared.isDone()) {
-            return false;
-        }
-        pauses++;
-        var unused = prepared.whenCompleteAsync(
-                (result, failure) -> {
-                    pauses--;
-                    if (!closing) {
-                        guarded(resumed);
-                        advance();
-                    }
-                },
-                channel.eventLoop());
-        return true;
-    }
-
-    private void authenticateBare(byte[] token) {
-        if (pausesFor(token, () -> authenticateBare(token))) {
-            return;
-        }
-        Authentication.Outcome outcome = authentication.authenticate(token);
-        if (outcome.failure().isPresent()) {
-            refuse(outcome.failure().get(), () -> {});
-            return;
-        }
-        byte[] challenge = ((SaslAuthenticateResponseData) outcome.response()).authBytes();
-        write(
-                List.of(ByteBuffer.allocate(Integer.BYTES).putInt(0, challenge.length), ByteBuffer.wrap(challenge)),
-                false,
-                () -> {});
-    }
-
-    /** Serves nothing more. After the delay for failed authentications, it sends the last response and closes. */
-    private void refuse(String reason, Runnable lastResponse) {
-        closing = true;
-        shared.closing(address.getHostAddress(), CloseReason.AUTHENTICATION, reason);
-        var unused = channel.eventLoop()
-                .schedule(
-                        () -> {
-                            lastResponse.run();
-                            channel.flush();
-                            var unusedClose = channel.close();
-                        },
-                        authentication.failed().toMillis(),
-                        TimeUnit.MILLISECONDS);
     }
 
     private void finish(Exchange exchange, @Nullable ApiMessage response, @Nullable Throwable failure) {
@@ -478,7 +360,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
             Exchange exchange = inProgress.remove();
             if (exchange.request.expectsResponse()) {
                 try {
-                    write(exchange.request, Objects.requireNonNull(exchange.response), exchange::releaseBuffers);
+                    ApiKeys key = exchange.request.key();
+                    write(
+                            Response.encode(exchange.request, Objects.requireNonNull(exchange.response)),
+                            key == ApiKeys.FETCH || key == ApiKeys.SHARE_FETCH,
+                            exchange::releaseBuffers);
                 } catch (RuntimeException | OutOfMemoryError notWritten) {
                     exchange.releaseBuffers();
                     throw notWritten;
@@ -487,21 +373,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
         }
     }
 
-    private void write(Request request, ApiMessage message, Runnable written) {
-        write(
-                Response.encode(request, message),
-                request.key() == ApiKeys.FETCH || request.key() == ApiKeys.SHARE_FETCH,
-                written);
-    }
-
     /** @param fetched whether the size was limited by the budget for responses */
     private void write(List<ByteBuffer> bytes, boolean fetched, Runnable written) {
         if (!memory.hasUnsent()) {
-            writtenNanos = shared.nanos();
+            timeouts.restartWriting();
         }
         memory.write(bytes, fetched, () -> {
             written.run();
-            writtenNanos = shared.nanos();
+            timeouts.restartWriting();
             if (expired) {
                 channel.eventLoop().execute(this::advance);
             }
@@ -510,46 +389,49 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
 
     /** Enforces the timeouts, and ends a waiting request whose credentials are no longer valid. */
     private void check() {
-        long now = shared.nanos();
         if (closing) {
             return;
         }
-        if (authentication.isComplete()) {
-            authenticatedNanos = now;
-        }
-        if (authentication.isComplete() ? !inProgress.isEmpty() : now - authenticatedNanos > STALL_TIMEOUT.toNanos()) {
-            caller = authentication.caller();
-        }
-        if (memory.hasUnsent() && now - writtenNanos > STALL_TIMEOUT.toNanos()) {
+        login.check(shared.nanos(), !inProgress.isEmpty());
+        if (memory.hasUnsent() && timeouts.hasWritingStalled()) {
             close(CloseReason.STALLED, "the client does not read its responses");
         } else if (pauses > 0 || frames.isWaitingForMemory()) {
-            readNanos = now;
-        } else if (frames.isInFrame() && now - readNanos > STALL_TIMEOUT.toNanos()) {
-            close(CloseReason.STALLED, "a request was not complete after " + STALL_TIMEOUT.toSeconds() + " seconds");
-        } else if (inProgress.isEmpty() && Math.min(now - readNanos, now - writtenNanos) > IDLE_TIMEOUT.toNanos()) {
+            timeouts.restartReading();
+        } else if (frames.isInFrame() && timeouts.hasReadingStalled()) {
+            close(CloseReason.STALLED, "a request was not complete after " + Timeouts.STALL.toSeconds() + " seconds");
+        } else if (inProgress.isEmpty() && timeouts.isIdle()) {
             close(CloseReason.EXPIRED, "it is idle");
         } else if (Optional.ofNullable(shared.settings.tls().get(listener))
-                        .filter(tls ->
-                                now - openedNanos > tls.maxConnectionAge().toNanos())
+                        .filter(tls -> timeouts.isOlderThan(tls.maxConnectionAge()))
                         .isPresent()
-                && hasClientCertificate()) {
+                && login.hasClientCertificate()) {
             expired = true;
             advance();
         }
     }
 
-    private Optional<SSLSession> tls() {
-        return Optional.ofNullable(channel.pipeline().get(SslHandler.class))
-                .map(handler -> handler.engine().getSession());
+    @Override
+    public void send(List<ByteBuffer> message) {
+        write(message, false, () -> {});
     }
 
-    private boolean hasClientCertificate() {
-        try {
-            Optional<SSLSession> session = tls();
-            return session.isPresent() && session.get().getPeerCertificates().length > 0;
-        } catch (SSLPeerUnverifiedException none) {
-            return false;
-        }
+    @Override
+    public void pauseUntil(CompletableFuture<?> future, Runnable step) {
+        pauses++;
+        var unused = future.whenCompleteAsync(
+                (result, failure) -> {
+                    pauses--;
+                    if (!closing) {
+                        guarded(step::run);
+                        advance();
+                    }
+                },
+                channel.eventLoop());
+    }
+
+    @Override
+    public void stopServing() {
+        closing = true;
     }
 
     @Override
@@ -594,7 +476,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, C
 
     @Override
     public Caller caller() {
-        return caller;
+        return login.caller();
     }
 
     @Override

@@ -330,7 +330,7 @@ class ConnectionTest {
         send(channel, Arrays.copyOf(frame(produce(1, 900_000), 9, 0), 100));
         assertThat(port.shared.requests.used()).isPositive();
 
-        port.pass(Connection.STALL_TIMEOUT.plusSeconds(1), channel);
+        port.pass(Timeouts.STALL.plusSeconds(1), channel);
 
         assertThat(channel.isOpen()).isFalse();
         assertThat(port.shared.requests.used()).isZero();
@@ -339,12 +339,12 @@ class ConnectionTest {
     @Test
     void onlyAConnectionWithoutRequestsInProgressBecomesIdle() {
         send(channel, frame(produce(1, 10), 9, 0));
-        port.pass(Connection.IDLE_TIMEOUT.plusSeconds(1), channel);
+        port.pass(Timeouts.IDLE.plusSeconds(1), channel);
         complete(0);
         port.pass(Connection.CHECK_INTERVAL, channel);
         assertThat(channel.isOpen()).isTrue();
 
-        port.pass(Connection.IDLE_TIMEOUT, channel);
+        port.pass(Timeouts.IDLE, channel);
 
         assertThat(channel.isOpen()).isFalse();
     }
@@ -418,7 +418,7 @@ class ConnectionTest {
                 ByteBuffer.allocate(4)
                         .putInt(ConnectionMemory.MAX_UNAUTHENTICATED_BYTES + 1)
                         .array());
-        port.pass(Connection.STALL_TIMEOUT.plusSeconds(1), silent);
+        port.pass(Timeouts.STALL.plusSeconds(1), silent);
 
         assertThat(List.of(channel, large, silent)).noneMatch(EmbeddedChannel::isOpen);
         assertThat(port.started).isEmpty();
