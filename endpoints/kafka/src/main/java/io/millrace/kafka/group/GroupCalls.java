@@ -96,7 +96,7 @@ public final class GroupCalls {
     }
 
     /** Returns an offset of a topic. With the topic's ID, the controller does not take another topic of its name for it. */
-    public static KafkaOffset.Builder offsetOf(TopicRef topic) {
+    static KafkaOffset.Builder offsetOf(TopicRef topic) {
         KafkaOffset.Builder offset = KafkaOffset.newBuilder().setTopicName(topic.name());
         topic.streamUid().ifPresent(offset::setStreamUid);
         return offset;
@@ -118,7 +118,7 @@ public final class GroupCalls {
     }
 
     /** Returns why the offsets of a topic are not available to the caller, or else NONE. */
-    public static Errors admit(RequestContext context, TopicRef topic) {
+    static Errors admit(RequestContext context, TopicRef topic) {
         if (topic.isUnknownId()) {
             return Errors.UNKNOWN_TOPIC_ID;
         }

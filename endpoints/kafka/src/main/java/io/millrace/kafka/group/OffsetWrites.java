@@ -44,32 +44,27 @@ final class OffsetWrites {
                 .setSequence(order.getSequence())
                 .setRetentionMillis(request.retentionTimeMs());
         OffsetCommitResponseData data = new OffsetCommitResponseData();
-        List<OffsetCommitResponseData.OffsetCommitResponsePartition> sent = new ArrayList<>();
-        for (OffsetCommitRequestData.OffsetCommitRequestTopic topic : request.topics()) {
+        OffsetCommits offsets = new OffsetCommits(context, context.version() >= TOPIC_ID_VERSION);
+        for (var topic : request.topics()) {
             var results = new OffsetCommitResponseData.OffsetCommitResponseTopic()
                     .setName(topic.name())
                     .setTopicId(topic.topicId());
             data.topics().add(results);
-            TopicRef named = context.version() >= TOPIC_ID_VERSION
-                    ? TopicRef.withId(context, topic.topicId())
-                    : TopicRef.named(topic.name());
-            Errors error = GroupCalls.admit(context, named);
-            for (OffsetCommitRequestData.OffsetCommitRequestPartition partition : topic.partitions()) {
+            OffsetCommits.Topic ofTopic = offsets.topic(topic.name(), topic.topicId());
+            for (var partition : topic.partitions()) {
                 var result = new OffsetCommitResponseData.OffsetCommitResponsePartition()
-                        .setPartitionIndex(partition.partitionIndex())
-                        .setErrorCode(error.code());
+                        .setPartitionIndex(partition.partitionIndex());
                 results.partitions().add(result);
-                if (error == Errors.NONE) {
-                    sent.add(result);
-                    commit.addOffsets(GroupCalls.offsetOf(named)
-                            .setPartition(partition.partitionIndex())
-                            .setOffset(partition.committedOffset())
-                            .setLeaderEpoch(partition.committedLeaderEpoch())
-                            .setMetadata(GroupCalls.orEmpty(partition.committedMetadata())));
-                }
+                ofTopic.add(
+                        partition.partitionIndex(),
+                        partition.committedOffset(),
+                        partition.committedLeaderEpoch(),
+                        partition.committedMetadata(),
+                        result::setErrorCode);
             }
         }
-        if (sent.isEmpty()) {
+        commit.addAllOffsets(offsets.admitted());
+        if (offsets.admitted().isEmpty()) {
             return CompletableFuture.completedFuture(data);
         }
         return GroupCalls.call(context, KafkaGroupServiceGrpc.getCommitOffsetsMethod(), commit.build())
@@ -81,9 +76,7 @@ final class OffsetWrites {
                         throw Errors.NOT_COORDINATOR.exception(error.getMessage());
                     }
                     ClassicMembers.logCause(context, error);
-                    for (int i = 0; i < sent.size(); i++) {
-                        sent.get(i).setErrorCode(GroupCalls.code(response, i));
-                    }
+                    offsets.answer(i -> GroupCalls.code(response, i));
                     return data;
                 });
     }

@@ -4,13 +4,11 @@ import io.millrace.kafka.api.ControllerCalls;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicRef;
 import io.millrace.kafka.group.GroupCalls;
+import io.millrace.kafka.group.OffsetCommits;
 import io.millrace.proto.api.v1.AddOffsetsToTransactionRequest;
 import io.millrace.proto.api.v1.CommitOffsetsInTransactionRequest;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
 import io.millrace.proto.api.v1.TransactionalProducer;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
@@ -70,32 +68,27 @@ final class TransactionOffsets {
                 .setGeneration(request.generationIdOrMemberEpoch())
                 .setMayBegin(context.version() >= MAY_BEGIN_VERSION);
         TxnOffsetCommitResponseData data = new TxnOffsetCommitResponseData();
-        List<TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition> sent = new ArrayList<>();
-        for (TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic topic : request.topics()) {
+        OffsetCommits offsets = new OffsetCommits(context, context.version() >= TOPIC_ID_VERSION);
+        for (var topic : request.topics()) {
             var results = new TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic()
                     .setName(topic.name())
                     .setTopicId(topic.topicId());
             data.topics().add(results);
-            TopicRef named = context.version() >= TOPIC_ID_VERSION
-                    ? TopicRef.withId(context, topic.topicId())
-                    : TopicRef.named(topic.name());
-            Errors error = GroupCalls.admit(context, named);
-            for (TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition partition : topic.partitions()) {
+            OffsetCommits.Topic ofTopic = offsets.topic(topic.name(), topic.topicId());
+            for (var partition : topic.partitions()) {
                 var result = new TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition()
-                        .setPartitionIndex(partition.partitionIndex())
-                        .setErrorCode(error.code());
+                        .setPartitionIndex(partition.partitionIndex());
                 results.partitions().add(result);
-                if (error == Errors.NONE) {
-                    sent.add(result);
-                    commit.addOffsets(GroupCalls.offsetOf(named)
-                            .setPartition(partition.partitionIndex())
-                            .setOffset(partition.committedOffset())
-                            .setLeaderEpoch(partition.committedLeaderEpoch())
-                            .setMetadata(Objects.requireNonNullElse(partition.committedMetadata(), "")));
-                }
+                ofTopic.add(
+                        partition.partitionIndex(),
+                        partition.committedOffset(),
+                        partition.committedLeaderEpoch(),
+                        partition.committedMetadata(),
+                        result::setErrorCode);
             }
         }
-        if (sent.isEmpty()) {
+        commit.addAllOffsets(offsets.admitted());
+        if (offsets.admitted().isEmpty()) {
             return CompletableFuture.completedFuture(data);
         }
         commit.setConfirmedAbort(repeats.arrived(commit));
@@ -109,12 +102,8 @@ final class TransactionOffsets {
                         Errors.GROUP_AUTHORIZATION_FAILED,
                         error -> translate(error, context.version()))
                 .thenApply(response -> {
-                    for (int i = 0; i < sent.size(); i++) {
-                        Errors error = Errors.valueOf(response.getResults(i));
-                        sent.get(i)
-                                .setErrorCode(
-                                        translate(error, context.version()).code());
-                    }
+                    offsets.answer(i -> translate(Errors.valueOf(response.getResults(i)), context.version())
+                            .code());
                     return data;
                 });
     }
