@@ -19,10 +19,10 @@ import io.millrace.delivery.format.RowOptions;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.name.ObjectNames;
+import io.millrace.delivery.retry.ErrorRetry;
 import io.millrace.delivery.shard.DeliveryMemory;
 import io.millrace.delivery.shard.DeliveryWorker;
 import io.millrace.delivery.shard.ErrorListing;
-import io.millrace.delivery.shard.ErrorRetry;
 import io.millrace.delivery.shard.Overlap;
 import io.millrace.delivery.shard.Reasons;
 import io.millrace.delivery.shard.Target;
@@ -351,7 +351,11 @@ public final class DeliveryEngine implements AutoCloseable {
                     return decodings.withTarget(
                             delivery,
                             this::targetWithoutDecoding,
-                            target -> new ErrorRetry(parts, target, source).next(source.stream(), after));
+                            target -> new ErrorRetry(
+                                            parts.forRetry(target, source.stream()),
+                                            parts.table(target, source.stream()),
+                                            source.createdMillis())
+                                    .next(source.stream(), after));
                 },
                 callers);
     }

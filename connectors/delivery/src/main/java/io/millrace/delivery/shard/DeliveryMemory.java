@@ -106,7 +106,7 @@ public final class DeliveryMemory {
     }
 
     /** The object has another size now, or is gone. */
-    void resize(long from, long to) {
+    public void resize(long from, long to) {
         held.addAndGet(to - from);
     }
 

@@ -51,7 +51,7 @@ public final class DeliveryWorker implements Worker {
     private final DeliveryMetrics.Series series;
     private final Set<ShardOutput> shards = ConcurrentHashMap.newKeySet();
     private final ReadWatch reads;
-    private final ShardDelivery.Parts shardParts;
+    private final DeliveryParts shardParts;
     /** Shared by all shards if the destination is a table. */
     private final Optional<TableWriter> table;
 
@@ -80,6 +80,21 @@ public final class DeliveryWorker implements Worker {
             Environment environment,
             DeliveryMetrics metrics,
             CatalogSettings catalog) {
+
+        /** Returns the parts for a retry of a delivery's errors, which asks nobody twice. */
+        public DeliveryParts forRetry(Target target, String stream) {
+            return new DeliveryParts(
+                    target.once(),
+                    places::sink,
+                    endpoints,
+                    functions,
+                    memory,
+                    environment,
+                    callers,
+                    metrics.of(target.name(), stream),
+                    Overlap.NONE,
+                    new LoadQueue(callers, environment.timers(), Duration.ZERO));
+        }
 
         /** Returns a new sink for a delivery's table without contacting it, or empty if it has another destination. */
         public Optional<TableSink> table(Target target, String stream) {
@@ -116,7 +131,7 @@ public final class DeliveryWorker implements Worker {
         reads = new ReadWatch(parts.environment().time());
         Optional<TableSink> sink = parts.table(target, source.stream());
         series = parts.metrics().begin(target.name(), source.stream(), this::ageMillis);
-        shardParts = new ShardDelivery.Parts(
+        shardParts = new DeliveryParts(
                 target,
                 parts.places()::sink,
                 parts.endpoints(),

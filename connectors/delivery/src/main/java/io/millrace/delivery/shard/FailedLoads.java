@@ -6,8 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
-import io.millrace.objectstore.ObjectStore;
-import io.millrace.workers.http.EndpointException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -17,20 +15,30 @@ import java.util.UUID;
  * The loads that a delivery has given up. Each is a manifest, and beside it a report in the form of the error output. Their names sort
  * by time. Thread-safe; calls block.
  */
-final class FailedLoads {
+public final class FailedLoads {
     private static final String REPORT = ".error";
     private static final int MAX_REPORT_BYTES = 64 << 10;
     private static final JsonMapper JSON = new JsonMapper();
 
-    private final ShardDelivery.Parts parts;
+    private final DeliveryParts parts;
     private final Output.Staged output;
 
-    FailedLoads(ShardDelivery.Parts parts, Output.Staged output) {
+    /**
+     * A load that was given up.
+     *
+     * @param id the ID under which it was tried
+     * @param manifest the name of its manifest
+     * @param compression of its objects
+     * @param records how many records it has
+     */
+    public record Report(UUID id, String manifest, Compression compression, long records) {}
+
+    public FailedLoads(DeliveryParts parts, Output.Staged output) {
         this.parts = parts;
         this.output = output;
     }
 
-    static boolean isReport(Output output, String key) {
+    public static boolean isReport(Output output, String key) {
         return output instanceof Output.Staged staged && key.startsWith(staged.failures()) && key.endsWith(REPORT);
     }
 
@@ -50,36 +58,30 @@ final class FailedLoads {
         return name + LoadPlan.MANIFEST;
     }
 
-    /** Loads the manifest of a report under its first ID, because the failure may have been a lost response. */
-    ErrorRetry.Outcome retry(String key) {
-        String manifest = key.substring(0, key.length() - REPORT.length()) + LoadPlan.MANIFEST;
-        JsonNode report;
-        UUID id;
-        Compression compression;
-        try (InputStream in = store().read(key, 0, MAX_REPORT_BYTES).orElseGet(InputStream::nullInputStream)) {
-            report = JSON.readTree(in);
-            id = UUID.fromString(report.path("loadId").asText());
-            compression = Compression.valueOf(report.path("compression").asText());
-        } catch (IOException | IllegalArgumentException e) {
-            return new ErrorRetry.Outcome(key, 0, 0, key + " is not the report of a failed load: " + e.getMessage());
+    /** Reads a report. Throws one of the two exceptions if the object is none. */
+    public Report read(String key) throws IOException, IllegalArgumentException {
+        try (InputStream in = parts.store().read(key, 0, MAX_REPORT_BYTES).orElseGet(InputStream::nullInputStream)) {
+            JsonNode report = JSON.readTree(in);
+            return new Report(
+                    UUID.fromString(report.path("loadId").asText()),
+                    manifestOf(key),
+                    Compression.valueOf(report.path("compression").asText()),
+                    report.path("records").asLong());
         }
-        long records = report.path("records").asLong();
-        try {
-            output.warehouse()
-                    .load(parts.endpoints(), id, parts.target().route().bucket(), manifest, compression);
-        } catch (EndpointException e) {
-            return new ErrorRetry.Outcome(key, 0, records, String.valueOf(e.getMessage()));
-        }
-        store().delete(manifest);
-        store().delete(key);
-        return new ErrorRetry.Outcome(key, records, 0, "");
+    }
+
+    /** Deletes a report and its manifest. */
+    public void remove(String key) {
+        parts.store().delete(manifestOf(key));
+        parts.store().delete(key);
+    }
+
+    private static String manifestOf(String report) {
+        return report.substring(0, report.length() - REPORT.length()) + LoadPlan.MANIFEST;
     }
 
     private void write(String key, byte[] contents) {
-        store().write(key, ObjectBytes.of(contents), parts.target().route().traits());
-    }
-
-    private ObjectStore store() {
-        return parts.sinks().apply(parts.target().route().bucket());
+        parts.store()
+                .write(key, ObjectBytes.of(contents), parts.target().route().traits());
     }
 }

@@ -13,9 +13,10 @@ import java.util.UUID;
  * the object's name, therefore depends on both, so that rows may repeat but are never skipped. It is stored because the last record may
  * be gone when the range is read again.
  *
+ * @param id by which the warehouse recognizes a load that is repeated
  * @param manifests the folder of the manifest
  */
-record LoadPlan(UUID id, String manifests) {
+public record LoadPlan(UUID id, String manifests) {
     static final String MANIFEST = ".manifest";
 
     /** Returns the plan for the records that a text identifies. */
@@ -29,7 +30,8 @@ record LoadPlan(UUID id, String manifests) {
         return planned.replaceFirst("(?s)(.*)\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}", "$1" + id);
     }
 
-    String manifest() {
+    /** Returns the name of the manifest. */
+    public String manifest() {
         return manifests + id + MANIFEST;
     }
 }

@@ -24,18 +24,18 @@ import org.slf4j.LoggerFactory;
 final class RangeLoader {
     private static final Logger LOG = LoggerFactory.getLogger(RangeLoader.class);
 
-    private final ShardDelivery.Parts parts;
+    private final DeliveryParts parts;
     private final Output.Staged output;
     private final RandomSource random;
 
-    private RangeLoader(ShardDelivery.Parts parts, Output.Staged output) {
+    private RangeLoader(DeliveryParts parts, Output.Staged output) {
         this.parts = parts;
         this.output = output;
         random = parts.environment().random("delivery-loads");
     }
 
     /** Returns empty if the delivery has no warehouse. */
-    static Optional<RangeLoader> of(ShardDelivery.Parts parts) {
+    static Optional<RangeLoader> of(DeliveryParts parts) {
         return parts.target().output() instanceof Output.Staged staged
                 ? Optional.of(new RangeLoader(parts, staged))
                 : Optional.empty();

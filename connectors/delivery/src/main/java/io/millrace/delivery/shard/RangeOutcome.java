@@ -21,9 +21,13 @@ import java.util.Optional;
  * What has become of the records of a range: its finished objects, except the backup, and its counts. As one object, it is a version,
  * the two counts, the number and names of the partitions, the length of each object, and then the objects.
  *
+ * @param records the object with the records
+ * @param deadLetters the object with the error lines
  * @param partitions the objects that partition keys name
+ * @param deadLetterCount how many records have failed
+ * @param droppedCount how many records a function has dropped
  */
-record RangeOutcome(
+public record RangeOutcome(
         ObjectBytes records,
         ObjectBytes deadLetters,
         Map<String, ObjectBytes> partitions,
@@ -40,7 +44,7 @@ record RangeOutcome(
     }
 
     /** Returns the outcome as one object, without copying its parts. */
-    Content toContent() {
+    public Content toContent() {
         ObjectBytes header = new ObjectBytes();
         List<ObjectBytes> parts = objects();
         try (DataOutputStream out = new DataOutputStream(header)) {
@@ -62,7 +66,7 @@ record RangeOutcome(
     }
 
     /** Reads an object with what {@link #toContent} has returned, or returns empty if it is missing. */
-    static Optional<RangeOutcome> read(ObjectStore store, String key) {
+    public static Optional<RangeOutcome> read(ObjectStore store, String key) {
         // Without the permission to list, S3 denies reading a missing object.
         Optional<InputStream> copy = store.exists(key) ? store.read(key) : Optional.empty();
         if (copy.isEmpty()) {

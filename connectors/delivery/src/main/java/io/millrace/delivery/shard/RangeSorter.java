@@ -71,7 +71,7 @@ final class RangeSorter {
      *
      * @param handled counts payloads, so that others see progress
      */
-    RangeSorter(Range range, ShardDelivery.Parts parts, AtomicLong handled) {
+    RangeSorter(Range range, DeliveryParts parts, AtomicLong handled) {
         this.range = range;
         this.arn = parts.target().arn();
         this.functions = parts.functions();

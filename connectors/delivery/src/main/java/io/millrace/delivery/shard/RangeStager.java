@@ -29,10 +29,10 @@ final class RangeStager {
     private static final Logger LOG = LoggerFactory.getLogger(RangeStager.class);
     private static final int ID_BYTES = 16;
 
-    private final ShardDelivery.Parts parts;
+    private final DeliveryParts parts;
     private final RandomSource random;
 
-    RangeStager(ShardDelivery.Parts parts) {
+    RangeStager(DeliveryParts parts) {
         this.parts = parts;
         random = parts.environment().random("delivery-staging");
     }

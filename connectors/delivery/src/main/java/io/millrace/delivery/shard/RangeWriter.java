@@ -19,11 +19,11 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Gives the records of a range to whoever is to have them. Thread-safe; calls wait for functions, endpoints and stores. */
 final class RangeWriter {
 
-    private final ShardDelivery.Parts parts;
+    private final DeliveryParts parts;
     private final Optional<RequestWriter> requests;
     private final AtomicLong steps = new AtomicLong();
 
-    RangeWriter(ShardDelivery.Parts parts) {
+    RangeWriter(DeliveryParts parts) {
         this.parts = parts;
         requests = parts.target()
                 .output()

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Applies a delivery's first steps and its format to records, within the limits of memory. Thread-safe. */
-record RecordConverter(ShardDelivery.Parts parts, List<RecordStep> steps, PayloadFormat format) {
+record RecordConverter(DeliveryParts parts, List<RecordStep> steps, PayloadFormat format) {
 
     RecordContents contents(ConsumerRecord record) {
         Supplier<RecordContents> apply = () -> RecordContents.of(

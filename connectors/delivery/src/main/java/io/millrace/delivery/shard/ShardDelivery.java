@@ -1,36 +1,27 @@
 package io.millrace.delivery.shard;
 
 import io.millrace.client.ConsumerRecord;
-import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
-import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordContents;
-import io.millrace.delivery.format.RecordStep;
-import io.millrace.delivery.function.FunctionCalls;
-import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.shard.Range.Entry;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
-import io.millrace.objectstore.ObjectStore;
 import io.millrace.workers.Stall;
-import io.millrace.workers.http.EndpointCalls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Writes the records of one shard to a destination exactly once. It buffers records in a range, which ends after a time,
- * at a size, or when memory is needed. It then stores the end of the range in the lease (<em>prepares</em> it), writes
- * the objects, and moves the shard's checkpoint past the range. A worker that finds a prepared range first writes exactly
+ * at a size, or when memory is needed. {@link RangeCommitter} then stores the end of the range in the lease (<em>prepares</em>
+ * it), writes the objects, and moves the shard's checkpoint past the range. A worker that finds a prepared range first writes exactly
  * that range again, under the same names, so it does not matter where the previous worker was interrupted. If the
  * objects depend on more than the records, {@link RangeStager} makes sure that all workers write the same ones.
  *
@@ -47,67 +38,14 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
             "the file with this record could not be finished in " + RangePlan.MAX_FINISH_FAILURES
                     + " attempts; the server log has the cause. Correct it, then run `millrace delivery retry-errors`";
 
-    /**
-     * The collaborators that all shards of a delivery share.
-     *
-     * @param target defines what is done with records
-     * @param sinks returns the sink of a bucket
-     * @param endpoints sends the requests of remote destinations
-     * @param functions calls the functions that transform records
-     * @param writers runs the tasks that wait for stores and endpoints
-     * @param series the metrics of the delivery
-     * @param overlap the records that may have been delivered before a restore
-     * @param loads has the ranges that wait for a warehouse
-     */
-    record Parts(
-            Target target,
-            Function<String, ObjectStore> sinks,
-            EndpointCalls endpoints,
-            FunctionCalls functions,
-            DeliveryMemory memory,
-            Environment environment,
-            Executor writers,
-            DeliveryMetrics.Series series,
-            Overlap overlap,
-            LoadQueue loads) {
-        Parts(
-                Target target,
-                Function<String, ObjectStore> sinks,
-                EndpointCalls endpoints,
-                FunctionCalls functions,
-                DeliveryMemory memory,
-                Environment environment,
-                Executor writers,
-                DeliveryMetrics.Series series,
-                Overlap overlap) {
-            this(
-                    target,
-                    sinks,
-                    endpoints,
-                    functions,
-                    memory,
-                    environment,
-                    writers,
-                    series,
-                    overlap,
-                    new LoadQueue(writers, environment.timers(), Duration.ZERO));
-        }
-    }
-
     private final String shard;
-    private final Parts parts;
-    private final Lease lease;
+    private final DeliveryParts parts;
     private final RandomSource random;
-    private final RangeWriter writer;
-    private final RangeStager stager;
-    private final Optional<RangeLoader> loader;
+    private final RangeCommitter committer;
     private final PayloadFormat payloads;
 
     /** The format of the prepared range that must be written again. */
     private final PayloadFormat repeatedPayloads;
-
-    /** A prepared range without any records left, until a former holder can no longer send it. */
-    private volatile @Nullable RangePlan vanished;
 
     private final Object lock = new Object();
     // Guarded by lock.
@@ -145,16 +83,13 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
      * @param shard the stream and shard id, for messages
      * @param stored the range that the previous holder began to write
      */
-    ShardDelivery(String shard, Parts parts, Lease lease, Optional<Prepared> stored) {
+    ShardDelivery(String shard, DeliveryParts parts, Lease lease, Optional<Prepared> stored) {
         Optional<Prepared> prepared =
                 stored.map(range -> new Prepared(range.end(), parts.target().completed(range.plan())));
         this.shard = shard;
         this.parts = parts;
-        this.lease = lease;
         this.random = parts.environment().random("delivery");
-        this.writer = new RangeWriter(parts);
-        this.stager = new RangeStager(parts);
-        this.loader = RangeLoader.of(parts);
+        this.committer = new RangeCommitter(shard, parts, lease);
         this.watch = new StallWatch(shard, parts.environment().time());
         this.payloads = parts.target().payloads();
         this.repeatedPayloads =
@@ -252,16 +187,10 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
             return;
         }
         if (growing == null) {
-            expired(repeated.plan(), repeated.plan().records());
-            vanished = repeated.plan();
+            committer.vanished(repeated.plan());
         }
         repeated = null;
         cut();
-    }
-
-    private void expired(RangePlan plan, long count) {
-        LOG.warn("{} records of {} expired before the interrupted write of {} was repeated", count, shard, plan.key());
-        parts.series().expired(count);
     }
 
     @Override
@@ -295,7 +224,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
         growing = null;
         writing = range;
         parts.memory().cut(range.allocated());
-        watch.writing(writer.steps());
+        watch.writing(committer.steps());
         tryToWrite(range);
     }
 
@@ -318,20 +247,11 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
 
     private void write(Range range) {
         try {
-            if (!range.isWritten()) {
-                writeObjects(range);
-                range.written();
-                if (range.awaitsLoad()) {
-                    parts.loads().add(range, () -> isStillHeld(range), isStopping(), () -> write(range));
-                    return;
-                }
-            } else if (range.awaitsLoad()) {
-                prepare(range);
-                loader.orElseThrow().loadOrGiveUp(range);
+            if (committer.commit(range)) {
+                done(range);
+            } else {
+                parts.loads().add(range, () -> committer.isStillHeld(range), isStopping(), () -> write(range));
             }
-            lease.checkpoint(range.last());
-            stager.discard(range);
-            done(range);
         } catch (MillraceException e) {
             if (e.code() == ErrorCode.LEASE_LOST) {
                 abandon();
@@ -344,88 +264,10 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
         }
     }
 
-    /** A range that cannot be prepared is left to its own turn, which handles the failure. */
-    private boolean isStillHeld(Range range) {
-        try {
-            prepare(range);
-            return true;
-        } catch (RuntimeException e) {
-            return false;
-        }
-    }
-
     private boolean isStopping() {
         synchronized (lock) {
             return hurried || leaving;
         }
-    }
-
-    private void writeObjects(Range range) {
-        RangePlan plan = range.plan();
-        boolean again = plan.records() > 0;
-        loader.ifPresent(it -> it.identify(range));
-        RangePlan previous = vanished;
-        if (previous != null) {
-            writer.fence(previous); // The lease must name it until then.
-            vanished = null;
-        }
-        // Every attempt prepares the range again, so a worker that has lost the lease stops writing.
-        prepare(range);
-        if (again && loader.isPresent() && loader.get().resume(range)) {
-            return;
-        }
-        long before = range.allocated();
-        try {
-            if (!stager.adopt(range)) {
-                give(range, again);
-            }
-            range.compress();
-        } finally {
-            parts.memory().resize(before, range.allocated());
-        }
-        stager.bind(range, () -> prepare(range));
-        long expired = again ? plan.records() - range.count() : 0;
-        if (expired > 0) {
-            expired(plan, expired);
-        }
-        writer.store(range, expired > 0);
-        loader.ifPresent(it -> it.stage(range));
-    }
-
-    private void prepare(Range range) {
-        lease.prepare(range.last(), countedPlan(range).toBytes());
-    }
-
-    private static RangePlan countedPlan(Range range) {
-        RangePlan plan = range.plan();
-        return plan.records() > 0 ? plan : plan.withRecords(range.count());
-    }
-
-    /**
-     * Sends the records to the recipient, if there is one. If the previous holder gave up on them and wrote them to the bucket,
-     * they are not sent again.
-     */
-    private void give(Range range, boolean again) {
-        boolean isForEndpoint = range.plan().requestId() != null && !range.isAnswered();
-        Optional<Recipient> recipient = parts.target().output().recipient();
-        if (isForEndpoint && again && writer.sink(range).exists(range.plan().key())) {
-            range.answeredBefore(
-                    recipient.filter(Recipient::isAllOrNothing).isPresent(),
-                    writer.sink(range).exists(range.plan().deadLetterKey()));
-            return;
-        }
-        if (isForEndpoint
-                && recipient.filter(Recipient::isAllOrNothing).isPresent()
-                && !RecordStep.late(range.plan().steps()).isEmpty()) {
-            if (range.isUnsorted()) {
-                if (!range.isBeingSorted()) {
-                    stager.adoptRequest(range);
-                }
-                writer.sort(range);
-            }
-            stager.bindRequest(range, () -> prepare(range));
-        }
-        writer.give(range, false);
     }
 
     private void done(Range range) {
@@ -445,19 +287,6 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
         }
     }
 
-    /** Stores the failure in the lease, so that all later holders agree on whether the records go to the error output. */
-    private void countFinishFailure(Range range) {
-        RangePlan plan = countedPlan(range);
-        // A recipient may have the records already, so they must not go to the error output as well.
-        if (plan.requestId() == null) {
-            try {
-                lease.prepare(range.last(), plan.withFinishFailure().toBytes());
-            } catch (RuntimeException e) {
-                LOG.warn("The failure to finish an object of {} is not counted: {}", shard, Reasons.of(e));
-            }
-        }
-    }
-
     private void ended(Range range) {
         synchronized (lock) {
             trying = false;
@@ -469,7 +298,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
     private void failed(Range range, Throwable e) {
         parts.series().retried();
         if (range.isDamaged()) {
-            countFinishFailure(range);
+            committer.countFinishFailure(range);
         }
         synchronized (lock) {
             if (over) {
@@ -590,7 +419,7 @@ final class ShardDelivery implements ShardOutput, DeliveryMemory.Holder {
     @Override
     public Optional<Stall> stall() {
         synchronized (lock) {
-            return over ? Optional.empty() : watch.stall(writer.steps());
+            return over ? Optional.empty() : watch.stall(committer.steps());
         }
     }
 

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param complete whether the copy is stored, and therefore binds every holder
  * @param request the ID of a stored copy of the request and the dead letters, as they were before the request was sent
  */
-record Staging(
+public record Staging(
         int folder,
         String id,
         boolean complete,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String request) {
 
     /** Query engines ignore names that begin with a dot. */
-    static final String NAME = ".staged-";
+    public static final String NAME = ".staged-";
 
     String key(RangePlan plan) {
         return key(plan, id);

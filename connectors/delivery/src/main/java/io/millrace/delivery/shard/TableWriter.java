@@ -47,7 +47,7 @@ final class TableWriter implements DeliveryMemory.Holder {
     private record Batch(Map<Shard, Segment> segments, long memory, long firstArrival) {}
 
     private final TableSink sink;
-    private final ShardDelivery.Parts parts;
+    private final DeliveryParts parts;
     private final Executor checkpoints;
     private final RandomSource random;
     private final Object lock = new Object();
@@ -79,7 +79,7 @@ final class TableWriter implements DeliveryMemory.Holder {
      * @param parts its writers wait for the table
      * @param checkpoints waits for the consumer group, with at most one task for each shard
      */
-    TableWriter(TableSink sink, ShardDelivery.Parts parts, Executor checkpoints) {
+    TableWriter(TableSink sink, DeliveryParts parts, Executor checkpoints) {
         this.sink = sink;
         this.parts = parts;
         this.checkpoints = checkpoints;

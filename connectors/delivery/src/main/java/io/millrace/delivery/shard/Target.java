@@ -133,7 +133,7 @@ public record Target(
     }
 
     /** How objects with undelivered records are compressed. */
-    Compression errorCompression() {
+    public Compression errorCompression() {
         return output().schema().isPresent() ? Compression.NONE : route.compression();
     }
 
@@ -192,7 +192,7 @@ public record Target(
     }
 
     /** What the names of objects with undelivered records begin with, as far as that is always the same. */
-    List<String> errorBeginnings(String stream) {
+    public List<String> errorBeginnings(String stream) {
         if (output() instanceof Output.Staged staged) {
             return List.of(beginning(stream, route.names()::deadLetters), staged.failures());
         }
@@ -204,12 +204,12 @@ public record Target(
     }
 
     /** Returns the folder that has the dead letters of all times. */
-    String errorFolder(String stream) {
+    public String errorFolder(String stream) {
         return beginning(stream, route.names()::deadLetters);
     }
 
     /** Returns whether an object belongs to the error output. */
-    boolean isError(String key) {
+    public boolean isError(String key) {
         return route.names().idOfErrors(key).isPresent() || FailedLoads.isReport(output(), key);
     }
 

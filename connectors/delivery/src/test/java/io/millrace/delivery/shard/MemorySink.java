@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.zip.GZIPInputStream;
 
 /** A store in memory that can be away. */
-final class MemorySink implements ObjectStore {
+public final class MemorySink implements ObjectStore {
 
     final Map<String, String> objects = new TreeMap<>();
 

@@ -10,6 +10,7 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.name.DeliveryStreamNames;
+import io.millrace.delivery.retry.ErrorRetry;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.delivery.sink.Places;
 import io.millrace.delivery.sink.ReservedFolders;

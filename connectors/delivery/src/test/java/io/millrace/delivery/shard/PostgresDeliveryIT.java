@@ -6,6 +6,7 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.destination.postgres.PostgresDestination;
 import io.millrace.delivery.format.RecordStep;
+import io.millrace.delivery.retry.ErrorRetry;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.RecordFormat;

@@ -10,6 +10,7 @@ import io.millrace.delivery.destination.redshift.RedshiftDestination;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.RecordStep;
+import io.millrace.delivery.retry.ErrorRetry;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.HttpDestination;

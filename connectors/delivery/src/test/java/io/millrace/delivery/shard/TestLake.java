@@ -18,6 +18,7 @@ import io.millrace.delivery.destination.iceberg.IcebergDestination;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.parquet.ParquetContents;
+import io.millrace.delivery.retry.ErrorRetry;
 import io.millrace.delivery.sink.Stores;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
@@ -121,7 +122,7 @@ final class TestLake {
     }
 
     /** What one server has for the delivery as it is defined now. */
-    record Server(ShardDelivery.Parts parts, TableSink sink) {
+    record Server(DeliveryParts parts, TableSink sink) {
 
         /** Returns the number of records that remain in the error output. */
         long retryErrors() {
@@ -140,7 +141,7 @@ final class TestLake {
     Server server(Environment environment, EndpointCalls calls, Runnable step, Executor threads, long memory) {
         Route route = new IcebergDestination().route(delivery.build(), "arn", accessKey);
         Stores stores = new Bucket(step);
-        ShardDelivery.Parts parts = new ShardDelivery.Parts(
+        DeliveryParts parts = new DeliveryParts(
                 new Target("d", "d-1", "arn", List.of(), route),
                 stores::sink,
                 calls,
@@ -149,7 +150,8 @@ final class TestLake {
                 environment,
                 threads,
                 series,
-                overlap);
+                overlap,
+                new LoadQueue(threads, environment.timers(), Duration.ZERO));
         TableSink.Context context =
                 new TableSink.Context(stores, calls, serversCatalog, environment, series, () -> shardIds);
         return new Server(parts, ((Output.Table) route.output()).sinks().apply(route, context));

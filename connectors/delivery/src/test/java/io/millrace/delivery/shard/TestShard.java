@@ -22,6 +22,7 @@ import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.name.ChannelNames;
+import io.millrace.delivery.retry.ErrorRetry;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.workers.http.Endpoint;
@@ -43,7 +44,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A shard with its records, what its group has stored of it, and the store that its objects go to. */
-final class TestShard {
+public final class TestShard {
 
     static final Duration FRESHNESS = Duration.ofSeconds(60);
 
@@ -221,7 +222,7 @@ final class TestShard {
 
     /** Delivers errors again. */
     ErrorRetry retry(Environment environment, Target target, Steps steps) {
-        return new ErrorRetry(parts(environment, target.once(), steps, 64 << 20));
+        return new ErrorRetry(parts(environment, target.once(), steps, 64 << 20), Optional.empty(), 0);
     }
 
     /** A new holder; the one before has lost the shard. */
@@ -233,9 +234,9 @@ final class TestShard {
                 Optional.ofNullable(prepared));
     }
 
-    private ShardDelivery.Parts parts(Environment environment, Target target, Steps steps, long memory) {
+    private DeliveryParts parts(Environment environment, Target target, Steps steps, long memory) {
         budget = new DeliveryMemory(memory, task -> environment.timers().after(Duration.ZERO, task));
-        return new ShardDelivery.Parts(
+        return new DeliveryParts(
                 target,
                 bucket -> steps.around(sink),
                 steps.around(calls),
@@ -249,7 +250,7 @@ final class TestShard {
     }
 
     /** Sees each call to the group or the store before and after it is done. */
-    interface Steps {
+    public interface Steps {
         Steps NONE = () -> {};
 
         void step();

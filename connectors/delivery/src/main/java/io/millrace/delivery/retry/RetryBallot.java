@@ -1,7 +1,8 @@
-package io.millrace.delivery.shard;
+package io.millrace.delivery.retry;
 
 import io.millrace.common.env.RandomSource;
 import io.millrace.delivery.format.ObjectBytes;
+import io.millrace.delivery.shard.RangeOutcome;
 import io.millrace.objectstore.ObjectStore;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,8 +1,11 @@
-package io.millrace.delivery.shard;
+package io.millrace.delivery.retry;
 
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
+import io.millrace.delivery.shard.DeliveryParts;
+import io.millrace.delivery.shard.LoadPlan;
+import io.millrace.delivery.shard.RetriedRange;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.workers.http.EndpointException;
@@ -10,7 +13,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -21,50 +23,45 @@ import java.util.UUID;
  * ID. Before the load, one object therefore records the attempt: its ID, its compression, and the error lines of the records that it
  * leaves out. Later attempts repeat that load instead of processing the records. Calls block.
  */
-final class RetriedLoad {
-    private final ShardDelivery.Parts parts;
+final class RetriedLoad implements Redelivery {
+    private final DeliveryParts parts;
     private final Output.Staged output;
     private final ObjectStore store;
-    private final String key;
+    private final ErrorObject object;
 
-    private RetriedLoad(ShardDelivery.Parts parts, Output.Staged output, String origin) {
+    RetriedLoad(DeliveryParts parts, Output.Staged output, ErrorObject object) {
         this.parts = parts;
         this.output = output;
-        store = parts.sinks().apply(parts.target().route().bucket());
-        key = output.manifests() + origin + ".retry";
+        store = parts.store();
+        this.object = object;
     }
 
-    /**
-     * Returns empty if the delivery has no warehouse.
-     *
-     * @param origin identifies the records
-     */
-    static Optional<RetriedLoad> of(ShardDelivery.Parts parts, String origin) {
-        return parts.target().output() instanceof Output.Staged staged
-                ? Optional.of(new RetriedLoad(parts, staged, origin))
-                : Optional.empty();
+    @Override
+    public Optional<ObjectBytes> deliver() {
+        return Optional.of(object.deliver(range -> {
+            String key = output.manifests() + range.origin() + ".retry";
+            return resume(key)
+                    .orElseGet(() ->
+                            range.process(result -> result.store().ifPresent(plan -> begin(key, plan, result))));
+        }));
     }
 
-    /** Records the attempt, and loads a staged range. */
-    void begin(Range range, ObjectBytes left) {
-        if (!range.awaitsLoad()) {
-            return;
-        }
-        LoadPlan plan = Objects.requireNonNull(range.plan().load());
+    /** Records the attempt, and loads its stored objects. */
+    private void begin(String key, LoadPlan plan, RetriedRange.Result result) {
         ObjectBytes attempt = new ObjectBytes();
         try (DataOutputStream out = new DataOutputStream(attempt)) {
             out.writeUTF(plan.id().toString());
-            out.writeUTF(range.plan().compression().name());
-            left.open().transferTo(out);
+            out.writeUTF(result.compression().name());
+            result.left().open().transferTo(out);
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be written", e);
         }
         store.write(key, attempt, parts.target().route().traits());
-        load(plan, range.plan().compression());
+        load(key, plan, result.compression());
     }
 
     /** Completes an earlier attempt if there is one, and returns the error lines of the records that it left out. */
-    Optional<ObjectBytes> resume() {
+    private Optional<ObjectBytes> resume(String key) {
         if (!store.exists(key)) {
             return Optional.empty();
         }
@@ -83,11 +80,11 @@ final class RetriedLoad {
                             + " is damaged. Delete it to retry its records, which may then be loaded twice.",
                     e);
         }
-        load(plan, compression);
+        load(key, plan, compression);
         return Optional.of(left);
     }
 
-    private void load(LoadPlan plan, Compression compression) {
+    private void load(String key, LoadPlan plan, Compression compression) {
         try {
             output.warehouse()
                     .load(parts.endpoints(), plan.id(), parts.target().route().bucket(), plan.manifest(), compression);

@@ -1,8 +1,11 @@
-package io.millrace.delivery.shard;
+package io.millrace.delivery.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.delivery.format.ObjectBytes;
+import io.millrace.delivery.shard.MemorySink;
+import io.millrace.delivery.shard.RangeOutcome;
+import io.millrace.delivery.shard.Staging;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.testkit.SimulatedEnvironment;

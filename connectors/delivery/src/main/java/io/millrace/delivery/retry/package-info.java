@@ -1,0 +1,5 @@
+/** Delivers the records of a delivery's error output again, once each, however an attempt is interrupted. */
+@NullMarked
+package io.millrace.delivery.retry;
+
+import org.jspecify.annotations.NullMarked;
