@@ -1,6 +1,5 @@
 package io.millrace.controller;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.status.Finding;
@@ -48,12 +47,12 @@ final class ControllerMetrics extends Collector {
                 image.processes().size()));
         GaugeMetricFamily backupTime = new GaugeMetricFamily(
                 "millrace_last_backup_timestamp_seconds",
-                "When the last successful backup began, or 0 if there is none. It is absent below feature level 9.",
+                "When the last successful backup began, or 0 if there is none. ",
                 List.of());
         GaugeMetricFamily backupBytes = new GaugeMetricFamily(
                 "millrace_last_backup_bytes", "The size of the last successful backup.", List.of());
-        // Below that level, a 0 would say "never" of a cluster that may well have backups.
-        if (image.cluster().allows(FeatureLevels.LAST_BACKUP)) {
+        // Without metadata, a 0 would say "never" of a cluster that may well have backups.
+        if (image.cluster().isLoaded()) {
             SuccessfulBackup last =
                     image.cluster().backupHistory().last().orElse(SuccessfulBackup.getDefaultInstance());
             backupTime.addMetric(List.of(), last.getStartedMillis() / 1e3);

@@ -169,11 +169,6 @@ final class ControllerCluster implements AutoCloseable {
         return ControllerServiceGrpc.newStub(channel(endpoint("c" + controller)));
     }
 
-    /** As a version without levels has left the cluster; to be called before a controller leads. */
-    ControllerCluster madeByAnEarlierVersion() {
-        return madeAtLevel(FeatureLevels.BASE);
-    }
-
     /** As a version of that feature level has left the cluster; to be called before a controller leads. */
     ControllerCluster madeAtLevel(int level) {
         MetadataEntry made = MetadataCommands.createCluster("made-before", "00".repeat(32), level);

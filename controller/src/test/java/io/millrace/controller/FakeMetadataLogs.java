@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /** The metadata group of several controllers in one thread: what the leader proposes is applied everywhere at once. */
 final class FakeMetadataLogs {
 
+    /** What has been committed. */
+    final List<MetadataEntry> entries = new ArrayList<>();
+
     private final Map<NodeId, Replica> replicas = new LinkedHashMap<>();
     /** A command that is proposed while another one is applied comes after it on all replicas. */
     private final SimulatedThread inOrder = new SimulatedThread();
@@ -58,13 +61,18 @@ final class FakeMetadataLogs {
     }
 
     /** Commits entries that no controller of this version would propose, with nothing between them. */
-    void commit(long nowMillis, MetadataEntry... entries) {
+    void commit(long nowMillis, MetadataEntry... commands) {
         Stamp stamp = new Stamp(nowMillis, Quotas.of(Limits.UNLIMITED), Optional.empty());
         inOrder.execute(() -> {
-            for (MetadataEntry entry : entries) {
+            for (MetadataEntry entry : commands) {
                 var unused = replicas.get(leader).propose(MetadataEntryCodec.encode(stamp, entry));
             }
         });
+    }
+
+    /** Runs a task, and applies what is proposed meanwhile only afterward. */
+    void stalledDuring(Runnable task) {
+        inOrder.execute(task);
     }
 
     long term() {
@@ -104,6 +112,7 @@ final class FakeMetadataLogs {
 
         private void apply(ByteBuffer command, CompletableFuture<Committed<MetadataResult>> answer) {
             LogPosition position = new LogPosition(term, ++index);
+            entries.add(MetadataEntryCodec.parse(command.asReadOnlyBuffer()));
             replicas.forEach((id, replica) -> {
                 MetadataResult result = replica.machine.apply(position, command.asReadOnlyBuffer());
                 if (id.equals(node)) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.log.LogPosition;
 import io.millrace.controller.codec.MetadataEntryCodec;
+import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.job.Coordination;
@@ -51,7 +52,9 @@ class GroupMetricsTest {
                 .apply(
                         new LogPosition(0, 0),
                         MetadataEntryCodec.encode(
-                                stamp, Commands.join(group, GroupSettings.DEFAULT, Commands.trimHorizon("s")))));
+                                stamp,
+                                MetadataCommands.coordination(
+                                        Commands.join(group, GroupSettings.DEFAULT, Commands.trimHorizon("s"))))));
     }
 
     @AfterEach

@@ -3,7 +3,6 @@ package io.millrace.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.controller.liveness.HeardUsage;
 import io.millrace.controller.liveness.NodeLiveness;
@@ -23,7 +22,6 @@ class HighFillTest {
 
     @Test
     void placementFollowsAReloadedThreshold() {
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.SPREAD_PLACEMENT));
         assertThat(isShortOfSpace(74)).isFalse();
         assertThat(isShortOfSpace(76)).isTrue();
         slowAt = 0.6;

@@ -11,7 +11,6 @@ import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.log.MetadataStateMachine;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.proto.api.v1.CanStopNodeRequest;
-import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.LastBackup;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.BackupPhase;
@@ -96,14 +95,14 @@ class LastBackupTest {
     }
 
     @Test
-    void failedPruningWarnsUntilTheNextBackupButNotBeforeTheUpgradeIsFinalized() {
-        cluster.madeAtLevel(FeatureLevels.FAILED_PRUNING - 1).ready();
+    void failedPruningWarnsUntilTheNextBackupUnlessAnOldEntryReportsIt() {
+        cluster.ready();
         BackupAnnouncement failed =
                 success(now(), "/backups").toBuilder().setPruningFailed(true).build();
-        assertThat(announce(failed)).isTrue();
+        replay(failed, FeatureLevels.FAILED_PRUNING - 1);
+        assertThat(cluster.status(1).hasLastBackup()).isTrue();
         assertThat(cluster.findings(1)).isEmpty();
 
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         assertThat(announce(failed)).isTrue();
         assertThat(cluster.findings(1)).isEqualTo(Map.of("warning pruning", 1.0));
 
@@ -183,32 +182,21 @@ class LastBackupTest {
                 .isEqualTo(BackupHistory.NONE);
     }
 
-    @Test
-    void nothingIsRecordedOrExpectedUntilTheUpgradeIsFinalized() {
-        cluster.maxBackupAge = Optional.of(MAX_AGE);
-        cluster.madeAtLevel(FeatureLevels.LAST_BACKUP - 1).ready();
-        assertThat(announce(success(now(), "/backups"))).isFalse();
-        pass(MAX_AGE.multipliedBy(2));
-
-        assertThat(image().cluster().backupHistory()).isEqualTo(BackupHistory.NONE);
-        assertThat(cluster.findings(1)).isEmpty();
-        assertThat(cluster.registries.get(0).getSampleValue(TIMESTAMP)).isNull();
-
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
-        pass(MAX_AGE.minusSeconds(2));
-        assertThat(cluster.findings(1)).isEmpty();
-        pass(Duration.ofSeconds(4));
-        assertThat(cluster.findings(1)).isEqualTo(OVERDUE);
-    }
-
     /** That leader does not know the phase, but passes it on. Its own replica records nothing. */
     @Test
     void aSuccessThatALeaderOfAnEarlierVersionLogsIsNotRecorded() {
-        cluster.madeAtLevel(FeatureLevels.LAST_BACKUP - 1).ready();
+        cluster.ready();
 
-        assertThat(cluster.controllers.get(0).backend().propose(BackupCommands.announce(success(now(), "/backups"))))
-                .isCompleted();
+        replay(success(now(), "/backups"), FeatureLevels.LAST_BACKUP - 1);
         assertThat(image().cluster().backupHistory()).isEqualTo(BackupHistory.NONE);
+    }
+
+    private void replay(BackupAnnouncement announcement, int level) {
+        cluster.logs.commit(
+                now(),
+                BackupCommands.announce(announcement).toBuilder()
+                        .setFeatureLevel(level)
+                        .build());
     }
 
     private void overdue() {

@@ -2,12 +2,10 @@ package io.millrace.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.balance.command.BalanceCommands;
-import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.controller.placement.ReplicaHealth;
 import io.millrace.controller.placement.ShardBalancer;
@@ -30,7 +28,6 @@ class MoveSpaceTest {
 
     @BeforeEach
     void createStream() {
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.KNOWN));
         world.stream("s", 12);
         assertThat(shards()).hasSize(4);
     }

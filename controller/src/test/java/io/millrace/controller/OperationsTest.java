@@ -151,29 +151,30 @@ class OperationsTest {
 
     @Test
     void upgradeIsFinalisedOnceEveryServerKnowsTheLevel() {
-        cluster.madeByAnEarlierVersion().ready();
-        assertThat(status().getFeatureLevel()).isEqualTo(FeatureLevels.BASE);
+        cluster.madeAtLevel(FeatureLevels.FLOOR).ready();
+        assertThat(status().getFeatureLevel()).isEqualTo(FeatureLevels.FLOOR);
         assertThat(status().getKnownFeatureLevel()).isEqualTo(FeatureLevels.KNOWN);
 
-        cluster.replicas.featureLevel = 0;
-        assertThatThrownBy(this::finalizeUpgrade).hasMessageContaining("Controller c1 supports only feature level 3.");
+        cluster.replicas.featureLevel = FeatureLevels.FLOOR;
+        assertThatThrownBy(this::finalizeUpgrade).hasMessageContaining("Controller c1 supports only feature level 10.");
         cluster.replicas.featureLevel = FeatureLevels.KNOWN;
         cluster.register("n4", "zone-1", 1);
         var old = cluster.internal(1)
                 .heartbeat(HeartbeatRequest.newBuilder()
                         .setNodeId("n4")
                         .setIncarnation(1)
+                        .setFeatureLevel(FeatureLevels.FLOOR)
                         .build());
         assertThat(old.getRegisterAgain()).isFalse();
         cluster.stops(3);
         assertThatThrownBy(this::finalizeUpgrade)
-                .hasMessageContaining("Node n3 is not running. Node n4 supports only feature level 3.");
-        assertThat(status().getFeatureLevel()).isEqualTo(FeatureLevels.BASE);
+                .hasMessageContaining("Node n3 is not running. Node n4 supports only feature level 10.");
+        assertThat(status().getFeatureLevel()).isEqualTo(FeatureLevels.FLOOR);
 
         cluster.register("n3", "zone-3", 2);
         cluster.register("n4", "zone-1", 2);
         FinalizeUpgradeResponse done = finalizeUpgrade();
-        assertThat(done.getLevelBefore()).isEqualTo(FeatureLevels.BASE);
+        assertThat(done.getLevelBefore()).isEqualTo(FeatureLevels.FLOOR);
         assertThat(done.getLevel()).isEqualTo(FeatureLevels.KNOWN);
         assertThat(cluster.controllers)
                 .allMatch(controller -> controller.image().cluster().featureLevel() == FeatureLevels.KNOWN);

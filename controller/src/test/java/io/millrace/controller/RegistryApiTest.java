@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
@@ -25,7 +24,6 @@ import io.millrace.proto.api.v1.CheckSchemaRequest;
 import io.millrace.proto.api.v1.CompatibilityLevel;
 import io.millrace.proto.api.v1.DeleteSubjectRequest;
 import io.millrace.proto.api.v1.DeliverySpec;
-import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.GetRegisteredSchemaRequest;
 import io.millrace.proto.api.v1.GetSchemaVersionRequest;
 import io.millrace.proto.api.v1.ListSubjectsRequest;
@@ -266,19 +264,6 @@ class RegistryApiTest {
     }
 
     @Test
-    void nothingIsWrittenBeforeTheUpgradeIsFinalized() throws IOException {
-        cluster.close();
-        cluster = new ControllerCluster(directory.resolve("old"), Limits.UNLIMITED)
-                .madeAtLevel(FeatureLevels.SCHEMA_REGISTRY - 1)
-                .ready();
-        assertThat(GrpcErrors.fromStatus(catchThrowable(() -> register("s", "\"int\""))))
-                .hasMessageContaining("finalize-upgrade");
-        assertThat(state().toRecords()).isEmpty();
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
-        assertThat(register("s", "\"int\"").getVersion()).isEqualTo(1);
-    }
-
-    @Test
     void anotherLeaderContinuesTheIdsAndAStaleDecisionIsRefused() {
         register("a", "\"int\"");
         long seen = state().revision();
@@ -464,20 +449,13 @@ class RegistryApiTest {
     }
 
     @Test
-    void edition2024WaitsForItsFeatureLevel() throws IOException {
-        cluster.close();
-        cluster = new ControllerCluster(directory.resolve("old"), Limits.UNLIMITED)
-                .madeAtLevel(FeatureLevels.PROTOBUF_2024 - 1)
-                .ready();
+    void edition2024IsAccepted() {
         RegisterSchemaRequest request = RegisterSchemaRequest.newBuilder()
                 .setSubject("s")
                 .setSource(SchemaSource.newBuilder()
                         .setType(SchemaType.SCHEMA_TYPE_PROTOBUF)
                         .setText("// New.\nedition='2024'; message M {}"))
                 .build();
-        assertThat(GrpcErrors.fromStatus(catchThrowable(() -> at(2).registerSchema(request))))
-                .hasMessageContaining("finalize-upgrade");
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         assertThat(at(2).registerSchema(request).getVersion()).isEqualTo(1);
     }
 }

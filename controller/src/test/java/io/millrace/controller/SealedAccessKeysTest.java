@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.limits.Limits;
+import io.millrace.controller.command.MetadataCommands;
 import io.millrace.proto.api.v1.AccountServiceGrpc;
 import io.millrace.proto.api.v1.CreateAccessKeyRequest;
 import io.millrace.proto.api.v1.CreateAccessKeyResponse;
-import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,20 +49,22 @@ class SealedAccessKeysTest {
     }
 
     @Test
-    void anUpgradedClusterSealsThemWhenItIsFinalAndThenLeavesTheFileWithTheOldEntries() {
-        cluster.madeByAnEarlierVersion().ready();
-        CreateAccessKeyResponse created = create();
-        cluster.env.runFor(Duration.ofSeconds(5));
-        assertThat(stored(created))
-                .as("servers of the version before must read it")
-                .isEqualTo(new StoredSecret.Clear(created.getSecret()));
+    void secretsThatWereStoredInClearAreSealedAndTheOldLogFileIsLeft() {
+        cluster.ready();
         long term = cluster.logs.term();
+        CreateAccessKeyResponse.Builder old =
+                CreateAccessKeyResponse.newBuilder().setSecret("secret");
+        old.getKeyBuilder().setId("OLD");
+        cluster.logs.commit(
+                cluster.env.time().wallMillis(),
+                MetadataCommands.createAccessKey("OLD", new StoredSecret.Clear("secret"), "", "").toBuilder()
+                        .setFeatureLevel(1)
+                        .build());
 
         cluster.heartbeats();
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
         cluster.env.runFor(Duration.ofSeconds(5));
-        assertThat(stored(created)).isInstanceOf(StoredSecret.Sealed.class);
-        assertThat(opened(created)).isEqualTo(created.getSecret());
+        assertThat(stored(old.build())).isInstanceOf(StoredSecret.Sealed.class);
+        assertThat(opened(old.build())).isEqualTo("secret");
         assertThat(cluster.logs.term()).as("one new term").isEqualTo(term + 1);
     }
 

@@ -21,6 +21,7 @@ import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,7 +36,7 @@ class TimeKeeperTest {
     private final ClusterClock clock = new ClusterClock(env.time());
     private final Groups groups = new Groups();
     private final World world = groups.world;
-    private final TimeKeeper keeper = keeper(FeatureLevels.KNOWN);
+    private final TimeKeeper keeper = keeper(world::image);
 
     @Test
     void nothingIsKnownBeforeAMajorityHasReported() {
@@ -58,15 +59,6 @@ class TimeKeeperTest {
         report("n1", 400 * DAY);
         report("n2", 60_000);
         assertThat(keeper.look().millis()).isEqualTo(env.time().wallMillis() + 60_000);
-    }
-
-    /** Otherwise the first upgraded server of three would wait for two that never say it. */
-    @Test
-    void nodesOfAnEarlierVersionAreNotWaitedFor() {
-        report("n1", 0);
-        liveness.heard(NodeReport.ofNew(new NodeId("n2"), 1, FeatureLevels.RAISED, 0));
-        liveness.heard(NodeReport.ofNew(new NodeId("n3"), 1, FeatureLevels.RAISED, 0));
-        assertThat(keeper.look()).isEqualTo(ClusterTime.of(env.time().wallMillis()));
     }
 
     @Test
@@ -95,19 +87,15 @@ class TimeKeeperTest {
                 new ClusterTime.Followed(DAY, env.time().wallMillis() + DAY));
         clock.set(followed);
         assertThat(keeper.due()).contains(followed);
-        assertThat(keeper(FeatureLevels.RAISED).due())
-                .as("a server of the last version could not read it")
+        assertThat(keeper(() -> MetadataImage.EMPTY).due())
+                .as("there is no cluster yet")
                 .isEmpty();
     }
 
     @Test
-    void aJumpOutlivesARestartOnceTheUpgradeIsFinalized() {
+    void aJumpOutlivesARestart() {
         long now = env.time().wallMillis();
         clock.set(new ClusterTime(now, ClusterTime.Doubt.NONE, new ClusterTime.Followed(DAY, now + DAY, DAY)));
-        TimeKeeper upgrading = keeper(FeatureLevels.TIME_JUMPS - 1);
-        world.accept(MetadataCommands.keepTime(upgrading.due().orElseThrow()));
-        assertThat(world.image().cluster().time().lastJump().byMillis()).isZero();
-        assertThat(upgrading.due()).isEmpty();
         world.accept(MetadataCommands.keepTime(keeper.due().orElseThrow()));
 
         clock.set(ClusterTime.UNKNOWN);
@@ -135,24 +123,13 @@ class TimeKeeperTest {
         assertThat(keeper.look().millis()).isEqualTo(world.nowMillis());
     }
 
-    private TimeKeeper keeper(int level) {
+    private TimeKeeper keeper(Supplier<MetadataImage> image) {
         return new TimeKeeper(
                 clock,
                 liveness,
-                () -> image(level),
+                image,
                 () -> GroupStartTimes.withDefinitions(groups.state(), world.image()),
                 PlacementSettings.DEFAULT);
-    }
-
-    private MetadataImage image(int level) {
-        MetadataImage image = world.image();
-        return new MetadataImage(
-                image.version(),
-                image.cluster().withFeatureLevel(level),
-                image.streams(),
-                image.streamNames(),
-                image.nodes(),
-                image.groups());
     }
 
     private void report(String node, long aheadMillis) {

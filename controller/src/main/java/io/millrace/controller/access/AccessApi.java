@@ -18,7 +18,6 @@ import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.AccessRules;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
@@ -142,12 +141,11 @@ public final class AccessApi implements BindableService {
                 state(role).setTrustPolicy(role.getTrustPolicy()).build());
     }
 
-    private void checkName(String name) {
+    private static void checkName(String name) {
         if (KafkaUsers.isWide(name)) {
             if (!KafkaUsers.user(KafkaUsers.nameOf(name)).equals(Optional.of(name))) {
                 throw invalid("'" + name + "' is not a valid name; after user/, " + KafkaUsers.USER_NAMES);
             }
-            KafkaUsers.requireLevel(backend.image().cluster(), name);
         } else if (!IDENTITY.matcher(name).matches()) {
             throw invalid("'" + name + "' is not a valid name; use user/NAME, role/NAME with letters, digits and"
                     + " _+=,.@-, or group/NAME, certificate/NAME or oidc/ISSUER/NAME without spaces");
@@ -155,7 +153,6 @@ public final class AccessApi implements BindableService {
     }
 
     private IdentityState.Builder state(Identity identity) {
-        requireLevel();
         checkName(identity.getName());
         for (String group : identity.getGroupsList()) {
             if (group.startsWith(Callers.GROUP)
@@ -174,7 +171,6 @@ public final class AccessApi implements BindableService {
         }
         IdentityState.Builder state = IdentityState.newBuilder();
         if (identity.getName().startsWith(Callers.ROLE)) {
-            backend.image().cluster().require(FeatureLevels.ROLES, "roles");
             state.setRoleUid(random.nextLong());
         }
         return state.setName(identity.getName())
@@ -219,7 +215,6 @@ public final class AccessApi implements BindableService {
     }
 
     private MetadataEntry policy(PutPolicyRequest request) {
-        requireLevel();
         if (!NAME.matcher(request.getName()).matches()) {
             throw invalid("'" + request.getName() + "' is not a valid policy name; use letters, digits and _+=,.@-");
         }
@@ -311,10 +306,6 @@ public final class AccessApi implements BindableService {
     private static boolean isBuiltIn(String name) {
         return Arrays.stream(BuiltInPolicy.values())
                 .anyMatch(it -> it.policy().name().equals(name));
-    }
-
-    private void requireLevel() {
-        backend.image().cluster().require(FeatureLevels.CALLERS, "users and policies");
     }
 
     private static MillraceException invalid(String message) {

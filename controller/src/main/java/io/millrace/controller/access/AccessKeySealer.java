@@ -6,11 +6,9 @@ import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.env.RandomSource;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.AccessKeyInfo;
 import io.millrace.common.metadata.AccessRules;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.access.command.PasswordCommands;
@@ -51,7 +49,7 @@ public final class AccessKeySealer {
     private @Nullable Seen settled;
 
     /** What the sealing of the other secrets depends on. */
-    private record Seen(Definitions definitions, AccessRules access, SealingKeys keys, int featureLevel) {}
+    private record Seen(Definitions definitions, AccessRules access, SealingKeys keys) {}
 
     public AccessKeySealer(Supplier<SealingKeys> sealing, RandomSource random) {
         this.sealing = sealing;
@@ -59,11 +57,8 @@ public final class AccessKeySealer {
         endpointKeys = new EndpointKeys(sealing, random);
     }
 
-    /** The command that seals them; empty when there are none, or the cluster has servers that could not open them. */
+    /** The command that seals them; empty when there are none. */
     public Optional<MetadataEntry> due(MetadataImage image) {
-        if (!image.cluster().allows(FeatureLevels.SEALED_SECRETS)) {
-            return Optional.empty();
-        }
         SealingKeys keys = sealing.get();
         TreeMap<String, StoredSecret.Sealed> sealed = new TreeMap<>();
         List<String> unknown = new ArrayList<>();
@@ -85,8 +80,7 @@ public final class AccessKeySealer {
 
     /** Seals the secrets of one delivery, one function or some users at a time. */
     private Optional<MetadataEntry> otherSecrets(MetadataImage image, SealingKeys keys) {
-        Seen now = new Seen(
-                image.definitions(), image.access(), keys, image.cluster().featureLevel());
+        Seen now = new Seen(image.definitions(), image.access(), keys);
         if (now.equals(settled)) {
             return Optional.empty();
         }
@@ -116,11 +110,11 @@ public final class AccessKeySealer {
 
     private Optional<MetadataEntry> deliverySecret(MetadataImage image) {
         return defined(image, Deliveries.KIND)
-                .flatMap(delivery -> resealed(delivery, image.cluster()).stream())
+                .flatMap(delivery -> resealed(delivery).stream())
                 .findFirst();
     }
 
-    private Optional<MetadataEntry> resealed(DefinitionState delivery, ClusterInfo cluster) {
+    private Optional<MetadataEntry> resealed(DefinitionState delivery) {
         String id = delivery.getId();
         DeliverySpec stored = Deliveries.spec(delivery.getSpec());
         DeliverySpec next = endpointKeys.resealed(id, stored);
@@ -133,7 +127,7 @@ public final class AccessKeySealer {
                         .setSeenVersion(delivery.getVersion())
                         .setSpec(next.toByteString())
                         .setStreamName(delivery.getStreamName())
-                        .setResealed(cluster.allows(FeatureLevels.SEALED_DELIVERIES))
+                        .setResealed(true)
                         .build()));
     }
 
@@ -155,12 +149,11 @@ public final class AccessKeySealer {
                                 .setSeenVersion(function.getVersion())));
     }
 
-    /** Returns whether the secret part of a URL is stored in clear, although it could be sealed. Thread-safe. */
+    /** Returns whether the secret part of a URL is stored  in clear. Thread-safe. */
     public static boolean hasClearUrls(MetadataImage image) {
         return defined(image, Functions.KIND).map(Functions::spec).anyMatch(EndpointKeys::hasClearUrl)
-                || (image.cluster().allows(FeatureLevels.SEALED_DELIVERIES)
-                        && defined(image, Deliveries.KIND)
-                                .anyMatch(delivery -> EndpointKeys.hasClearUrl(Deliveries.spec(delivery.getSpec()))));
+                || defined(image, Deliveries.KIND)
+                        .anyMatch(delivery -> EndpointKeys.hasClearUrl(Deliveries.spec(delivery.getSpec())));
     }
 
     private static Stream<DefinitionState> defined(MetadataImage image, String kind) {

@@ -7,7 +7,6 @@ import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.AccessKeyInfo;
 import io.millrace.common.metadata.AccountInfo;
 import io.millrace.controller.calls.AdminBackend;
@@ -85,9 +84,7 @@ public final class AccountApi implements BindableService {
     }
 
     private StoredSecret stored(String id, String secret) {
-        return backend.image().cluster().allows(FeatureLevels.SEALED_SECRETS)
-                ? sealing.get().seal(id, secret, random)
-                : new StoredSecret.Clear(secret);
+        return sealing.get().seal(id, secret, random);
     }
 
     /** The only answer with the secret. */

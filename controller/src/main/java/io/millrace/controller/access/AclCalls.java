@@ -1,7 +1,6 @@
 package io.millrace.controller.access;
 
 import io.millrace.access.acl.AclValidation;
-import io.millrace.access.acl.KafkaUsers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.Acls;
@@ -38,12 +37,7 @@ final class AclCalls {
         CreateAclsResponse.Builder response = CreateAclsResponse.newBuilder();
         for (int i = 0; i < request.getAclsCount(); i++) {
             try {
-                AclState acl = AclValidation.check(request.getAcls(i));
-                // Any text after User:user/ has always been accepted.
-                if (!acl.getAcl().getPrincipal().equals("User:" + acl.getIdentity())) {
-                    KafkaUsers.requireLevel(backend.image().cluster(), acl.getIdentity());
-                }
-                valid.add(acl);
+                valid.add(AclValidation.check(request.getAcls(i)));
             } catch (MillraceException invalid) {
                 if (!request.getSkipInvalid()) {
                     throw invalid;

@@ -41,9 +41,6 @@ final class PasswordCalls {
     CompletableFuture<AlterPasswordsResponse> alter(AlterPasswordsRequest request) {
         check(request);
         String identity = KafkaUsers.user(request.getUser()).orElse(Callers.USER + request.getUser());
-        if (request.getSetCount() > 0) {
-            KafkaUsers.requireLevel(backend.image().cluster(), identity);
-        }
         AlterPasswordsResponse response = AlterPasswordsResponse.getDefaultInstance();
         // Operators write the same credentials again and again.
         if (request.getRemoveCount() == 0

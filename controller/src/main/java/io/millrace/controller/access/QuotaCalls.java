@@ -77,19 +77,14 @@ final class QuotaCalls {
         }
     }
 
-    private String checkedIdentity(String user) {
+    private static String checkedIdentity(String user) {
         int length = user.getBytes(StandardCharsets.UTF_8).length;
         if (length > MAX_NAME_BYTES) {
             throw invalid("The user's name has " + length + " bytes; the limit is " + MAX_NAME_BYTES + ".");
         }
-        String identity = identity(user)
+        return identity(user)
                 .orElseThrow(() -> invalid("'" + user + "' does not name one user. Use the name of a user,"
                         + " CN=NAME for a certificate or oidc/ISSUER/NAME for a token, or set the default quota."));
-        // Any text after user/ has always been accepted.
-        if (!identity.equals(user)) {
-            KafkaUsers.requireLevel(backend.image().cluster(), identity);
-        }
-        return identity;
     }
 
     DescribeQuotasResponse describe(DescribeQuotasRequest request) {

@@ -1,7 +1,6 @@
 package io.millrace.controller.balance;
 
 import io.millrace.common.env.TimeSource;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
@@ -94,9 +93,6 @@ public final class BalanceReport {
         plan.moves().stream()
                 .filter(move -> image.stream(move.getStreamUid()).isPresent())
                 .forEach(move -> response.addMoves(shown(move, "PLANNED")));
-        if (!image.cluster().allows(FeatureLevels.PARTITION_MOVES)) {
-            response.addObstacles("No partition moves until you run 'millrace cluster finalize-upgrade'.");
-        }
         return response.addAllObstacles(plan.obstacles())
                 .addAllObstacles(keptGroups().toList())
                 .addAllObstacles(cancellations())

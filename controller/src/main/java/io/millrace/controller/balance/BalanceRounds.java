@@ -1,6 +1,5 @@
 package io.millrace.controller.balance;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
@@ -75,7 +74,7 @@ public final class BalanceRounds {
 
     /** Returns the command that is due, if any. */
     public Optional<MetadataEntry> next(MetadataImage image, Liveness heard, long nowNanos, long nowMillis) {
-        if (nowNanos - lookedNanos < INTERVAL.toNanos() || !image.cluster().allows(FeatureLevels.PARTITION_MOVES)) {
+        if (nowNanos - lookedNanos < INTERVAL.toNanos()) {
             return Optional.empty();
         }
         if (nowNanos - lookedNanos > MAX_GAP.toNanos()) {

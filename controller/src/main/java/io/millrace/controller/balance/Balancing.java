@@ -1,7 +1,6 @@
 package io.millrace.controller.balance;
 
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
@@ -68,10 +67,9 @@ public final class Balancing {
         List<NodeId> alive = image.nodes().keySet().stream()
                 .filter(node -> heard.isHeard(node, nowNanos))
                 .toList();
-        boolean byCores = settings.groupPerLargeNode() && image.cluster().allows(FeatureLevels.SPREAD_PLACEMENT);
         Set<NodeId> large = alive.stream()
-                .filter(node ->
-                        byCores && heard.report(node).orElseThrow().cores() >= PlacementSettings.LARGE_NODE_CORES)
+                .filter(node -> settings.groupPerLargeNode()
+                        && heard.report(node).orElseThrow().cores() >= PlacementSettings.LARGE_NODE_CORES)
                 .collect(Collectors.toSet());
         List<GroupInfo> plan = GroupPlanner.plan(image, alive, large, settings);
         if (!plan.isEmpty()
@@ -99,7 +97,6 @@ public final class Balancing {
     /** Copying a replica loads the links of a busy group, so new nodes first take over writes, unless a node needs the relief. */
     private boolean waitsForPartitions(MetadataImage image, Liveness heard, NodeId from, long nowNanos) {
         return nowNanos - headStartEndsNanos < 0
-                && image.cluster().allows(FeatureLevels.PARTITION_MOVES)
                 && !image.balance().state().getPaused()
                 && image.node(from).filter(NodeInfo::serves).isPresent()
                 && !deadNodes.dead().contains(from)

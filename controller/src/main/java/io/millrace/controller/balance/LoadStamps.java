@@ -1,7 +1,6 @@
 package io.millrace.controller.balance;
 
 import io.millrace.common.env.TimeSource;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.GroupInfo;
@@ -44,9 +43,6 @@ public final class LoadStamps {
     public Optional<Loads> of(MetadataEntry command) {
         MetadataImage now = image.get();
         Optional<StreamInfo> resharded = resharded(now, command);
-        if (!now.cluster().allows(FeatureLevels.SPREAD_PLACEMENT)) {
-            return resharded.map(stream -> byShards(now, stream));
-        }
         boolean creates = command.hasCreateStream()
                 || command.hasFollowSource()
                 || command.getTopic().hasCreate()
@@ -95,23 +91,6 @@ public final class LoadStamps {
                         .flatMap(image::stream);
             default -> Optional.empty();
         };
-    }
-
-    /** Below feature level 7, some nodes may report only the loads of shards. */
-    private Loads byShards(MetadataImage now, StreamInfo resharded) {
-        Liveness heard = liveness.view();
-        long nanos = time.monotonicNanos();
-        Map<GroupId, Double> groups = new HashMap<>();
-        Map<Long, Double> shards = new HashMap<>();
-        for (StreamInfo stream : now.streams().values()) {
-            notable(stream, heard, nanos).forEach((shard, bytes) -> {
-                groups.merge(shard.group(), bytes, Double::sum);
-                if (stream.uid() == resharded.uid()) {
-                    shards.put(shard.uid(), bytes);
-                }
-            });
-        }
-        return new Loads(groups, shards);
     }
 
     private static Map<ShardInfo, Double> notable(StreamInfo stream, Liveness heard, long nanos) {

@@ -4,7 +4,6 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.job.JobFailures;
@@ -198,8 +197,7 @@ public final class MoveRunner {
             if (cancellation != null) {
                 return commit(BalanceCommands.cancel(move.getId(), cancellation));
             }
-            boolean keepTiering = ports.image().get().cluster().allows(FeatureLevels.TIERING_DURING_MOVES);
-            return call(move.getFromGroup(), command(Step.FREEZE).setKeepTiering(keepTiering), 0)
+            return call(move.getFromGroup(), command(Step.FREEZE).setKeepTiering(true), 0)
                     .thenCompose(frozen -> call(
                                     move.getToGroup(),
                                     command(Step.ADOPT).addAllHandovers(frozen.getHandoversList()),

@@ -7,6 +7,7 @@ import io.millrace.access.service.PublicServices;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.metadata.ClusterInfo;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -55,7 +56,12 @@ public final class AdminCalls {
 
     private <Q, A> CompletableFuture<A> checked(
             MethodDescriptor<Q, A> method, Q request, Function<Q, CompletableFuture<A>> answering) {
-        PublicServices.requireLevel(method.getFullMethodName(), backend.image().cluster());
+        ClusterInfo cluster = backend.image().cluster();
+        // The first leader has yet to create the cluster.
+        if (!cluster.isLoaded()) {
+            throw ClusterInfo.notLoaded();
+        }
+        PublicServices.requireLevel(method.getFullMethodName(), cluster);
         return answering.apply(request);
     }
 

@@ -230,8 +230,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
 
     /** If the command fails, the next heartbeat repeats it. */
     private void recordBroker(NodeInfo node, Map<String, String> addresses) {
-        if (!node.broker().addresses().equals(addresses)
-                && backend.image().cluster().allows(FeatureLevels.TOPICS)) {
+        if (!node.broker().addresses().equals(addresses)) {
             CompletableFuture<?> unused = backend.propose(TopicCommands.setBroker(node.id(), addresses));
         }
     }
@@ -447,8 +446,8 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
         if (refusesAsFollower(caller)) {
             return;
         }
-        CompletableFuture<?> noted = backend.image().cluster().allows(FeatureLevels.TRANSACTIONS)
-                ? backend.propose(BackupCommands.announce(backend.image().cluster(), request))
+        CompletableFuture<?> noted = backend.image().cluster().isLoaded()
+                ? backend.propose(BackupCommands.announce(request))
                 : backend.upToDate();
         answerWhen(
                 caller,

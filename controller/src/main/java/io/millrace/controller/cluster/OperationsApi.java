@@ -5,7 +5,6 @@ import io.grpc.ServerServiceDefinition;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
@@ -33,6 +32,7 @@ import io.millrace.controller.tier.command.TierCommands;
 import io.millrace.controller.undelete.PurgePolicy;
 import io.millrace.controller.undelete.command.UndeleteCommands;
 import io.millrace.proto.api.v1.AdoptTierRequest;
+import io.millrace.proto.api.v1.AdoptTierResponse;
 import io.millrace.proto.api.v1.CanStopNodeRequest;
 import io.millrace.proto.api.v1.CanStopNodeResponse;
 import io.millrace.proto.api.v1.DrainNodeRequest;
@@ -103,7 +103,7 @@ public final class OperationsApi implements BindableService {
                 .read(
                         OperationsServiceGrpc.getDescribeTierMethod(),
                         request -> new TierViews(backend.image(), backend.liveness(), time.monotonicNanos()).describe())
-                .write(OperationsServiceGrpc.getAdoptTierMethod(), this::adopt)
+                .readLater(OperationsServiceGrpc.getAdoptTierMethod(), this::adopt)
                 .read(
                         OperationsServiceGrpc.getDescribeBalanceMethod(),
                         request -> balancer.report().describe())
@@ -150,23 +150,25 @@ public final class OperationsApi implements BindableService {
         return BalanceCommands.move(stream.uid(), request.getPartition(), request.getToGroup());
     }
 
-    private MetadataEntry adopt(AdoptTierRequest request) {
+    /** An entry always takes the tier over, so a request that changes no owner does not enter the log. */
+    private CompletableFuture<AdoptTierResponse> adopt(AdoptTierRequest request) {
         MetadataImage image = backend.image();
         HeardTier heard = new HeardTier(image, backend.liveness(), time.monotonicNanos());
         boolean changesOwner = image.cluster().awaitsTierAdoption()
                 || heard.hasRival()
                 || (request.getForce() && image.cluster().tier().exists());
-        if (changesOwner && !request.getForce()) {
+        if (!changesOwner) {
+            TierCommands.checkRestored(image.cluster()).ifPresent(refusal -> {
+                throw refusal.exception();
+            });
+            return CompletableFuture.completedFuture(AdoptTierResponse.getDefaultInstance());
+        }
+        if (!request.getForce()) {
             heard.objectionToAdoption().ifPresent(objection -> {
                 throw new MillraceException(ErrorCode.RESOURCE_IN_USE, objection);
             });
         }
-        if (heard.hasRival() && !image.cluster().awaitsTierAdoption()) {
-            image.cluster().require(FeatureLevels.TIER_OWNERS, "changes of the tier's owner");
-        }
-        return changesOwner && image.cluster().allows(FeatureLevels.TIER_OWNERS)
-                ? TierCommands.takeOver()
-                : TierCommands.adopt();
+        return backend.propose(TierCommands.takeOver()).thenApply(done -> AdoptTierResponse.getDefaultInstance());
     }
 
     private ListNodesResponse list() {

@@ -7,7 +7,6 @@ import io.millrace.common.clock.ClusterTime.Doubt;
 import io.millrace.common.clock.ClusterTime.Followed;
 import io.millrace.common.env.ClusterClock;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.liveness.HeardClocks;
@@ -64,7 +63,7 @@ public final class TimeKeeper {
         Liveness heard = liveness.view();
         long nanos = clock.monotonicNanos();
         HeardClocks clocks = HeardClocks.of(heard, nanos);
-        int needed = needed(heard);
+        int needed = needed();
         if (!tookOver.equals(Optional.of(heard.sinceNanos()))) {
             // This controller may run on a server without a node, which is never sent the time.
             ClockRule.takeOver(clocks.known(), needed).ifPresent(time -> {
@@ -92,30 +91,18 @@ public final class TimeKeeper {
     public Optional<ClusterTime> due() {
         ClusterTime now = clock.clusterTime();
         ClusterTime kept = image.get().cluster().time();
-        Followed followed = image.get().cluster().allows(FeatureLevels.TIME_JUMPS)
-                ? now.followed()
-                : new Followed(now.followed().byMillis(), now.followed().untilMillis());
+        Followed followed = now.followed();
         boolean due = now.millis() - kept.millis() >= ClockRule.KEPT_EVERY.toMillis()
                 || now.millis() < kept.millis()
                 || !followed.equals(kept.followed());
-        return now.isKnown() && due && image.get().cluster().allows(FeatureLevels.CLUSTER_TIME)
+        return now.isKnown() && due && image.get().cluster().isLoaded()
                 ? Optional.of(new ClusterTime(now.millis(), Doubt.NONE, followed))
                 : Optional.empty();
     }
 
-    /**
-     * Returns a majority of the nodes, and at least a majority of the minimum cluster size. Earlier versions do not
-     * report their clocks.
-     */
-    private int needed(Liveness heard) {
-        MetadataImage now = image.get();
-        long silent = now.nodes().keySet().stream()
-                .filter(node -> heard.report(node)
-                        .filter(report -> report.featureLevel() < FeatureLevels.CLUSTER_TIME)
-                        .isPresent())
-                .count();
-        long voters = Math.max(now.nodes().size(), placement.replicas()) - silent;
-        return (int) Math.max(1, voters / 2 + 1);
+    /** Returns a majority of the nodes, and at least a majority of the minimum cluster size. */
+    private int needed() {
+        return Math.max(image.get().nodes().size(), placement.replicas()) / 2 + 1;
     }
 
     private Optional<ClusterTime> begin(HeardClocks clocks, int needed, boolean patient) {

@@ -5,7 +5,6 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.placement.Loads;
-import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataQuotas;
 import java.nio.ByteBuffer;
@@ -17,31 +16,12 @@ public final class MetadataEntryCodec {
 
     private MetadataEntryCodec() {}
 
-    /**
-     * A command with its stamp, as it stands in the log. It names the level that its decision needs, so that a controller of an
-     * earlier version stops at it instead of deciding otherwise.
-     */
+    /** A command with its stamp, as it stands in the log. */
     public static ByteBuffer encode(Stamp stamp, MetadataEntry command) {
-        int ofLoads = stamp.loads()
-                .map(loads -> loads.spreads() ? FeatureLevels.SPREAD_PLACEMENT : FeatureLevels.LOADS)
-                .orElse(0);
-        int level = Math.max(command.getFeatureLevel(), ofLoads);
-        MetadataEntry.Builder entry = command.toBuilder()
-                .setFeatureLevel(level)
-                .setNowMillis(stamp.nowMillis())
-                .setQuotas(quotas(stamp.quotas()));
+        MetadataEntry.Builder entry =
+                command.toBuilder().setNowMillis(stamp.nowMillis()).setQuotas(quotas(stamp.quotas()));
         stamp.loads().map(LoadsCodec::encode).ifPresent(entry::setLoads);
         return ByteBuffer.wrap(entry.build().toByteArray());
-    }
-
-    /** As {@link #encode(Stamp, MetadataEntry)}, for a command about consumer groups. */
-    public static ByteBuffer encode(Stamp stamp, CoordinationEntry command) {
-        return encode(
-                stamp,
-                MetadataEntry.newBuilder()
-                        .setFeatureLevel(FeatureLevels.FLOOR)
-                        .setCoordination(command)
-                        .build());
     }
 
     /** What the leader wrote beside the command. */

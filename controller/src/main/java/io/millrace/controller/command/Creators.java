@@ -1,7 +1,6 @@
 package io.millrace.controller.command;
 
 import io.millrace.common.auth.Callers;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.UserQuotas;
@@ -30,16 +29,11 @@ public final class Creators {
         String creator = of(caller, image, Quota::getMaxStreams);
         return creator.isEmpty() || !command.getCreator().isEmpty()
                 ? command
-                : command.toBuilder()
-                        .setCreator(creator)
-                        .setFeatureLevel(Math.max(command.getFeatureLevel(), FeatureLevels.CREATORS))
-                        .build();
+                : command.toBuilder().setCreator(creator).build();
     }
 
     private static String of(Caller caller, MetadataImage image, ToLongFunction<Quota> limit) {
-        return Callers.isServer(caller) || !image.cluster().allows(FeatureLevels.CREATORS)
-                ? ""
-                : image.access().quotas().account(caller, limit);
+        return Callers.isServer(caller) ? "" : image.access().quotas().account(caller, limit);
     }
 
     /** Returns the creator of each stream that counts toward a quota. */

@@ -1,10 +1,8 @@
 package io.millrace.controller.command;
 
 import com.google.protobuf.ByteString;
-import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.StoredSecret;
 import io.millrace.common.clock.ClusterTime;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -65,20 +63,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes the commands of the metadata log; what each means stands in metadata_log.proto. They lack the leader's {@link Stamp} still.
- * Entries name the level ({@link FeatureLevels}) that a controller has to know to decide them. Thread-safe.
+ * Makes the commands of the metadata log; what each means stands in metadata_log.proto. They still lack the leader's {@link Stamp}
+ * and the cluster's feature level. Thread-safe.
  */
 public final class MetadataCommands {
 
     private MetadataCommands() {}
 
-    private static MetadataEntry.Builder entry() {
-        return MetadataEntry.newBuilder().setFeatureLevel(FeatureLevels.BASE);
-    }
-
     /** Names the cluster and makes its secret, once; it begins at that feature level. */
     public static MetadataEntry createCluster(String clusterId, String tokenKeyHex, int featureLevel) {
-        return entry().setFeatureLevel(featureLevel)
+        return MetadataEntry.newBuilder()
+                .setFeatureLevel(featureLevel)
                 .setCreateCluster(CreateClusterCommand.newBuilder()
                         .setClusterId(clusterId)
                         .setTokenKeyHex(tokenKeyHex)
@@ -88,7 +83,7 @@ public final class MetadataCommands {
 
     /** Gives a restored cluster its ID, once. */
     public static MetadataEntry finishRestore(String clusterId, long wallMillis) {
-        return entry().setFeatureLevel(FeatureLevels.RESTORE_GAPS)
+        return MetadataEntry.newBuilder()
                 .setFinishRestore(FinishRestoreCommand.newBuilder()
                         .setClusterId(clusterId)
                         .setWallMillis(wallMillis))
@@ -97,26 +92,31 @@ public final class MetadataCommands {
 
     /** Raises the cluster's feature level: servers that do not know it are out from here on. */
     public static MetadataEntry raiseLevel(int featureLevel) {
-        return entry().setFeatureLevel(featureLevel).setRaiseLevel(featureLevel).build();
+        return MetadataEntry.newBuilder()
+                .setFeatureLevel(featureLevel)
+                .setRaiseLevel(featureLevel)
+                .build();
     }
 
     /** Writes the cluster's time down, and ends times of streams and shards that lie ahead of it. */
     public static MetadataEntry keepTime(ClusterTime time) {
-        return entry().setFeatureLevel(FeatureLevels.CLUSTER_TIME)
+        return MetadataEntry.newBuilder()
                 .setKeepTime(MetadataRecords.time(time))
                 .build();
     }
 
     /** Announces a node, or a new incarnation of it. */
     public static MetadataEntry registerNode(NodeInfo node) {
-        return entry().setRegisterNode(MetadataRecords.state(node)).build();
+        return MetadataEntry.newBuilder()
+                .setRegisterNode(MetadataRecords.state(node))
+                .build();
     }
 
     /** Makes replica groups as planned by the leader; refused when the image has moved on. */
     public static MetadataEntry createGroups(List<GroupInfo> groups) {
         CreateGroupsCommand.Builder command = CreateGroupsCommand.newBuilder();
         groups.forEach(group -> command.addGroups(MetadataRecords.state(group.id(), group.replicas())));
-        return entry().setCreateGroups(command).build();
+        return MetadataEntry.newBuilder().setCreateGroups(command).build();
     }
 
     /** Begins a stream; of the options it takes the warm throughput and the distribution. */
@@ -128,7 +128,8 @@ public final class MetadataCommands {
             Map<String, String> tags,
             StreamMode mode,
             StreamOptions options) {
-        return entry().setCreateStream(CreateStreamCommand.newBuilder()
+        return MetadataEntry.newBuilder()
+                .setCreateStream(CreateStreamCommand.newBuilder()
                         .setName(name)
                         .setShardCount(shardCount)
                         .setRetentionMillis(retention.toMillis())
@@ -141,22 +142,24 @@ public final class MetadataCommands {
     }
 
     public static MetadataEntry streamOpened(long processId) {
-        return entry().setStreamOpened(processId).build();
+        return MetadataEntry.newBuilder().setStreamOpened(processId).build();
     }
 
     public static MetadataEntry deleteStream(String name, boolean enforceConsumerDeletion) {
-        return entry().setDeleteStream(DeleteStreamCommand.newBuilder()
+        return MetadataEntry.newBuilder()
+                .setDeleteStream(DeleteStreamCommand.newBuilder()
                         .setName(name)
                         .setEnforceConsumerDeletion(enforceConsumerDeletion))
                 .build();
     }
 
     public static MetadataEntry streamDropped(long processId) {
-        return entry().setStreamDropped(processId).build();
+        return MetadataEntry.newBuilder().setStreamDropped(processId).build();
     }
 
     public static MetadataEntry splitShard(String stream, ShardId shard, HashKey newStart) {
-        return entry().setSplitShard(SplitShardCommand.newBuilder()
+        return MetadataEntry.newBuilder()
+                .setSplitShard(SplitShardCommand.newBuilder()
                         .setStreamName(stream)
                         .setShardNumber(shard.number())
                         .setNewStartingHashKey(bytes(newStart)))
@@ -164,7 +167,8 @@ public final class MetadataCommands {
     }
 
     public static MetadataEntry mergeShards(String stream, ShardId lower, ShardId upper) {
-        return entry().setMergeShards(MergeShardsCommand.newBuilder()
+        return MetadataEntry.newBuilder()
+                .setMergeShards(MergeShardsCommand.newBuilder()
                         .setStreamName(stream)
                         .setShardNumber(lower.number())
                         .setAdjacentShardNumber(upper.number()))
@@ -172,14 +176,16 @@ public final class MetadataCommands {
     }
 
     public static MetadataEntry updateShardCount(String stream, int target) {
-        return entry().setUpdateShardCount(UpdateShardCountCommand.newBuilder()
+        return MetadataEntry.newBuilder()
+                .setUpdateShardCount(UpdateShardCountCommand.newBuilder()
                         .setStreamName(stream)
                         .setTargetShardCount(target))
                 .build();
     }
 
     public static MetadataEntry updateStreamMode(String stream, StreamMode mode) {
-        return entry().setUpdateStreamMode(UpdateStreamModeCommand.newBuilder()
+        return MetadataEntry.newBuilder()
+                .setUpdateStreamMode(UpdateStreamModeCommand.newBuilder()
                         .setStreamName(stream)
                         .setOnDemand(mode == StreamMode.ON_DEMAND))
                 .build();
@@ -196,15 +202,19 @@ public final class MetadataCommands {
                 .forEach(merge -> command.addMerges(ScaleMerge.newBuilder()
                         .setShardNumber(merge.lower().number())
                         .setAdjacentShardNumber(merge.upper().number())));
-        return entry().setScaleStream(command).build();
+        return MetadataEntry.newBuilder().setScaleStream(command).build();
     }
 
     public static MetadataEntry parentsSealed(long processId, int round) {
-        return entry().setParentsSealed(round(processId, round)).build();
+        return MetadataEntry.newBuilder()
+                .setParentsSealed(round(processId, round))
+                .build();
     }
 
     public static MetadataEntry childrenOpened(long processId, int round) {
-        return entry().setChildrenOpened(round(processId, round)).build();
+        return MetadataEntry.newBuilder()
+                .setChildrenOpened(round(processId, round))
+                .build();
     }
 
     private static ReshardRound.Builder round(long processId, int round) {
@@ -212,7 +222,8 @@ public final class MetadataCommands {
     }
 
     public static MetadataEntry updateRetention(String stream, Duration retention, RetentionChange change) {
-        return entry().setUpdateRetention(UpdateRetentionCommand.newBuilder()
+        return MetadataEntry.newBuilder()
+                .setUpdateRetention(UpdateRetentionCommand.newBuilder()
                         .setStreamName(stream)
                         .setRetentionMillis(retention.toMillis())
                         .setChange(change))
@@ -221,7 +232,8 @@ public final class MetadataCommands {
 
     /** Adds or overwrites tags of a registered consumer, or of the stream when none is named. */
     public static MetadataEntry tagStream(String stream, String consumer, Map<String, String> tags) {
-        return entry().setTagStream(TagStreamCommand.newBuilder()
+        return MetadataEntry.newBuilder()
+                .setTagStream(TagStreamCommand.newBuilder()
                         .setStreamName(stream)
                         .setConsumerName(consumer)
                         .putAllTags(tags))
@@ -230,7 +242,8 @@ public final class MetadataCommands {
 
     /** Removes tags of a registered consumer, or of the stream when none is named; unknown keys are ignored. */
     public static MetadataEntry untagStream(String stream, String consumer, Collection<String> keys) {
-        return entry().setUntagStream(UntagStreamCommand.newBuilder()
+        return MetadataEntry.newBuilder()
+                .setUntagStream(UntagStreamCommand.newBuilder()
                         .setStreamName(stream)
                         .setConsumerName(consumer)
                         .addAllKeys(keys))
@@ -238,12 +251,15 @@ public final class MetadataCommands {
     }
 
     public static MetadataEntry registerConsumer(String stream, String consumer, Map<String, String> tags) {
-        return entry().setRegisterConsumer(consumer(stream, consumer).putAllTags(tags))
+        return MetadataEntry.newBuilder()
+                .setRegisterConsumer(consumer(stream, consumer).putAllTags(tags))
                 .build();
     }
 
     public static MetadataEntry deregisterConsumer(String stream, String consumer) {
-        return entry().setDeregisterConsumer(consumer(stream, consumer)).build();
+        return MetadataEntry.newBuilder()
+                .setDeregisterConsumer(consumer(stream, consumer))
+                .build();
     }
 
     private static ConsumerCommand.Builder consumer(String stream, String consumer) {
@@ -252,28 +268,33 @@ public final class MetadataCommands {
 
     /** Closed shards are empty; those whose retention is over leave the image. */
     public static MetadataEntry forgetShards(Collection<Long> shardUids) {
-        return entry().setForgetShards(ForgetShardsCommand.newBuilder().addAllShardUids(shardUids))
+        return MetadataEntry.newBuilder()
+                .setForgetShards(ForgetShardsCommand.newBuilder().addAllShardUids(shardUids))
                 .build();
     }
 
     /** Groups hold shards that nobody seems to know; those that really are unknown are dropped. */
     public static MetadataEntry dropOrphans(Collection<OrphanShardReport> orphans) {
-        return entry().setDropOrphans(DropOrphansCommand.newBuilder().addAllOrphans(orphans))
+        return MetadataEntry.newBuilder()
+                .setDropOrphans(DropOrphansCommand.newBuilder().addAllOrphans(orphans))
                 .build();
     }
 
     public static MetadataEntry shardsDropped(long processId) {
-        return entry().setShardsDropped(processId).build();
+        return MetadataEntry.newBuilder().setShardsDropped(processId).build();
     }
 
     /** Changes the one option that the command has. */
     public static MetadataEntry updateStreamOption(String stream, UpdateStreamOptionCommand.Builder option) {
-        return entry().setUpdateStreamOption(option.setStreamName(stream)).build();
+        return MetadataEntry.newBuilder()
+                .setUpdateStreamOption(option.setStreamName(stream))
+                .build();
     }
 
     /** Sets the resource policy of a consumer, or of the stream when none is named; an empty one removes it. */
     public static MetadataEntry putPolicy(String stream, String consumer, String policy) {
-        return entry().setPutPolicy(PutPolicyCommand.newBuilder()
+        return MetadataEntry.newBuilder()
+                .setPutPolicy(PutPolicyCommand.newBuilder()
                         .setStreamName(stream)
                         .setConsumerName(consumer)
                         .setPolicy(policy))
@@ -282,15 +303,14 @@ public final class MetadataCommands {
 
     /** Asks for the account's throughput commitment, or for its end. */
     public static MetadataEntry updateAccount(boolean committed) {
-        return entry().setUpdateAccount(UpdateAccountCommand.newBuilder().setCommitted(committed))
+        return MetadataEntry.newBuilder()
+                .setUpdateAccount(UpdateAccountCommand.newBuilder().setCommitted(committed))
                 .build();
     }
 
     /** Adds an access key that the leader has drawn. The entry may have its secret: it must not get into a log of this program. */
     public static MetadataEntry createAccessKey(String id, StoredSecret secret, String user, String description) {
-        int forSecret = secret instanceof StoredSecret.Sealed ? FeatureLevels.SEALED_SECRETS : FeatureLevels.BASE;
-        int forUser = user.isEmpty() ? FeatureLevels.BASE : FeatureLevels.CALLERS;
-        return entry().setFeatureLevel(Math.max(forSecret, forUser))
+        return MetadataEntry.newBuilder()
                 .setCreateAccessKey(OptionCodec.state(new AccessKeyInfo(id, secret, user, description, 0)))
                 .build();
     }
@@ -300,31 +320,33 @@ public final class MetadataCommands {
         SealAccessKeysCommand.Builder command = SealAccessKeysCommand.newBuilder();
         secrets.forEach((id, secret) ->
                 command.addKeys(SealedAccessKey.newBuilder().setId(id).setSecret(OptionCodec.state(secret))));
-        return entry().setFeatureLevel(FeatureLevels.SEALED_SECRETS)
-                .setSealAccessKeys(command)
-                .build();
+        return MetadataEntry.newBuilder().setSealAccessKeys(command).build();
     }
 
     public static MetadataEntry deleteAccessKey(String id) {
-        return entry().setDeleteAccessKey(AccessKeyGone.newBuilder().setId(id)).build();
+        return MetadataEntry.newBuilder()
+                .setDeleteAccessKey(AccessKeyGone.newBuilder().setId(id))
+                .build();
     }
 
     /** Begins or ends the draining of a node. That the other nodes can take its replicas was looked at by the leader. */
     public static MetadataEntry assignNode(NodeId node, NodeDuty duty) {
-        return entry().setDrainNode(
+        return MetadataEntry.newBuilder()
+                .setDrainNode(
                         DrainNodeCommand.newBuilder().setNodeId(node.value()).setDraining(duty == NodeDuty.DRAINING))
                 .build();
     }
 
     /** Forgets a node that holds no replicas. */
     public static MetadataEntry removeNode(NodeId node) {
-        return entry().setRemoveNode(NodeGone.newBuilder().setNodeId(node.value()))
+        return MetadataEntry.newBuilder()
+                .setRemoveNode(NodeGone.newBuilder().setNodeId(node.value()))
                 .build();
     }
 
     /** Begins to move a replica, as planned by the leader; refused when the image has moved on. */
     public static MetadataEntry moveReplica(GroupId group, NodeId from, NodeId to) {
-        return entry().setFeatureLevel(from.equals(to) ? FeatureLevels.ADDED_REPLICAS : FeatureLevels.BASE)
+        return MetadataEntry.newBuilder()
                 .setMoveReplica(MoveReplicaCommand.newBuilder()
                         .setGroup(group.value())
                         .setFromNode(from.value())
@@ -334,12 +356,13 @@ public final class MetadataCommands {
 
     /** Gives a move up that does not get on. */
     public static MetadataEntry abandonMove(long processId) {
-        return entry().setAbandonMove(processId).build();
+        return MetadataEntry.newBuilder().setAbandonMove(processId).build();
     }
 
     /** The members of the group are as the phase of the move wants them. */
     public static MetadataEntry endMove(long processId, MovePhase phase) {
-        return entry().setMoveEnded(MoveEndedCommand.newBuilder()
+        return MetadataEntry.newBuilder()
+                .setMoveEnded(MoveEndedCommand.newBuilder()
                         .setProcessId(processId)
                         .setAbandoned(phase == MovePhase.ABANDONED))
                 .build();
@@ -351,69 +374,53 @@ public final class MetadataCommands {
 
     /** Makes an identity, or changes it. */
     public static MetadataEntry putIdentity(IdentityState identity) {
-        int level = identity.getName().startsWith(Callers.ROLE) ? FeatureLevels.ROLES : FeatureLevels.CALLERS;
-        return entry().setFeatureLevel(identity.hasTrustPolicy() ? FeatureLevels.TRUST_POLICIES : level)
-                .setPutIdentity(identity)
-                .build();
+        return MetadataEntry.newBuilder().setPutIdentity(identity).build();
     }
 
     public static MetadataEntry deleteIdentity(String name) {
-        return entry().setFeatureLevel(FeatureLevels.CALLERS)
-                .setDeleteIdentity(name)
-                .build();
+        return MetadataEntry.newBuilder().setDeleteIdentity(name).build();
     }
 
     /** Makes a policy for identities, or changes it. */
     public static MetadataEntry putIdentityPolicy(String name, String document) {
-        return entry().setFeatureLevel(FeatureLevels.CALLERS)
+        return MetadataEntry.newBuilder()
                 .setPutIdentityPolicy(PolicyState.newBuilder().setName(name).setDocument(document))
                 .build();
     }
 
     public static MetadataEntry deleteIdentityPolicy(String name) {
-        return entry().setFeatureLevel(FeatureLevels.CALLERS)
-                .setDeleteIdentityPolicy(name)
-                .build();
+        return MetadataEntry.newBuilder().setDeleteIdentityPolicy(name).build();
     }
 
     /** Ends a console session on all servers. */
     public static MetadataEntry endSession(EndedSessionState session) {
-        return entry().setFeatureLevel(FeatureLevels.ENDED_SESSIONS)
-                .setEndSession(session)
-                .build();
+        return MetadataEntry.newBuilder().setEndSession(session).build();
     }
 
     /** Makes a definition, or gives it another specification. */
     public static MetadataEntry putDefinition(PutDefinitionCommand definition) {
-        return entry().setFeatureLevel(
-                        definition.getResealed() ? FeatureLevels.SEALED_DELIVERIES : FeatureLevels.DEFINITIONS)
-                .setPutDefinition(definition)
-                .build();
+        return MetadataEntry.newBuilder().setPutDefinition(definition).build();
     }
 
     /** Moves a definition to another stage. */
     public static MetadataEntry moveDefinition(MoveDefinitionCommand move) {
-        return entry().setFeatureLevel(move.getUnlessActive() ? FeatureLevels.LATE_CHECKS : FeatureLevels.DEFINITIONS)
-                .setMoveDefinition(move)
-                .build();
+        return MetadataEntry.newBuilder().setMoveDefinition(move).build();
     }
 
     /** Changes the tags of a definition. */
     public static MetadataEntry tagDefinition(TagDefinitionCommand tags) {
-        return entry().setFeatureLevel(FeatureLevels.DEFINITIONS)
-                .setTagDefinition(tags)
-                .build();
+        return MetadataEntry.newBuilder().setTagDefinition(tags).build();
     }
 
     /** Removes a definition whose workers have stopped. */
     public static MetadataEntry deleteDefinition(String kind, String name) {
-        return entry().setFeatureLevel(FeatureLevels.DEFINITIONS)
+        return MetadataEntry.newBuilder()
                 .setDeleteDefinition(DefinitionGone.newBuilder().setKind(kind).setName(name))
                 .build();
     }
 
     /** Returns the entry for a command about consumer groups, lease tables or transactions. */
     public static MetadataEntry coordination(CoordinationEntry command) {
-        return entry().setCoordination(command).build();
+        return MetadataEntry.newBuilder().setCoordination(command).build();
     }
 }

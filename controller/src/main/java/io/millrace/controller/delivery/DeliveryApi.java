@@ -256,7 +256,6 @@ public final class DeliveryApi implements BindableService {
                     .thenApply(response ->
                             response instanceof Response.Defined ? changed(response) : Delivery.getDefaultInstance());
         }
-        backend.image().cluster().require(FeatureLevels.DEFINITIONS, "deliveries");
         return backend.propose(DeliveryRequests.report(request, cycle)).thenApply(this::changed);
     }
 

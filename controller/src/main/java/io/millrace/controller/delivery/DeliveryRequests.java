@@ -17,7 +17,6 @@ import io.millrace.common.delivery.FirehosePrefix;
 import io.millrace.common.delivery.RetryLimits;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.controller.stream.AdminCommands;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
@@ -43,7 +42,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Requests about deliveries, checked and as commands. What a request leaves out gets its usual value here, so that answers show it. */
 final class DeliveryRequests {
@@ -64,20 +62,18 @@ final class DeliveryRequests {
      * The command that creates a delivery.
      *
      * @param id drawn for the new delivery
-     * @param cluster its feature level decides the layout, which the delivery then keeps
+     * @param cluster its feature level decides how the limits on retries are stored
      */
     static PutDefinitionCommand create(
             CreateDeliveryRequest request, String id, EndpointKeys keys, ClusterInfo cluster) {
         matching(LifeCycle.NAME, "name", request.getName());
-        DeliverySpec given = storable(request.getSpec(), cluster)
-                .setFirehoseLayout(cluster.allows(FeatureLevels.FIREHOSE_LAYOUT))
-                .setTypedTables(cluster.allows(FeatureLevels.TYPED_TABLES)
-                        && (request.getSpec().hasDecoding()
-                                || Destinations.find(request.getSpec())
-                                        .filter(DestinationRules::isTable)
-                                        .isPresent()))
-                .setExactColumns(cluster.allows(FeatureLevels.EXACT_COLUMNS)
-                        && request.getSpec().hasDecoding())
+        DeliverySpec given = storable(request.getSpec())
+                .setFirehoseLayout(true)
+                .setTypedTables(request.getSpec().hasDecoding()
+                        || Destinations.find(request.getSpec())
+                                .filter(DestinationRules::isTable)
+                                .isPresent())
+                .setExactColumns(request.getSpec().hasDecoding())
                 .build();
         DeliverySpec spec = checked(request.getName(), given, cluster);
         checkQueries(spec, DeliverySpec.getDefaultInstance());
@@ -91,22 +87,14 @@ final class DeliveryRequests {
         return command.build();
     }
 
-    /** Without the members that servers of the version before do not know, as long as the cluster may go back to it. */
-    private static DeliverySpec.Builder storable(DeliverySpec given, ClusterInfo cluster) {
+    /** Without the members that only servers may set. */
+    private static DeliverySpec.Builder storable(DeliverySpec given) {
         DeliverySpec.Builder spec = given.toBuilder();
         if (given.getDeliveryStream().getDraining()) {
             spec.getDeliveryStreamBuilder().clearDraining();
         }
         if (EndpointKeys.hasSealedUrl(given)) {
             spec.getHttpBuilder().clearSealedUrl();
-        }
-        if (!cluster.allows(FeatureLevels.FIREHOSE_LAYOUT)) {
-            if (spec.hasDeliveryStream()) {
-                spec.getDeliveryStreamBuilder().clearPartitionRetrySeconds();
-            }
-            if (spec.hasBackup()) {
-                spec.getBackupBuilder().clearRoleArn().clearLoggingConfiguration();
-            }
         }
         return spec;
     }
@@ -137,7 +125,7 @@ final class DeliveryRequests {
         }
         DeliverySpec spec = checked(
                 request.getName(),
-                storable(EndpointUrls.restored(request.getSpec(), before), cluster)
+                storable(EndpointUrls.restored(request.getSpec(), before))
                         .setFirehoseLayout(before.getFirehoseLayout())
                         .setTypedTables(before.getTypedTables())
                         .setExactColumns(before.getExactColumns())
@@ -282,15 +270,10 @@ final class DeliveryRequests {
         }
         checkSchema(spec, destination);
         checkDecoding(spec);
-        checkEnvelope(spec, destination, cluster);
-        if (Stream.of(spec.getObject(), spec.getBackup(), spec.getHttp().getFailed())
-                .anyMatch(object -> object.getNames().getAmazonCompression())) {
-            cluster.require(
-                    FeatureLevels.AMAZON_COMPRESSION, "Amazon's forms of compression, which gateway.strict selects");
-        }
+        checkEnvelope(spec, destination);
         checkProcessors(spec.getProcessorsList());
         checkProcessors(spec.getDeliveryStream().getIdleProcessorsList());
-        checkLogMessages(spec, cluster);
+        checkLogMessages(spec);
         checkKeys(spec);
         spec = spec.toBuilder()
                 .clearProcessors()
@@ -325,11 +308,10 @@ final class DeliveryRequests {
         }
     }
 
-    private static void checkEnvelope(DeliverySpec spec, DestinationRules destination, ClusterInfo cluster) {
+    private static void checkEnvelope(DeliverySpec spec, DestinationRules destination) {
         if (spec.getEnvelope() == EnvelopeKind.ENVELOPE_AUTO) {
             return;
         }
-        cluster.require(FeatureLevels.EXACT_COLUMNS, "the choice of an envelope");
         if (spec.getEnvelope() == EnvelopeKind.UNRECOGNIZED) {
             throw invalid("envelope", spec.getEnvelopeValue(), "be a value that this version supports");
         }
@@ -410,11 +392,7 @@ final class DeliveryRequests {
         }
     }
 
-    private static void checkLogMessages(DeliverySpec spec, ClusterInfo cluster) {
-        if (Stream.concat(spec.getProcessorsList().stream(), spec.getDeliveryStream().getIdleProcessorsList().stream())
-                .anyMatch(it -> it.getStep() == RecordStep.EXTRACT_LOG_MESSAGES)) {
-            cluster.require(FeatureLevels.LOG_MESSAGES, "the processor CloudWatchLogProcessing");
-        }
+    private static void checkLogMessages(DeliverySpec spec) {
         List<RecordStep> steps = spec.getProcessorsList().stream()
                 .filter(it -> !it.getDisabled())
                 .map(RecordProcessor::getStep)

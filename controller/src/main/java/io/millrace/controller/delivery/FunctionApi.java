@@ -11,7 +11,6 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
 import io.millrace.common.function.StoredCounts;
 import io.millrace.controller.calls.AdminBackend;
@@ -272,10 +271,7 @@ public final class FunctionApi implements BindableService {
     }
 
     private CompletableFuture<FunctionInfo> change(MetadataEntry entry) {
-        return backend.propose(entry.toBuilder()
-                        .setFeatureLevel(Math.max(entry.getFeatureLevel(), FeatureLevels.FUNCTIONS))
-                        .build())
-                .thenApply(response -> shown(((Response.Defined) response).definition()));
+        return backend.propose(entry).thenApply(response -> shown(((Response.Defined) response).definition()));
     }
 
     private FunctionInfo shown(DefinitionState definition) {

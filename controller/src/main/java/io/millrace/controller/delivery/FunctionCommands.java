@@ -1,6 +1,5 @@
 package io.millrace.controller.delivery;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.proto.api.v1.FunctionSpec;
@@ -12,15 +11,11 @@ public final class FunctionCommands {
 
     private FunctionCommands() {}
 
-    /** Completes a command with settings whose secrets are sealed, and names the feature level that they need. */
+    /** Completes a command with settings whose secrets are sealed. */
     public static MetadataEntry put(FunctionSpec sealed, PutDefinitionCommand.Builder command) {
         return MetadataCommands.putDefinition(command.setKind(Functions.KIND)
-                        .setSpec(sealed.toByteString())
-                        .setStreamName(sealed.getStreamName())
-                        .build())
-                .toBuilder()
-                .setFeatureLevel(
-                        sealed.getSealedUrl().isEmpty() ? FeatureLevels.FUNCTIONS : FeatureLevels.SEALED_FUNCTIONS)
-                .build();
+                .setSpec(sealed.toByteString())
+                .setStreamName(sealed.getStreamName())
+                .build());
     }
 }

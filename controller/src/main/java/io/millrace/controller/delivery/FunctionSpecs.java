@@ -11,7 +11,6 @@ import io.millrace.common.delivery.FieldChecks;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.queue.Queues;
@@ -61,9 +60,6 @@ final class FunctionSpecs {
             "eventSource",
             "eventSourceARN",
             "awsRegion");
-
-    /** Servers before feature level 7 do not know these fields, and would drop every record. */
-    private static final Set<String> LATER_FIELDS = Set.of("headers", "md5OfMessageAttributes");
 
     private static final int MAX_URL = 1000;
     private static final int MAX_FILTERS = 10;
@@ -161,7 +157,7 @@ final class FunctionSpecs {
             throw rejected("A tumbling window has one state for each shard, so the parallelization must be 1, not "
                     + spec.getParallelization() + ".");
         }
-        checkFilters(spec.getFiltersList(), STREAM_FIELDS, "data", image);
+        checkFilters(spec.getFiltersList(), STREAM_FIELDS, "data");
         if (spec.hasDecoding()) {
             if (!spec.getDecoding().getMessage().isEmpty()) {
                 throw new MillraceException(
@@ -230,7 +226,7 @@ final class FunctionSpecs {
         if (queue.getOrdered() && spec.getBatchWindowSeconds() > 0) {
             throw rejected("Queue " + spec.getQueueName() + " is ordered, so the batch window must be 0.");
         }
-        checkFilters(spec.getFiltersList(), QUEUE_FIELDS, "body", image);
+        checkFilters(spec.getFiltersList(), QUEUE_FIELDS, "body");
         return spec.clearOnFailure().setBatchSize(or(spec.getBatchSize(), 10));
     }
 
@@ -241,7 +237,7 @@ final class FunctionSpecs {
     }
 
     /** A pattern on a field that no record has would drop every record, so it is rejected. */
-    private static void checkFilters(List<String> filters, Set<String> fields, String payload, MetadataImage image) {
+    private static void checkFilters(List<String> filters, Set<String> fields, String payload) {
         if (filters.size() > MAX_FILTERS) {
             throw invalid("filters", filters.size() + " patterns", "have at most " + MAX_FILTERS + " patterns");
         }
@@ -261,9 +257,6 @@ final class FunctionSpecs {
                 if (!fields.contains(field)) {
                     throw rejected(problem + "records have no field '" + field + "'. To test the payload, write {\""
                             + payload + "\": {\"NAME\": [VALUE]}}. The fields are " + new TreeSet<>(fields) + ".");
-                }
-                if (!field.equals(path) || LATER_FIELDS.contains(field)) {
-                    image.cluster().require(FeatureLevels.FUNCTION_KAFKA_RECORDS, "a filter on '" + path + "'");
                 }
             }
         }

@@ -3,7 +3,6 @@ package io.millrace.controller.delivery;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.Definitions;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.command.MetadataCommands;
@@ -59,8 +58,7 @@ record LifeCycle(String kind, AdminBackend backend, Supplier<CoordinationState> 
                         .setId(id)
                         .setVersion(version)
                         .setReason(reason)
-                        .setUnlessActive(
-                                failed && fromCheck && backend.image().cluster().allows(FeatureLevels.LATE_CHECKS))
+                        .setUnlessActive(failed && fromCheck)
                         .build());
     }
 

@@ -1,11 +1,9 @@
 package io.millrace.controller.encryption;
 
-import com.google.protobuf.ByteString;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
@@ -157,11 +155,10 @@ public final class DataKeyKeeper {
     /** Calls the key service for one key after another. */
     private CompletableFuture<Response> update(StreamInfo stream, Predicate<DataKeyState> rewraps, boolean addsKey) {
         ClusterInfo cluster = image.get().cluster();
-        boolean isChecked = cluster.allows(FeatureLevels.CHECKED_KEY_UPDATES);
         CompletableFuture<UpdateDataKeysCommand.Builder> command =
                 CompletableFuture.completedFuture(UpdateDataKeysCommand.newBuilder()
                         .setStreamUid(stream.uid())
-                        .setBasedOn(isChecked ? EncryptionHandlers.digest(stream.options()) : ByteString.EMPTY));
+                        .setBasedOn(EncryptionHandlers.digest(stream.options())));
         for (DataKeyState key : stream.options().encryption().getKeysList()) {
             if (rewraps.test(key)) {
                 command = command.thenCompose(keys -> masterKeys
@@ -174,17 +171,15 @@ public final class DataKeyKeeper {
                     .create(cluster, stream.options().encryptionKeyId(), stream.uid())
                     .thenApply(keys::setAdded));
         }
-        return command.thenCompose(keys -> log.apply(MetadataEntry.newBuilder()
-                .setFeatureLevel(isChecked ? FeatureLevels.CHECKED_KEY_UPDATES : MasterKeys.featureLevel(cluster))
-                .setUpdateDataKeys(keys)
-                .build()));
+        return command.thenCompose(keys ->
+                log.apply(MetadataEntry.newBuilder().setUpdateDataKeys(keys).build()));
     }
 
     private void report(List<String> onlyNamed) {
         if (!onlyNamed.isEmpty() && !onlyNamed.equals(reported)) {
             LOG.warn(
-                    "These streams are not encrypted, because an earlier version only stored their key IDs: {}. Finalize the"
-                            + " upgrade, and run `millrace stream encrypt` for each",
+                    "These streams are not encrypted, because an earlier version only stored their key IDs: {}. Run"
+                            + " `millrace stream encrypt` for each",
                     onlyNamed);
         }
         reported = onlyNamed;

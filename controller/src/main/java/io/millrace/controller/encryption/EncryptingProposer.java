@@ -5,7 +5,6 @@ import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
@@ -74,10 +73,7 @@ public final class EncryptingProposer {
                 case PUT_DEFINITION ->
                     command.getPutDefinition().hasOwnStream() ? create(withDefaultKey(command)) : log.apply(command);
                 case QUEUE -> queue(withDefaultKey(command));
-                // Until the upgrade is finalized, no topic command creates a stream.
-                case TOPIC ->
-                    log.apply(
-                            image.get().cluster().allows(FeatureLevels.ENCRYPTION) ? withDefaultKey(command) : command);
+                case TOPIC -> log.apply(withDefaultKey(command));
                 default -> log.apply(command);
             };
         } catch (MillraceException e) {
@@ -95,9 +91,7 @@ public final class EncryptingProposer {
                 || !settings.encryptsNewStreams().getAsBoolean()) {
             return command;
         }
-        return atLevel(command, "the setting encryption.encrypt-new-streams")
-                .setNewStreamKeyId(MasterKeys.DEFAULT_KEY_ID)
-                .build();
+        return command.toBuilder().setNewStreamKeyId(MasterKeys.DEFAULT_KEY_ID).build();
     }
 
     private CompletableFuture<Response> create(MetadataEntry command) {
@@ -120,30 +114,28 @@ public final class EncryptingProposer {
         }
         return queue.hasCreate()
                 ? ifKeyWorks(keyId, command)
-                : ifKeyWorks(keyId, fencing(command))
+                : ifKeyWorks(keyId, command)
                         .thenCompose(response -> whenNodesKnow(Queues.ownStream(queue.getName()), response));
     }
 
     /** The stream's own data key depends on its UID, so {@link DataKeyKeeper} creates it afterward. */
     private CompletableFuture<Response> ifKeyWorks(String keyId, MetadataEntry command) {
-        MetadataEntry checked = atLevel(command, "encryption at rest").build();
-        return settings.masterKeys().create(image.get().cluster(), keyId, 0).thenCompose(works -> log.apply(checked));
+        return settings.masterKeys().create(image.get().cluster(), keyId, 0).thenCompose(works -> log.apply(command));
     }
 
     private CompletableFuture<Response> start(MetadataEntry command) {
-        MetadataEntry.Builder entry = atLevel(fencing(command), "encryption at rest");
         UpdateStreamOptionCommand option = command.getUpdateStreamOption();
         Optional<StreamInfo> stream = image.get().stream(option.getStreamName());
         if (stream.isEmpty()) {
-            return log.apply(entry.build());
+            return log.apply(command);
         }
         ClusterInfo cluster = image.get().cluster();
-        entry.setFeatureLevel(Math.max(entry.getFeatureLevel(), MasterKeys.featureLevel(cluster)));
         CompletableFuture<Void> stored = new CompletableFuture<>();
         unstoredKeys.add(stored);
         return settings.masterKeys()
                 .create(cluster, option.getEncryptionKeyId(), stream.get().uid())
-                .thenCompose(key -> log.apply(entry.setUpdateStreamOption(option.toBuilder()
+                .thenCompose(key -> log.apply(command.toBuilder()
+                        .setUpdateStreamOption(option.toBuilder()
                                 .setDataKey(key)
                                 .setStreamUid(stream.get().uid()))
                         .build()))
@@ -152,19 +144,6 @@ public final class EncryptingProposer {
                     stored.complete(null);
                 })
                 .thenCompose(response -> whenNodesKnow(option.getStreamName(), response));
-    }
-
-    private MetadataEntry.Builder atLevel(MetadataEntry command, String what) {
-        image.get().cluster().require(FeatureLevels.ENCRYPTION, what);
-        return command.toBuilder().setFeatureLevel(Math.max(command.getFeatureLevel(), FeatureLevels.ENCRYPTION));
-    }
-
-    private MetadataEntry fencing(MetadataEntry command) {
-        return image.get().cluster().allows(FeatureLevels.FENCED_ENCRYPTION)
-                ? command.toBuilder()
-                        .setFeatureLevel(Math.max(command.getFeatureLevel(), FeatureLevels.FENCED_ENCRYPTION))
-                        .build()
-                : command;
     }
 
     /** Only the fence stops a node that is late or cut off. Waiting for the others spares their clients a retry. */

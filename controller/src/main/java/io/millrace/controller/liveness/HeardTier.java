@@ -1,6 +1,5 @@
 package io.millrace.controller.liveness;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
@@ -47,7 +46,7 @@ public final class HeardTier {
 
     /** Returns the tier that the metadata should have, if it has another. */
     public Optional<TierInfo> due() {
-        if (!image.cluster().allows(FeatureLevels.TIERS) || image.groups().isEmpty()) {
+        if (image.groups().isEmpty()) {
             return Optional.empty();
         }
         boolean allHeard = reports.size() == image.nodes().size();
@@ -100,9 +99,6 @@ public final class HeardTier {
     }
 
     private Optional<String> notStarted() {
-        if (!image.cluster().allows(FeatureLevels.TIERS)) {
-            return Optional.of("Tiered storage starts after `millrace cluster finalize-upgrade`.");
-        }
         if (seen().filter(TierInfo::exists).map(TierInfo::marker).distinct().count() <= 1) {
             return Optional.empty();
         }

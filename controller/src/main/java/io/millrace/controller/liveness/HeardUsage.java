@@ -1,6 +1,5 @@
 package io.millrace.controller.liveness;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.GroupInfo;
@@ -18,14 +17,12 @@ public final class HeardUsage {
 
     private HeardUsage() {}
 
-    /** Until an upgrade is finalized, some nodes may not report the sizes of their replicas, so disks are left out. */
     public static Usage of(MetadataImage image, Liveness heard, long nowNanos) {
-        boolean withDisks = image.cluster().allows(FeatureLevels.SPREAD_PLACEMENT);
         Map<NodeId, Usage.Disk> disks = new HashMap<>();
         Set<NodeId> unmeasured = new HashSet<>();
         for (NodeId node : image.nodes().keySet()) {
             heard.report(node)
-                    .filter(report -> withDisks && heard.isAlive(node, nowNanos))
+                    .filter(report -> heard.isAlive(node, nowNanos))
                     .map(report -> new Usage.Disk(report.diskUsedBytes(), report.diskFreeBytes(), report.diskFill()))
                     .filter(disk -> disk.capacity() > 0)
                     .ifPresent(disk -> disks.put(node, disk));
@@ -49,6 +46,6 @@ public final class HeardUsage {
                 }
             }
         }
-        return new Usage(disks, withDisks ? sizes : Map.of(), rates, leaders, unmeasured, heard.slowAt());
+        return new Usage(disks, sizes, rates, leaders, unmeasured, heard.slowAt());
     }
 }

@@ -2,7 +2,6 @@ package io.millrace.controller.log;
 
 import com.google.protobuf.ByteString;
 import io.millrace.common.delivery.Deliveries;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
@@ -97,7 +96,7 @@ public record LatestOffsets(
 
     private <T> CompletableFuture<T> add(T plain, String stream, Function<StartOffsets, T> withOffsets) {
         MetadataImage now = image.get();
-        if (!now.cluster().allows(FeatureLevels.START_OFFSETS) || clocksAreClose.getAsBoolean()) {
+        if (clocksAreClose.getAsBoolean()) {
             return CompletableFuture.completedFuture(plain);
         }
         List<ShardInfo> shards = now.stream(stream).stream()

@@ -7,6 +7,7 @@ import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.controller.codec.MetadataEntryCodec;
+import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Response;
@@ -15,6 +16,7 @@ import io.millrace.controller.coordination.CoordinationOutcome;
 import io.millrace.controller.placement.Loads;
 import io.millrace.proto.storage.v1.CoordinationEntry;
 import io.millrace.proto.storage.v1.MetadataEntry;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +82,7 @@ public final class MetadataProposer {
     private CompletableFuture<Response> append(MetadataEntry command) {
         Stamp stamp = new Stamp(now.getAsLong(), quotas.get(), loads.apply(command));
         try {
-            return starts.after(command, log.propose(MetadataEntryCodec.encode(stamp, command)))
+            return starts.after(command, log.propose(encode(stamp, command)))
                     .thenApply(committed -> response(committed.result().outcome()));
         } catch (MillraceException e) {
             return CompletableFuture.failedFuture(e);
@@ -99,11 +101,18 @@ public final class MetadataProposer {
         }
         Stamp stamp = new Stamp(now.getAsLong(), quotas.get(), Optional.empty());
         try {
-            return starts.after(command, log.propose(MetadataEntryCodec.encode(stamp, command)))
+            return starts.after(command, log.propose(encode(stamp, MetadataCommands.coordination(command))))
                     .thenApply(committed -> committed.result().coordination().orElseThrow());
         } catch (MillraceException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Every entry gets the cluster's feature level, unless it creates or raises the cluster and so names a higher one. */
+    private ByteBuffer encode(Stamp stamp, MetadataEntry command) {
+        int level = Math.max(command.getFeatureLevel(), cluster.get().featureLevel());
+        return MetadataEntryCodec.encode(
+                stamp, command.toBuilder().setFeatureLevel(level).build());
     }
 
     /**

@@ -3,7 +3,6 @@ package io.millrace.controller.mirror;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MirrorStreams;
@@ -12,6 +11,7 @@ import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
+import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.CommandRefusals;
@@ -21,7 +21,6 @@ import io.millrace.controller.command.Stamp;
 import io.millrace.controller.group.CheckpointImports;
 import io.millrace.controller.mirror.command.FollowSourceHandler;
 import io.millrace.controller.mirror.command.MirrorSettings;
-import io.millrace.controller.topic.command.TopicCommands;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.LayoutShard;
 import io.millrace.proto.api.v1.ListMirrorsResponse;
@@ -98,8 +97,7 @@ public final class MirrorStreamApi implements BindableService {
         if (request.hasSettings()) {
             checked.getSettingsBuilder()
                     .clearConfigs()
-                    .putAllConfigs(TopicCommands.checked(
-                            image.cluster(), request.getSettings().getConfigsMap()));
+                    .putAllConfigs(TopicConfigs.checked(request.getSettings().getConfigsMap()));
         }
         Outcome trial =
                 FollowSourceHandler.handle(image, new Stamp(0, quotas.get(), Optional.empty()), checked.build());
@@ -138,9 +136,7 @@ public final class MirrorStreamApi implements BindableService {
     }
 
     private CompletableFuture<StreamLayout> propose(String stream, MetadataEntry.Builder command) {
-        return backend.propose(
-                        command.setFeatureLevel(FeatureLevels.MIRROR_STREAMS).build())
-                .thenApply(done -> layout(backend.image(), stream));
+        return backend.propose(command.build()).thenApply(done -> layout(backend.image(), stream));
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.millrace.controller.placement;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataImage;
 import java.util.Comparator;
@@ -55,9 +54,6 @@ public final class ReplicaGrowth {
 
     /** A group grows only if it can get all of its replicas, because two are less available than one. */
     private Optional<String> obstacle(GroupInfo group) {
-        if (!image.cluster().allows(FeatureLevels.ADDED_REPLICAS)) {
-            return Optional.of("To add the others, run 'millrace cluster finalize-upgrade'.");
-        }
         long places = additions(group)
                 .map(move -> settings.zones() == PlacementSettings.ZoneRule.SHARED_ZONES
                         ? move.to().value()

@@ -1,38 +1,23 @@
 package io.millrace.controller.process;
 
 import com.google.protobuf.ByteString;
-import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.proto.storage.v1.DropShards;
 import io.millrace.proto.storage.v1.OpenShards;
 import io.millrace.proto.storage.v1.Reshard;
 import io.millrace.proto.storage.v1.ShardFence;
 import io.millrace.proto.storage.v1.ShardOpening;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** {@link DataGroupCommand} to {@code millrace.storage.v1.GroupCommand}. Thread-safe. */
 public final class GroupCommandCodec {
 
     private GroupCommandCodec() {}
 
-    public static ByteString encode(DataGroupCommand command) {
-        io.millrace.proto.storage.v1.GroupCommand.Builder proto = proto(command);
-        List<ShardOpening> openings = Stream.concat(
-                        proto.getOpenShards().getShardsList().stream(), proto.getReshard().getOpenShardsList().stream())
-                .toList();
-        boolean inherits = openings.stream().anyMatch(shard -> shard.getHeirOfShardUid() != 0);
-        if (proto.getReshard().hasFence() || openings.stream().anyMatch(ShardOpening::hasFence)) {
-            proto.setFeatureLevel(
-                    proto.getReshard().getFence().getDeleted()
-                            ? FeatureLevels.FENCED_DELETIONS
-                            : FeatureLevels.MIRROR_STREAMS);
-        }
-        return proto.setFeatureLevel(
-                        Math.max(proto.getFeatureLevel(), inherits ? FeatureLevels.TOPICS : FeatureLevels.BASE))
-                .build()
-                .toByteString();
+    /** Returns the entry for a command, at the cluster's feature level. */
+    public static ByteString encode(DataGroupCommand command, ClusterInfo cluster) {
+        return proto(command).setFeatureLevel(cluster.featureLevel()).build().toByteString();
     }
 
     private static io.millrace.proto.storage.v1.GroupCommand.Builder proto(DataGroupCommand command) {
@@ -71,9 +56,7 @@ public final class GroupCommandCodec {
 
             @Override
             public io.millrace.proto.storage.v1.GroupCommand.Builder end(DataGroupCommand.End it) {
-                return io.millrace.proto.storage.v1.GroupCommand.newBuilder()
-                        .setEndTransactions(it.step())
-                        .setFeatureLevel(FeatureLevels.TRANSACTIONS);
+                return io.millrace.proto.storage.v1.GroupCommand.newBuilder().setEndTransactions(it.step());
             }
 
             @Override

@@ -81,7 +81,8 @@ public final class GrpcGroupCommander implements GroupCommander {
                 ? setMembers(group, members)
                 : propose(ProposeRequest.newBuilder()
                         .setGroup(group.value())
-                        .setCommand(GroupCommandCodec.encode(command))
+                        .setCommand(
+                                GroupCommandCodec.encode(command, image.get().cluster()))
                         .build());
         Attempt attempt = new Attempt(call, members.of(group));
         attempt.tryNext(new MillraceException(ErrorCode.NO_LEADER, group + " has no known node"));

@@ -1,6 +1,5 @@
 package io.millrace.controller.process;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.DeletedStreams;
@@ -43,7 +42,7 @@ public final class ProcessSteps {
 
     private record Stepper(MetadataImage image) implements ProcessInfo.Visitor<PhaseWork> {
 
-        /** The deletion of the name's last stream may still be fencing it, and below feature level 10 it has not tried. */
+        /** The deletion of the name's last stream may still be fencing it, and one from below feature level 10 has not tried. */
         @Override
         public PhaseWork creating(ProcessInfo.Creating it) {
             List<Call> calls = new ArrayList<>(opens(it.streamUid(), it.shards(), Map.of()));
@@ -125,12 +124,10 @@ public final class ProcessSteps {
         }
 
         /** The partitions of the children begin where the parents end. */
-        private List<ShardInfo> measured(StreamInfo stream, ProcessInfo.Resharding process) {
-            return image.cluster().allows(FeatureLevels.TOPICS)
-                    ? process.steps().stream()
-                            .flatMap(step -> parents(stream, step).stream())
-                            .toList()
-                    : List.of();
+        private static List<ShardInfo> measured(StreamInfo stream, ProcessInfo.Resharding process) {
+            return process.steps().stream()
+                    .flatMap(step -> parents(stream, step).stream())
+                    .toList();
         }
 
         /** Only fixed streams have Kafka producers for a child to inherit. */
@@ -183,10 +180,10 @@ public final class ProcessSteps {
                     shards, ShardInfo::group, part -> new DataGroupCommand.Open(streamUid, part, predecessors, fence));
         }
 
-        private ShardFence deletion(StreamInfo stream, long epoch) {
+        private static ShardFence deletion(StreamInfo stream, long epoch) {
             return MirrorStreams.fence(stream).toBuilder()
                     .setEpoch(epoch)
-                    .setDeleted(image.cluster().allows(FeatureLevels.FENCED_DELETIONS))
+                    .setDeleted(true)
                     .build();
         }
 

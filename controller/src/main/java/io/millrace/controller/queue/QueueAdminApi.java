@@ -8,7 +8,6 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamStatus;
@@ -160,7 +159,6 @@ public final class QueueAdminApi implements BindableService {
     }
 
     private CompletableFuture<Queue> propose(MetadataEntry command) {
-        backend.image().cluster().require(FeatureLevels.QUEUES, "queues");
         return backend.propose(command).thenApply(response -> shown(((Response.Defined) response).definition()));
     }
 

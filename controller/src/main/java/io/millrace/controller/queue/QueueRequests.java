@@ -5,7 +5,6 @@ import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.policy.PolicyType;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.queue.Queues;
 import io.millrace.proto.api.v1.CreateQueueRequest;
 import io.millrace.proto.api.v1.DeadLetterSources;
@@ -105,10 +104,7 @@ final class QueueRequests {
     }
 
     private static MetadataEntry entry(QueueCommand.Builder command) {
-        return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.QUEUES)
-                .setQueue(command)
-                .build();
+        return MetadataEntry.newBuilder().setQueue(command).build();
     }
 
     /** Checks the settings that a request sets. The second specification determines the kind of queue. */

@@ -9,7 +9,6 @@ import io.millrace.common.delivery.Schemas;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.registry.RegistryError;
 import io.millrace.controller.calls.AdminBackend;
@@ -109,13 +108,7 @@ public final class RegistryApi implements BindableService {
             throw RegistryError.OPERATION_NOT_PERMITTED.exception("The name " + subject
                     + " belongs to a column list. Use another subject, or delete the column list first.");
         }
-        Decision<SchemaVersion> decision = registrations.register(now, request);
-        // Earlier servers cannot parse such a schema. A stored text is canonical, and begins with its edition.
-        if (decision.records().stream()
-                .anyMatch(record -> record.getSchema().getText().startsWith("edition = \"2024\""))) {
-            backend.image().cluster().require(FeatureLevels.PROTOBUF_2024, "schemas of Protobuf's edition 2024");
-        }
-        return decision;
+        return registrations.register(now, request);
     }
 
     private Decision<DeleteSubjectResponse> delete(RegistryState now, DeleteSubjectRequest request) {
@@ -251,10 +244,8 @@ public final class RegistryApi implements BindableService {
         if (decision.records().isEmpty()) {
             return CompletableFuture.completedFuture(decision.response());
         }
-        backend.image().cluster().require(FeatureLevels.SCHEMA_REGISTRY, "the schema registry");
         RegistryLimits.check(now.apply(decision.records()));
         MetadataEntry entry = MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.SCHEMA_REGISTRY)
                 .setRegistry(RegistryCommand.newBuilder()
                         .setSeenRevision(now.revision())
                         .addAllRecords(decision.records()))

@@ -6,8 +6,6 @@ import io.millrace.common.delivery.Schemas;
 import io.millrace.common.error.ConstraintMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.MetadataCommands;
@@ -83,20 +81,9 @@ public final class SchemaApi implements BindableService {
                 .build());
     }
 
-    /** In the form in which all are stored. Until an upgrade is finalized, that is a form which earlier servers read in the same way. */
-    private String columns(String written) {
-        io.millrace.common.schema.Schema schema = parse(written);
-        ClusterInfo cluster = backend.image().cluster();
-        if (!schema.columns().stream().allMatch(it -> it.type().isKnownToEarlierServers())) {
-            cluster.require(FeatureLevels.FIREHOSE_LAYOUT, "the column types map and binary");
-        }
-        if (schema.hasUnitsOrMetadata()) {
-            cluster.require(FeatureLevels.SCHEMA_UNITS_AND_METADATA, "time units and metadata columns in schemas");
-        }
-        if (schema.hasSimilarNames()) {
-            cluster.require(FeatureLevels.EXACT_COLUMNS, "column names that differ only in case, dots or underscores");
-        }
-        return (cluster.allows(FeatureLevels.FIREHOSE_LAYOUT) ? schema : schema.widened()).toString();
+    /** In the form in which all are stored. */
+    private static String columns(String written) {
+        return parse(written).toString();
     }
 
     private static io.millrace.common.schema.Schema parse(String written) {

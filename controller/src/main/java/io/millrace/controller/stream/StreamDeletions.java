@@ -1,7 +1,6 @@
 package io.millrace.controller.stream;
 
 import io.millrace.common.env.Timers;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.calls.AdminBackend;
@@ -48,13 +47,7 @@ final class StreamDeletions {
                 .isEmpty()) {
             throw CommandRefusals.streamNotFound(request.getStreamName()).exception();
         }
-        // Controllers of earlier versions would ignore the UID, so until the upgrade is finalized, only the leader
-        // checks it.
-        if (image.cluster().allows(FeatureLevels.FENCED_DELETIONS)) {
-            command.setFeatureLevel(FeatureLevels.FENCED_DELETIONS)
-                    .getDeleteStreamBuilder()
-                    .setStreamUid(request.getStreamUid());
-        }
+        command.getDeleteStreamBuilder().setStreamUid(request.getStreamUid());
         return command.build();
     }
 

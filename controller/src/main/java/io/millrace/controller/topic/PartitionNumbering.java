@@ -2,7 +2,6 @@ package io.millrace.controller.topic;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.StreamInfo;
@@ -45,9 +44,7 @@ public final class PartitionNumbering {
 
     public void tick() {
         MetadataImage now = image.get();
-        if (!running.isDone()
-                || time.monotonicNanos() - nextNanos < 0
-                || !now.cluster().allows(FeatureLevels.TOPICS)) {
+        if (!running.isDone() || time.monotonicNanos() - nextNanos < 0) {
             return;
         }
         nextNanos = time.monotonicNanos() + INTERVAL_NANOS;

@@ -5,7 +5,6 @@ import io.grpc.ServerServiceDefinition;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
@@ -85,13 +84,13 @@ public final class TopicApi implements BindableService {
     private MetadataEntry configure(ConfigureTopicRequest request) {
         ConfigureTopicCommand command = ConfigureTopicCommand.newBuilder()
                 .setName(request.getName())
-                .putAllSet(TopicCommands.checked(backend.image().cluster(), request.getSetMap()))
+                .putAllSet(TopicConfigs.checked(request.getSetMap()))
                 .addAllReset(request.getResetList().stream()
                         .map(name -> TopicConfigs.named(name).name())
                         .distinct()
                         .toList())
                 .setReplace(request.getReplace())
-                .setConfirmCleaning(confirmsCleaning(request))
+                .setConfirmCleaning(request.getConfirmCleaning())
                 .build();
         return TopicCommands.entry(TopicCommand.newBuilder()
                 .setValidateOnly(request.getValidateOnly())
@@ -138,13 +137,6 @@ public final class TopicApi implements BindableService {
                         .withConfigs(TopicCommands.configsAfter(stream, command))
                         .isCompacted();
         return beginsCompaction ? tier.checkForObjects(stream) : tier.hasObjects(stream);
-    }
-
-    private boolean confirmsCleaning(ConfigureTopicRequest request) {
-        if (request.getConfirmCleaning()) {
-            backend.image().cluster().require(FeatureLevels.COMPACTION, "cleaned topics");
-        }
-        return request.getConfirmCleaning();
     }
 
     /** A first write needs less permission, so it must not be able to make a stream elastic. */

@@ -2,11 +2,10 @@ package io.millrace.controller.topic;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.InternalTopics;
 import io.millrace.common.metadata.StreamStatus;
+import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.topic.command.RejectedTopics;
@@ -16,12 +15,9 @@ import io.millrace.proto.storage.v1.CreateTopicCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.RejectTopicCommand;
 import io.millrace.proto.storage.v1.TopicCommand;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,9 +30,6 @@ final class TopicCreator {
 
     private final AdminBackend backend;
     private final Map<String, String> defaults;
-
-    /** The reasons by topic while the log cannot hold them, because the upgrade is not finalized. Guarded by this. */
-    private final Map<String, String> unlogged = new LinkedHashMap<>();
 
     /** @param defaults valid topic configs */
     TopicCreator(AdminBackend backend, Map<String, String> defaults) {
@@ -51,18 +44,8 @@ final class TopicCreator {
                     request.getAutomatic() ? ErrorCode.RESOURCE_NOT_FOUND : ErrorCode.VALIDATION,
                     InternalTopics.reserved(name));
         }
-        String reason = request.getAutomatic() ? unloggedReason(name) : null;
-        if (reason != null) {
-            throw RejectedTopics.refusal(name, reason).exception();
-        }
         return CompletableFuture.completedFuture(request)
                 .thenCompose(it -> backend.propose(entry(it)))
-                .thenApply(created -> {
-                    if (!request.getValidateOnly()) {
-                        forget(name);
-                    }
-                    return created;
-                })
                 .exceptionallyCompose(failure -> GrpcErrors.unwrap(failure) instanceof MillraceException known
                                 && REJECTIONS.contains(known.code())
                         ? reject(request, known)
@@ -73,20 +56,15 @@ final class TopicCreator {
         if (!request.getRejection().isEmpty()) {
             throw new MillraceException(ErrorCode.VALIDATION, request.getRejection());
         }
-        ClusterInfo cluster = backend.image().cluster();
         CreateTopicCommand.Builder create = CreateTopicCommand.newBuilder()
                 .setName(request.getName())
-                .setPartitionCount(request.getPartitionCount());
-        Map<String, String> configs = new HashMap<>(request.getConfigsMap());
-        if (cluster.allows(FeatureLevels.TOPIC_CONFIGS)) {
-            create.putAllDefaults(defaults).setAutomatic(request.getAutomatic());
-        } else {
-            // Earlier servers know no defaults, and the topic must not go without them.
-            defaults.forEach(configs::putIfAbsent);
-        }
+                .setPartitionCount(request.getPartitionCount())
+                .putAllDefaults(defaults)
+                .setAutomatic(request.getAutomatic())
+                .putAllConfigs(TopicConfigs.checked(request.getConfigsMap()));
         return TopicCommands.entry(TopicCommand.newBuilder()
                 .setValidateOnly(request.getValidateOnly())
-                .setCreate(create.putAllConfigs(TopicCommands.checked(cluster, configs))));
+                .setCreate(create));
     }
 
     /** Fails only after the rejection is recorded, because the client may send its first record at once. */
@@ -108,27 +86,8 @@ final class TopicCreator {
                 "The creation of topic {} was rejected, so it will not be created automatically either: {}",
                 name,
                 reason.replaceAll("\\p{Cntrl}", " "));
-        if (!backend.image().cluster().allows(FeatureLevels.TOPIC_CONFIGS)) {
-            remember(name, reason);
-            return CompletableFuture.failedFuture(rejection);
-        }
         return backend.propose(TopicCommands.entry(TopicCommand.newBuilder()
                         .setReject(RejectTopicCommand.newBuilder().setName(name).setReason(reason))))
                 .thenCompose(recorded -> CompletableFuture.failedFuture(rejection));
-    }
-
-    private synchronized @Nullable String unloggedReason(String name) {
-        return unlogged.get(name);
-    }
-
-    private synchronized void remember(String name, String reason) {
-        unlogged.put(name, reason);
-        if (unlogged.size() > RejectedTopics.MAX_TOPICS) {
-            unlogged.remove(unlogged.keySet().iterator().next());
-        }
-    }
-
-    private synchronized void forget(String name) {
-        unlogged.remove(name);
     }
 }

@@ -43,9 +43,7 @@ public record PurgePolicy(Optional<Duration> configured, DoubleSupplier slowAt) 
 
     /** Returns how long a stream is kept. The users of an upgraded cluster may rely on an immediate deletion. */
     public Duration period(ClusterInfo cluster) {
-        return cluster.allows(FeatureLevels.UNDELETE)
-                ? configured.orElse(cluster.madeAtLevel() >= FeatureLevels.UNDELETE ? DEFAULT : Duration.ZERO)
-                : Duration.ZERO;
+        return configured.orElse(cluster.madeAtLevel() >= FeatureLevels.UNDELETE ? DEFAULT : Duration.ZERO);
     }
 
     /** Returns when a deleted stream is due. The period begins again after a restore, which may have been made for that stream. */

@@ -150,12 +150,6 @@ public final class StreamPurger {
             notes.add((kept == 1 ? "1 deleted stream still takes" : kept + " deleted streams still take")
                     + " disk space; see `millrace stream list --deleted`.");
         }
-        if (policy.configured()
-                .filter(period -> !period.equals(policy.period(image.cluster())))
-                .isPresent()) {
-            notes.add(
-                    "Streams are deleted at once, because retention.deleted-streams takes effect only after `millrace cluster finalize-upgrade`.");
-        }
         List<Finding> findings = new ArrayList<>(Kind.DELETED_STREAMS.ofAll(notes));
         within(NOTE_LIFETIME).ifPresent(purge -> findings.add(Kind.EARLY_PURGE.of(purge.sentence())));
         return findings;

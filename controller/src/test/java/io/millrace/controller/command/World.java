@@ -99,8 +99,14 @@ public final class World {
         return new Stamp(nowMillis, Quotas.of(limits), Optional.of(Loads.UNKNOWN));
     }
 
+    /** Applies a command at the cluster's feature level, or at the one that it names. */
     public Outcome apply(MetadataEntry command) {
-        Outcome outcome = CommandHandlers.decide(image, stamp(), command);
+        MetadataEntry entry = command.getFeatureLevel() > 0
+                ? command
+                : command.toBuilder()
+                        .setFeatureLevel(image.cluster().featureLevel())
+                        .build();
+        Outcome outcome = CommandHandlers.decide(image, stamp(), entry);
         if (outcome instanceof Outcome.Accepted accepted && !accepted.records().isEmpty()) {
             image = MetadataDelta.next(image, image.version() + 1, accepted.records());
             image.streams().values().forEach(World::checkInvariants);

@@ -60,7 +60,7 @@ class MetadataStateMachineTest {
     private MetadataStateMachine filled(String name) {
         MetadataStateMachine machine = machine(name);
         assertThat(machine.open()).isEqualTo(LogPosition.NONE);
-        apply(machine, 1, MetadataCommands.createCluster("c", "00", FeatureLevels.BASE));
+        apply(machine, 1, MetadataCommands.createCluster("c", "00", FeatureLevels.KNOWN));
         apply(machine, 2, MetadataCommands.registerNode(World.node("n1", "z", 1)));
         return machine;
     }

@@ -106,7 +106,6 @@ class RestoredMetadataTest {
 
     @Test
     void topicsAreKeptAndProducerIdsOfTheLostClusterAreSkipped() {
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.TOPICS));
         world.accept(TopicCommands.entry(TopicCommand.newBuilder()
                 .setGrow(GrowTopicCommand.newBuilder().setName("clicks").setPartitionCount(2))));
         world.accept(TopicCommands.withParentEnds(
@@ -143,7 +142,6 @@ class RestoredMetadataTest {
 
     @Test
     void anIdlePartitionContinuesAfterTheGap() {
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.TOPICS));
         world.accept(MetadataCommands.mergeShards("orders", new ShardId(0), new ShardId(1)));
         long merge = world.process("orders").id();
         if (((ProcessInfo.Resharding) world.process("orders")).phase() == ProcessInfo.ReshardPhase.SEALING) {

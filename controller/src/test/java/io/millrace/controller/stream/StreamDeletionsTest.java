@@ -2,11 +2,9 @@ package io.millrace.controller.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.calls.AdminBackend;
-import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.command.World;
 import io.millrace.controller.liveness.Liveness;
@@ -47,7 +45,6 @@ class StreamDeletionsTest implements AdminBackend {
     }
 
     private CompletableFuture<Void> delete() {
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.FENCED_DELETIONS));
         return new StreamDeletions(this, env.timers())
                 .delete(DeleteStreamRequest.newBuilder().setStreamName("s").build());
     }

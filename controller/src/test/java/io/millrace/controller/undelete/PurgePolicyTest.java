@@ -3,6 +3,7 @@ package io.millrace.controller.undelete;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.clock.ClusterTime;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.RestoreInfo;
@@ -45,25 +46,24 @@ class PurgePolicyTest {
     }
 
     @Test
-    void anUpgradedClusterOptsInOnceItIsFinalized() {
+    void anUpgradedClusterMustOptIn() {
         PurgePolicy set = new PurgePolicy(Optional.of(Duration.ofHours(2)), () -> 1);
-        assertThat(policy.period(cluster(8, 8))).hasHours(24);
-        assertThat(policy.period(cluster(7, 8))).isZero();
-        assertThat(set.period(cluster(7, 7))).isZero();
-        assertThat(set.period(cluster(7, 8))).hasHours(2);
+        assertThat(policy.period(cluster(8))).hasHours(24);
+        assertThat(policy.period(cluster(7))).isZero();
+        assertThat(set.period(cluster(7))).hasHours(2);
     }
 
     @Test
     void aRestoreBeginsThePeriodAgain() {
         long later = world.nowMillis() + Duration.ofDays(9).toMillis();
         assertThat(policy.purgeMillis(
-                        cluster(8, 8).restoredAs("new", new RestoreInfo("old", 1, later)),
+                        cluster(8).restoredAs("new", new RestoreInfo("old", 1, later)),
                         DeletedStreams.kept(world.image()).get(0)))
                 .isEqualTo(later + World.DAY.toMillis());
     }
 
-    private static ClusterInfo cluster(int madeAt, int level) {
-        return new ClusterInfo("id", "", 1, level, ClusterTime.UNKNOWN, madeAt);
+    private static ClusterInfo cluster(int madeAt) {
+        return new ClusterInfo("id", "", 1, FeatureLevels.KNOWN, ClusterTime.UNKNOWN, madeAt);
     }
 
     private String next(int maxShards) {

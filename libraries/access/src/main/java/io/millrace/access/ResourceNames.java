@@ -54,11 +54,6 @@ public record ResourceNames(String region, String account, String clusterId, Loo
             return List.of();
         }
 
-        /** Returns whether the cluster has reached a feature level. */
-        default boolean allows(int featureLevel) {
-            return false;
-        }
-
         /** Returns what users have defined, such as queues. */
         default Definitions definitions() {
             return Definitions.NONE;

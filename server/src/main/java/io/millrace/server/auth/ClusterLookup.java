@@ -90,11 +90,6 @@ final class ClusterLookup implements ResourceNames.Lookup {
     }
 
     @Override
-    public boolean allows(int featureLevel) {
-        return image.get().cluster().allows(featureLevel);
-    }
-
-    @Override
     public Definitions definitions() {
         return image.get().definitions();
     }

@@ -3,7 +3,6 @@ package io.millrace.server.tier;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.SafeText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.ClusterInfo;
@@ -91,7 +90,7 @@ public final class TierOwnership {
         TierOwners owners = TierOwners.read(store, info.tier().marker());
         TierOwners.Tenure tenure = TierOwners.Tenure.of(info);
         TierStanding found = owners.standing(tenure);
-        if (found.mayDelete() && info.allows(FeatureLevels.TIER_OWNERS)) {
+        if (found.mayDelete()) {
             if (info.restore().tierAdopted() && !owners.claims().contains(tenure)) {
                 write(owners.claimKey(tenure), "");
             }

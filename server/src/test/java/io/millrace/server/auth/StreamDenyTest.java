@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.DeletedStreams;
-import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -13,7 +12,6 @@ import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
 import io.millrace.proto.api.v1.Caller;
-import io.millrace.proto.api.v1.ConfigureKafkaGroupRequest;
 import io.millrace.proto.api.v1.CreateFunctionRequest;
 import io.millrace.proto.api.v1.FunctionSpec;
 import io.millrace.proto.api.v1.PeekMessagesRequest;
@@ -52,7 +50,6 @@ class StreamDenyTest {
              "Condition": {"StringEquals": {"aws:ResourceTag/class": "secret"}}}""";
     private static final List<String> ALL = List.of("receive", "dead letters", "peek", "function", "subscribe");
 
-    private int level = FeatureLevels.KNOWN;
     private String streamPolicy = "";
     private ResourcePolicyRule rule = ResourcePolicyRule.ENFORCE;
 
@@ -110,28 +107,6 @@ class StreamDenyTest {
                             PurgeStreamRequest.newBuilder().setStreamName(name).build()))
                     .containsExactly("open");
         }
-    }
-
-    @Test
-    void untilAuthorsAreStoredAnyDenyKeepsACallerFromRedirectingDeadLetters() {
-        level = FeatureLevels.CONFIG_AUTHORS - 1;
-        for (Map<String, String> copying : List.of(
-                Map.of(GroupConfigs.DEAD_LETTER_TOPIC, "open"), Map.of(GroupConfigs.DEAD_LETTER_COPIES, " TRUE"))) {
-            assertThat(allows(
-                            BY_TAG,
-                            ALICE,
-                            "KafkaGroupService/ConfigureKafkaGroup",
-                            ConfigureKafkaGroupRequest.newBuilder().putAllSet(copying)))
-                    .isFalse();
-        }
-        assertThat(allows(
-                        BY_TAG,
-                        ALICE,
-                        "KafkaGroupService/ConfigureKafkaGroup",
-                        ConfigureKafkaGroupRequest.newBuilder()
-                                .putSet(GroupConfigs.DEAD_LETTER_TOPIC, "")
-                                .putSet(GroupConfigs.DEAD_LETTER_COPIES, "False")))
-                .isTrue();
     }
 
     @Test
@@ -249,7 +224,7 @@ class StreamDenyTest {
                     .build()));
         }
         records.add(MetadataRecords.options(900, StreamOptions.NONE.withPolicy(streamPolicy)));
-        MetadataImage cluster = GuardedPort.cluster(level);
+        MetadataImage cluster = GuardedPort.cluster(FeatureLevels.KNOWN);
         return MetadataDelta.next(cluster, cluster.version() + 1, records);
     }
 }

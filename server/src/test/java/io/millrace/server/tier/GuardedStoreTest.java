@@ -160,16 +160,6 @@ class GuardedStoreTest {
         }
     }
 
-    @Test
-    void nothingNewIsWrittenBeforeTheUpgradeIsFinalized() {
-        ClusterInfo cluster = agreed().withFeatureLevel(FeatureLevels.TIERS);
-        List<String> before = store(shared).list("", "", 10);
-
-        assertThat(ownership(shared, cluster, disk).refresh()).isEqualTo(TierStanding.SOLE);
-        assertThat(store(shared).list("", "", 10)).isEqualTo(before);
-        assertThat(disk).isEmptyDirectory();
-    }
-
     private ObjectStore guarded(Path place, ClusterInfo cluster) {
         return new GuardedStore(store(place), () -> cluster, ownership(place, cluster, disk));
     }

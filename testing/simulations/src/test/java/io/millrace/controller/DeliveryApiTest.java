@@ -716,17 +716,6 @@ class DeliveryApiTest {
     }
 
     @Test
-    void serversOfTheVersionBeforeAreWaitedFor() {
-        cluster.madeByAnEarlierVersion();
-        ready();
-        refused(ErrorCode.RESOURCE_IN_USE, "millrace cluster finalize-upgrade", () -> create("d", spec()));
-        assertThat(deliveries(1)
-                        .listDeliveries(ListDeliveriesRequest.getDefaultInstance())
-                        .getDeliveriesList())
-                .isEqualTo(List.of());
-    }
-
-    @Test
     void aNewDeliveryHasTheFirehoseLayoutWhateverRequestsSay() {
         ready();
         assertThat(create("d", spec()).getSpec().getFirehoseLayout()).isTrue();
@@ -735,21 +724,26 @@ class DeliveryApiTest {
 
     @Test
     void aDeliveryFromAnEarlierLevelKeepsItsLayout() {
-        cluster.madeAtLevel(FeatureLevels.FIREHOSE_LAYOUT - 1);
         ready();
-        DeliverySpec.Builder claimed = spec().setFirehoseLayout(true);
-        assertThat(create("d", claimed).getSpec().getFirehoseLayout()).isFalse();
-        assertThat(replace("d", claimed).getSpec().getFirehoseLayout()).isFalse();
+        replayCreation("d", spec());
+        assertThat(replace("d", spec().setFirehoseLayout(true)).getSpec().getFirehoseLayout())
+                .isFalse();
     }
 
-    @Test
-    void logMessagesWaitForTheirFeatureLevel() {
-        cluster.madeAtLevel(FeatureLevels.LOG_MESSAGES - 1);
-        ready();
-        DeliverySpec.Builder spec = spec().addProcessors(
-                        RecordProcessor.newBuilder().setStep(RecordStep.DECOMPRESS_GZIP))
-                .addProcessors(RecordProcessor.newBuilder().setStep(RecordStep.EXTRACT_LOG_MESSAGES));
-        refused(ErrorCode.RESOURCE_IN_USE, "CloudWatchLogProcessing", () -> create("d", spec));
+    /** Stores a delivery as a cluster of feature level 5 did, without the marks that new ones get. */
+    private Delivery replayCreation(String name, DeliverySpec.Builder spec) {
+        cluster.logs.commit(
+                cluster.env.time().wallMillis(),
+                MetadataEntry.newBuilder()
+                        .setFeatureLevel(5)
+                        .setPutDefinition(PutDefinitionCommand.newBuilder()
+                                .setKind(Deliveries.KIND)
+                                .setName(name)
+                                .setId(name)
+                                .setStreamName(spec.getStreamName())
+                                .setSpec(spec.build().toByteString()))
+                        .build());
+        return describe(name);
     }
 
     private Delivery replace(String name, DeliverySpec.Builder spec) {
@@ -819,8 +813,7 @@ class DeliveryApiTest {
     }
 
     @Test
-    void typedTablesWaitForTheirFeatureLevel() {
-        cluster.madeAtLevel(FeatureLevels.TYPED_TABLES - 1);
+    void onlyNewDeliveriesGetTypedTables() {
         ready();
         DeliverySpec.Builder decoded =
                 spec().setDecoding(Decoding.getDefaultInstance()).setTypedTables(true);
@@ -834,17 +827,14 @@ class DeliveryApiTest {
                 .setFormat(RecordFormat.FORMAT_JSON)
                 .setSchemaName("s")
                 .setDecoding(Decoding.getDefaultInstance());
-        Delivery old = create("old", decoded);
+        Delivery old = replayCreation("old", decoded.clone().clearTypedTables());
         ReportDeliveryRequest pin = ReportDeliveryRequest.newBuilder()
                 .setName("old")
                 .setId(old.getId())
                 .setVersion(old.getVersion())
                 .setMessage("Order")
                 .build();
-        assertThat(old.getSpec().getTypedTables()).isFalse();
 
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
-        cluster.env.runFor(Duration.ofSeconds(5));
         assertThat(deliveries(1).reportDelivery(pin))
                 .returns(old.getVersion(), Delivery::getVersion)
                 .returns("Order", it -> it.getSpec().getDecoding().getMessage());
@@ -854,19 +844,15 @@ class DeliveryApiTest {
     }
 
     @Test
-    void exactColumnsAndEnvelopesWaitForTheirFeatureLevel() {
-        cluster.madeAtLevel(FeatureLevels.EXACT_COLUMNS - 1);
+    void onlyNewDeliveriesGetExactColumns() {
         ready();
         DeliverySpec.Builder decoded = spec().setFormat(RecordFormat.FORMAT_PARQUET)
                 .setSchemaName("s")
                 .setDecoding(Decoding.getDefaultInstance())
                 .setExactColumns(true);
         DeliverySpec.Builder whole = decoded.clone().setEnvelope(EnvelopeKind.ENVELOPE_NONE);
-        assertThat(create("old", decoded).getSpec().getExactColumns()).isFalse();
-        refused(ErrorCode.RESOURCE_IN_USE, "envelope", () -> create("whole", whole));
+        replayCreation("old", decoded.clone().clearExactColumns());
 
-        var unused = cluster.operations(1).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
-        cluster.env.runFor(Duration.ofSeconds(5));
         assertThat(replace("old", whole).getSpec())
                 .returns(false, DeliverySpec::getExactColumns)
                 .returns(EnvelopeKind.ENVELOPE_NONE, DeliverySpec::getEnvelope);

@@ -6,7 +6,6 @@ import static io.millrace.proto.api.v1.FunctionStatus.FUNCTION_ACTIVE;
 import static io.millrace.proto.api.v1.FunctionStatus.FUNCTION_FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.limits.Limits;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.CreateFunctionRequest;
@@ -68,17 +67,6 @@ class LateChecksTest {
         assertThat(checkFunction("no bucket")).isEqualTo(FUNCTION_FAILED);
         assertThat(checkFunction("")).isEqualTo(FUNCTION_ACTIVE);
         assertThat(checkFunction("no bucket")).isEqualTo(FUNCTION_ACTIVE);
-    }
-
-    @Test
-    void untilTheUpgradeIsFinalizedTheLastReportCountsAsOnOlderControllers() {
-        cluster.madeAtLevel(FeatureLevels.LATE_CHECKS - 1);
-        define();
-
-        assertThat(report(DELIVERY_ACTIVE, true)).isEqualTo(DELIVERY_ACTIVE);
-        assertThat(report(DELIVERY_FAILED, true)).isEqualTo(DELIVERY_FAILED);
-        assertThat(checkFunction("")).isEqualTo(FUNCTION_ACTIVE);
-        assertThat(checkFunction("no bucket")).isEqualTo(FUNCTION_FAILED);
     }
 
     private void define() {

@@ -7,6 +7,7 @@ import io.millrace.common.limits.Limits;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.codec.MetadataEntryCodec;
+import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.group.command.Commands;
@@ -227,13 +228,13 @@ class ObservedStallsTest {
                 true);
         var entry = MetadataEntryCodec.encode(
                 new Stamp(cluster.env.time().wallMillis(), Quotas.of(Limits.UNLIMITED), Optional.empty()),
-                Commands.store(
+                MetadataCommands.coordination(Commands.store(
                         group,
                         StoredCheckpoint.newBuilder()
                                 .setShardUid(lease.shardUid())
                                 .setEpoch(lease.epoch())
                                 .setPrepared(CoordinationCodec.encode(progress))
-                                .build()));
+                                .build())));
         cluster.controllers.forEach(controller -> controller.stateMachine().apply(new LogPosition(0, 0), entry));
     }
 

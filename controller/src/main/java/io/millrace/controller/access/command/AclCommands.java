@@ -1,6 +1,5 @@
 package io.millrace.controller.access.command;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.Acls;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -26,7 +25,6 @@ public final class AclCommands {
 
     public static MetadataEntry create(List<AclState> acls) {
         return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.ACLS)
                 .setCreateAcls(CreateAclsCommand.newBuilder().addAllAcls(acls))
                 .build();
     }
@@ -34,7 +32,6 @@ public final class AclCommands {
     /** Returns a command whose response is {@link Response.AclsDeleted}. */
     public static MetadataEntry delete(List<AclFilter> filters) {
         return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.ACLS)
                 .setDeleteAcls(DeleteAclsCommand.newBuilder().addAllFilters(filters))
                 .build();
     }

@@ -2,7 +2,6 @@ package io.millrace.controller.access.command;
 
 import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.controller.command.CommandRefusals;
@@ -24,17 +23,11 @@ public final class PasswordCommands {
     private PasswordCommands() {}
 
     public static MetadataEntry alter(AlterPasswordsCommand command) {
-        return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.PASSWORDS)
-                .setAlterPasswords(command)
-                .build();
+        return MetadataEntry.newBuilder().setAlterPasswords(command).build();
     }
 
     public static MetadataEntry reseal(ResealPasswordsCommand command) {
-        return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.PASSWORDS)
-                .setResealPasswords(command)
-                .build();
+        return MetadataEntry.newBuilder().setResealPasswords(command).build();
     }
 
     public static Outcome handle(MetadataImage image, AlterPasswordsCommand command) {

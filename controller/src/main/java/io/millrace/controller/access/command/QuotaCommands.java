@@ -1,7 +1,6 @@
 package io.millrace.controller.access.command;
 
 import com.google.protobuf.Message;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClientQuotas;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -27,7 +26,6 @@ public final class QuotaCommands {
     /** @param change the limits to change, where 0 removes one */
     public static MetadataEntry alter(String identity, Quota change) {
         return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.USER_QUOTAS)
                 .setAlterQuota(QuotaState.newBuilder().setIdentity(identity).setQuota(change))
                 .build();
     }
@@ -35,7 +33,6 @@ public final class QuotaCommands {
     /** @param change the rates to change, where 0 removes one */
     public static MetadataEntry alter(String identity, ClientQuota change) {
         return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.CLIENT_QUOTAS)
                 .setAlterClientQuota(
                         ClientQuotaState.newBuilder().setIdentity(identity).setQuota(change))
                 .build();

@@ -1,6 +1,5 @@
 package io.millrace.controller.balance.command;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.proto.storage.v1.BalanceCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
@@ -63,9 +62,6 @@ public final class BalanceCommands {
     }
 
     private static MetadataEntry entry(BalanceCommand.Builder command) {
-        return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.PARTITION_MOVES)
-                .setBalance(command)
-                .build();
+        return MetadataEntry.newBuilder().setBalance(command).build();
     }
 }

@@ -21,31 +21,10 @@ public final class BackupCommands {
 
     private BackupCommands() {}
 
-    /** Returns the command for an announcement. Below {@link FeatureLevels#LAST_BACKUP}, it only ends a backup that has succeeded. */
-    public static MetadataEntry announce(ClusterInfo cluster, BackupAnnouncement announcement) {
-        if (announcement.getPhase() != BackupPhase.BACKUP_PHASE_SUCCEEDED) {
-            return announce(announcement);
-        }
-        if (!cluster.allows(FeatureLevels.LAST_BACKUP)) {
-            return announce(BackupAnnouncement.newBuilder()
-                    .setId(announcement.getId())
-                    .setPhase(BackupPhase.BACKUP_PHASE_ENDED)
-                    .build());
-        }
-        return MetadataEntry.newBuilder()
-                .setFeatureLevel(
-                        announcement.getPruningFailed() && cluster.allows(FeatureLevels.FAILED_PRUNING)
-                                ? FeatureLevels.FAILED_PRUNING
-                                : FeatureLevels.LAST_BACKUP)
-                .setAnnounceBackup(announcement.toBuilder().setPlace(printable(announcement.getPlace())))
-                .build();
-    }
-
-    /** Returns the command that lists a backup as running, or ends that. */
+    /** Returns the command that lists a backup as running, ends that, or records its success. */
     public static MetadataEntry announce(BackupAnnouncement announcement) {
         return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.TRANSACTIONS)
-                .setAnnounceBackup(announcement)
+                .setAnnounceBackup(announcement.toBuilder().setPlace(printable(announcement.getPlace())))
                 .build();
     }
 
@@ -56,14 +35,10 @@ public final class BackupCommands {
                 : cluster.backups().contains(announcement.getId());
     }
 
-    /** Returns the command that begins the wait for a first backup, unless it has begun or cannot be recorded. */
+    /** Returns the command that begins the wait for a first backup, unless it has begun . */
     public static Optional<MetadataEntry> expect(ClusterInfo cluster) {
-        return cluster.allows(FeatureLevels.LAST_BACKUP)
-                        && cluster.backupHistory().waitingSinceMillis().isEmpty()
-                ? Optional.of(MetadataEntry.newBuilder()
-                        .setFeatureLevel(FeatureLevels.LAST_BACKUP)
-                        .setExpectBackups(true)
-                        .build())
+        return cluster.backupHistory().waitingSinceMillis().isEmpty()
+                ? Optional.of(MetadataEntry.newBuilder().setExpectBackups(true).build())
                 : Optional.empty();
     }
 

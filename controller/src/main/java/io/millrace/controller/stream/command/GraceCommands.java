@@ -32,18 +32,12 @@ public final class GraceCommands {
     public static MetadataEntry withGrace(MetadataEntry command, Duration period, ClusterInfo cluster) {
         return changedStream(command).isEmpty() || period.isZero() || !cluster.allows(FeatureLevels.RETENTION_GRACE)
                 ? command
-                : command.toBuilder()
-                        .setFeatureLevel(Math.max(command.getFeatureLevel(), FeatureLevels.RETENTION_GRACE))
-                        .setRetentionGraceMillis(period.toMillis())
-                        .build();
+                : command.toBuilder().setRetentionGraceMillis(period.toMillis()).build();
     }
 
     /** Returns the command that lets a stream's configured limits apply at once. */
     public static MetadataEntry end(String stream) {
-        return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.RETENTION_GRACE)
-                .setEndRetentionGrace(stream)
-                .build();
+        return MetadataEntry.newBuilder().setEndRetentionGrace(stream).build();
     }
 
     public static Outcome handleEnd(MetadataImage image, String name) {

@@ -1,7 +1,6 @@
 package io.millrace.controller.stream.command;
 
 import io.millrace.common.error.ErrorCode;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.RetentionHolders;
@@ -18,7 +17,6 @@ public final class HoldCommands {
 
     public static MetadataEntry set(String stream, String holder, boolean released) {
         return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.RELEASED_HOLDS)
                 .setSetRetentionHold(SetRetentionHoldCommand.newBuilder()
                         .setStreamName(stream)
                         .setHolder(holder)

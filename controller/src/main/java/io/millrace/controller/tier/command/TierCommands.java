@@ -23,23 +23,20 @@ public final class TierCommands {
 
     /** Returns the command that records the tier on which the servers agree. */
     public static MetadataEntry set(TierInfo tier) {
-        return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.TIERS)
-                .setSetTier(tier.state())
-                .build();
-    }
-
-    /** Returns the command that lets a restored cluster delete the objects of earlier clusters. */
-    public static MetadataEntry adopt() {
-        return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.TIERS)
-                .setAdoptTier(true)
-                .build();
+        return MetadataEntry.newBuilder().setSetTier(tier.state()).build();
     }
 
     /** Returns the command that makes a cluster the only owner of its tier, even after another one has adopted it (ADR 0115). */
     public static MetadataEntry takeOver() {
-        return adopt().toBuilder().setFeatureLevel(FeatureLevels.TIER_OWNERS).build();
+        return MetadataEntry.newBuilder().setAdoptTier(true).build();
+    }
+
+    /** Rejects an adoption that changes no owner, unless the cluster was restored. */
+    public static Optional<Refused> checkRestored(ClusterInfo cluster) {
+        return cluster.restore().provisionalId().isEmpty()
+                ? Optional.of(CommandRefusals.invalid(
+                        "This cluster was not restored from a backup, so it already owns all of its objects."))
+                : Optional.empty();
     }
 
     /** The marker never changes, because the objects are in the place that has it. */
@@ -51,15 +48,16 @@ public final class TierCommands {
                 : Outcome.done(MetadataRecords.cluster(image.cluster().withTier(after)));
     }
 
+    /** An entry below {@link FeatureLevels#TIER_OWNERS} only lets a restored cluster delete the objects of earlier clusters. */
     public static Outcome handleAdopt(MetadataImage image, Stamp stamp, int featureLevel) {
         ClusterInfo cluster = image.cluster();
         if (featureLevel >= FeatureLevels.TIER_OWNERS) {
             return Outcome.done(MetadataRecords.cluster(
                     cluster.restoredAs(cluster.clusterId(), cluster.restore().withTierAdoptedAt(stamp.nowMillis()))));
         }
-        if (cluster.restore().provisionalId().isEmpty()) {
-            return CommandRefusals.invalid(
-                    "This cluster was not restored from a backup, so it already owns all of its objects.");
+        Optional<Refused> refusal = checkRestored(cluster);
+        if (refusal.isPresent()) {
+            return refusal.get();
         }
         return cluster.restore().tierAdopted()
                 ? Outcome.UNCHANGED

@@ -1,7 +1,6 @@
 package io.millrace.controller.undelete.command;
 
 import io.millrace.common.error.ErrorCode;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.InternalTopics;
 import io.millrace.common.metadata.MetadataImage;
@@ -28,7 +27,6 @@ public final class UndeleteCommands {
     /** Returns a deletion that keeps the stream. */
     public static MetadataEntry keeping(MetadataEntry deletion) {
         return deletion.toBuilder()
-                .setFeatureLevel(Math.max(deletion.getFeatureLevel(), FeatureLevels.UNDELETE))
                 .setDeleteStream(deletion.getDeleteStream().toBuilder().setKeep(true))
                 .build();
     }
@@ -36,7 +34,6 @@ public final class UndeleteCommands {
     /** Returns the command that brings a stream back. The UID may be 0, and the new name empty. */
     public static MetadataEntry undelete(String name, long uid, String newName) {
         return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.UNDELETE)
                 .setUndeleteStream(DeletedStreamCommand.newBuilder()
                         .setName(name)
                         .setUid(uid)
@@ -47,17 +44,13 @@ public final class UndeleteCommands {
     /** Returns the command that purges one deleted stream or, if the UID is 0, all with a name. */
     public static MetadataEntry purge(String name, long uid) {
         return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.UNDELETE)
                 .setPurgeStream(DeletedStreamCommand.newBuilder().setName(name).setUid(uid))
                 .build();
     }
 
     /** Returns the command that ends a {@link ProcessInfo.Fencing}. */
     public static MetadataEntry fenced(long processId) {
-        return MetadataEntry.newBuilder()
-                .setFeatureLevel(FeatureLevels.FENCED_DELETIONS)
-                .setStreamFenced(processId)
-                .build();
+        return MetadataEntry.newBuilder().setStreamFenced(processId).build();
     }
 
     public static Outcome handleFenced(MetadataImage image, long processId) {

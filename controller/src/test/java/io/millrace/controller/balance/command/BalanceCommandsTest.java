@@ -3,7 +3,6 @@ package io.millrace.controller.balance.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.error.ErrorCode;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
@@ -35,7 +34,6 @@ class BalanceCommandsTest {
 
     @BeforeEach
     void createStream() {
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.KNOWN));
         world.stream("s", 1);
     }
 

@@ -24,11 +24,12 @@ class ClusterCommandsTest {
 
     @Test
     void featureLevelOnlyRises() {
+        World world = World.withGroups(FeatureLevels.FLOOR);
         world.accept(MetadataCommands.raiseLevel(FeatureLevels.KNOWN));
         assertThat(world.image().cluster().featureLevel()).isEqualTo(FeatureLevels.KNOWN);
         assertThat(world.image().cluster().clusterId()).isEqualTo("cluster-1");
         world.ignore(MetadataCommands.raiseLevel(FeatureLevels.KNOWN));
-        world.ignore(MetadataCommands.raiseLevel(FeatureLevels.BASE));
+        world.ignore(MetadataCommands.raiseLevel(FeatureLevels.FLOOR));
         assertThat(world.image().cluster().featureLevel()).isEqualTo(FeatureLevels.KNOWN);
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.delivery.Deliveries;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
@@ -69,7 +68,6 @@ class KeepTimeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aDeliveryStartsNoLaterThanTheStepBack(boolean cancelsAStep) {
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.CORRECTED_STARTS));
         world.stream("s", 1);
         long right = world.nowMillis();
         world.deliver("older");

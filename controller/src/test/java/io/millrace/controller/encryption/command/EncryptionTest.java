@@ -9,6 +9,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
@@ -39,7 +40,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The data keys of a stream, from the commands and from the controller's own duty. */
@@ -81,11 +81,6 @@ class EncryptionTest {
                     throw new UnsupportedOperationException();
                 }
             });
-
-    @BeforeEach
-    void finalizeTheUpgrade() {
-        setLevel(FeatureLevels.ENCRYPTION);
-    }
 
     @AfterEach
     void close() {
@@ -142,7 +137,6 @@ class EncryptionTest {
 
     @Test
     void aLateRewrapDoesNotBringBackARetiredMasterKey() {
-        setLevel(FeatureLevels.KNOWN);
         encryptWith("old");
         keeper.tick();
         CompletableFuture<?> late = renewLate(() -> {
@@ -156,7 +150,6 @@ class EncryptionTest {
 
     @Test
     void aLateRewrapDoesNotBringBackARetiredVersion() {
-        setLevel(FeatureLevels.KNOWN);
         encryptWith("k");
         keeper.tick();
         CompletableFuture<?> late = renewLate(() -> {
@@ -171,7 +164,6 @@ class EncryptionTest {
 
     @Test
     void aLateFirstKeyDoesNotBringBackARetiredVersion() {
-        setLevel(FeatureLevels.KNOWN);
         encryptWith("k");
         CompletableFuture<Void> reached = new CompletableFuture<>();
         logIsReached = reached;
@@ -194,8 +186,11 @@ class EncryptionTest {
                 proposer.whenKeysAreStored().thenApply(stored -> keys());
         logIsReached.complete(null);
 
-        assertThat(slow).isCompleted();
+        assertThat(listed).isCompleted();
         assertThat(listed.join()).hasSize(1);
+        world.finishReshard("s");
+        polls.remove().run();
+        assertThat(slow).isCompleted();
 
         passphrases = List.of();
         assertThat(proposer.propose(encrypt("other"))).isCompletedExceptionally();
@@ -204,13 +199,11 @@ class EncryptionTest {
 
     @Test
     void theStartOfEncryptionSucceedsOnlyWhenNoLateLeaderCanStorePlainText() {
-        setLevel(FeatureLevels.KNOWN);
         assertWaitsForAFence("s", encrypt("k"));
     }
 
     @Test
     void soDoesThatOfAQueue() {
-        setLevel(FeatureLevels.KNOWN);
         QueueCommand queue =
                 QueueCommand.newBuilder().setName("q").setId("id-q").build();
         world.accept(MetadataEntry.newBuilder()
@@ -228,10 +221,25 @@ class EncryptionTest {
     }
 
     @Test
-    void encryptionStartsWithoutAFenceUntilTheUpgradeIsFinalized() {
-        setLevel(FeatureLevels.FENCED_ENCRYPTION - 1);
+    void anOldEntryStartsEncryptionWithoutAFence() {
+        world.accept(encrypt("k").toBuilder()
+                .setFeatureLevel(FeatureLevels.FENCED_ENCRYPTION - 1)
+                .build());
 
-        assertThat(proposer.propose(encrypt("k"))).isCompleted();
+        assertThat(world.stream("s").options().isEncrypted()).isTrue();
+        assertThat(world.image().processes()).isEmpty();
+    }
+
+    @Test
+    void otherChangesOfOptionsFenceNothing() {
+        MetadataEntry resize = MetadataCommands.updateStreamOption(
+                "s", UpdateStreamOptionCommand.newBuilder().setMaxRecordKib(2048));
+        assertThat(proposer.propose(resize)).isCompleted();
+        assertThat(world.image().processes()).isEmpty();
+
+        encryptWith("k");
+        assertThat(proposer.propose(encrypt("other"))).isCompleted();
+        assertThat(proposer.propose(encrypt(""))).isCompleted();
         assertThat(world.image().processes()).isEmpty();
     }
 
@@ -269,13 +277,16 @@ class EncryptionTest {
     }
 
     @Test
-    void passphrasesAreStretchedOnceTheUpgradeIsFinalized() {
-        encryptWith("k");
-        keeper.tick();
+    void aKeyUnderAPassphraseThatWasNotStretchedIsWrappedAgain() {
+        long uid = world.stream("s").uid();
+        // A cluster without an ID has no salt.
+        DataKeyState unsalted = masterKeys.create(ClusterInfo.NONE, "k", uid).join();
+        MetadataEntry.Builder old = encrypt("k").toBuilder().setFeatureLevel(FeatureLevels.ENCRYPTION);
+        old.getUpdateStreamOptionBuilder().setDataKey(unsalted).setStreamUid(uid);
+        world.accept(old.build());
         DataKeyState before = keys().get(0);
         assertThat(before.getSalt()).isEmpty();
 
-        setLevel(FeatureLevels.STRETCHED_PASSPHRASES);
         keeper.tick();
 
         DataKeyState after = keys().get(0);
@@ -372,6 +383,7 @@ class EncryptionTest {
 
     private void encryptWith(String keyId) {
         world.accept(encrypt(keyId));
+        world.finishReshard("s");
     }
 
     private static MetadataEntry encrypt(String keyId) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.collection.NumberedMap;
 import io.millrace.common.error.ErrorCode;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.Partitions;
@@ -50,7 +49,6 @@ class MirrorStreamsTest {
 
     private static World world() {
         World world = World.withGroups();
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.KNOWN));
         return world;
     }
 

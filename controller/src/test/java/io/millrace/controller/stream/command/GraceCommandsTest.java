@@ -2,7 +2,6 @@ package io.millrace.controller.stream.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TopicInfo;
@@ -17,7 +16,6 @@ import io.millrace.proto.storage.v1.RetentionChange;
 import io.millrace.proto.storage.v1.TopicCommand;
 import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class GraceCommandsTest {
@@ -26,11 +24,6 @@ class GraceCommandsTest {
     private static final Duration WEEK = Duration.ofDays(7);
 
     private final World world = World.withGroups().stream("s", 1);
-
-    @BeforeEach
-    void finalizeUpgrade() {
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.RETENTION_GRACE));
-    }
 
     @Test
     void aShorterPeriodAppliesAfterTheGracePeriod() {

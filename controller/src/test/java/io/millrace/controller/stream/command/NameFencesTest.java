@@ -183,8 +183,7 @@ class NameFencesTest {
                 .containsExactlyInAnyOrderElementsOf(shards);
         assertThat(fences).allSatisfy(it -> {
             assertThat(it.fence().getMirror()).isFalse();
-            assertThat(it.fence().getDeleted())
-                    .isEqualTo(world.image().cluster().allows(FeatureLevels.FENCED_DELETIONS));
+            assertThat(it.fence().getDeleted()).isTrue();
             assertThat(it.fence().getEpoch())
                     .isBetween(late.cluster().nextUid(), world.image().cluster().nextUid() - 1);
         });

@@ -371,6 +371,7 @@ class ScalingRulesTest {
         int changes = Math.min(limit, 40);
         for (int i = 0; i < changes; i++) {
             world.accept(encryption("alias/" + i));
+            world.finishReshard("s");
             newLeader(world);
         }
         world.accept(encryption("alias/" + (changes - 1)));

@@ -67,6 +67,7 @@ class StreamOptionsTest {
     @Test
     void optionsOutliveOtherChangesOfTheStream() {
         world.accept(option(of().setEncryptionKeyId("alias/k")));
+        world.finishReshard("s");
         world.accept(MetadataCommands.tagStream("s", "", Map.of("a", "b")));
         assertThat(world.stream("s").options().encryptionKeyId()).isEqualTo("alias/k");
         world.accept(option(of().setEncryptionKeyId("")));

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.metadata.MetadataDelta;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.MetadataRecords;
+import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TierInfo;
 import io.millrace.common.metadata.TierPolicy;
@@ -77,7 +82,25 @@ class TierCommandsTest {
 
         world.refuse(compact("plain", true), ErrorCode.VALIDATION, "records are in the tier");
         world.accept(compact("plain", false));
-        world.refuse(TierCommands.adopt(), ErrorCode.INVALID_ARGUMENT, "was not restored");
+    }
+
+    @Test
+    void anOldEntryAdoptsOnlyAfterARestoreAndOvertakesNobody() {
+        MetadataEntry old = TierCommands.takeOver().toBuilder()
+                .setFeatureLevel(FeatureLevels.TIER_OWNERS - 1)
+                .build();
+        world.refuse(old, ErrorCode.INVALID_ARGUMENT, "was not restored");
+
+        MetadataImage image = world.image();
+        world.resume(MetadataDelta.next(
+                image,
+                image.version() + 1,
+                List.of(MetadataRecords.cluster(image.cluster().restoredAs("new", new RestoreInfo("old", 1, 2))))));
+        world.accept(old);
+        assertThat(world.image().cluster().restore())
+                .returns(true, RestoreInfo::tierAdopted)
+                .returns(0L, RestoreInfo::adoptedMillis);
+        world.ignore(old);
     }
 
     @Test

@@ -1,10 +1,7 @@
 package io.millrace.access.acl;
 
 import io.millrace.common.auth.Callers;
-import io.millrace.common.error.QuotedText;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.Acls;
-import io.millrace.common.metadata.ClusterInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -72,18 +69,10 @@ public final class KafkaUsers {
         return user.equals(Callers.KAFKA_ADMIN) ? ADMIN_NAME : user.substring(Callers.USER.length());
     }
 
-    /** Returns whether an identity is a user whose name AWS would not accept. These need {@code FeatureLevels.WIDE_USER_NAMES}. */
+    /** Returns whether an identity is a user whose name AWS would not accept.  */
     public static boolean isWide(String identity) {
         return identity.startsWith(Callers.USER)
                 && !AWS_NAME.matcher(identity.substring(Callers.USER.length())).matches();
-    }
-
-    /** Throws unless the cluster's feature level allows storing an identity. */
-    public static void requireLevel(ClusterInfo cluster, String identity) {
-        if (isWide(identity)) {
-            cluster.require(
-                    FeatureLevels.WIDE_USER_NAMES, "user names such as " + QuotedText.shortened(nameOf(identity), 200));
-        }
     }
 
     /** Returns a distinguished name as Java prints the subject of a certificate, or empty for any other name. */

@@ -72,11 +72,6 @@ public final class PolicyDocument {
                 || (type == PolicyType.TRUST && principals != null && ConditionKeys.isOfTrust(key, principals));
     }
 
-    /** Returns whether a condition or a variable has a key, which is given in lower case. */
-    public boolean uses(String key) {
-        return statements.stream().flatMap(Statement::keys).anyMatch(key::equals);
-    }
-
     /** Returns whether a Principal element names an identity such as {@code user/alice}, in any account. */
     public boolean names(String identity) {
         return statements.stream()

@@ -54,7 +54,9 @@ final class KafkaGroupActions {
                     .needsOnGroup(JOIN, it -> it.getGroupName())
                     .carriesData(),
             call(KafkaGroupServiceGrpc.getConfigureKafkaGroupMethod(), Effect.READS)
-                    .affecting(KafkaGroupActions::copiedStreams)
+                    // A group may read any stream later. The configs therefore name their author, whose Denies are
+                    // checked for each copy.
+                    .affecting((request, names) -> Stream.empty())
                     .needsOnGroup("millrace:ConfigureGroup", it -> it.getGroupName())
                     .needsComputed(List.of(PUT, PUT_TO_OWNER), KafkaGroupActions::toWriteDeadLetters)
                     .logs("group_name set reset replace validate_only"),
@@ -109,16 +111,5 @@ final class KafkaGroupActions {
         List<Permission> needed = new ArrayList<>(List.of(new Permission(PUT, names.stream(topic))));
         needed.addAll(IndirectPermissions.onOwner(PUT_TO_OWNER, topic, names));
         return needed;
-    }
-
-    /**
-     * A group may read any stream later. The configs therefore name their author, whose Denies are checked for each copy. Until the
-     * cluster can store that, any Deny counts.
-     */
-    private static Stream<String> copiedStreams(ConfigureKafkaGroupRequest request, ResourceNames names) {
-        return ConfigEffects.copying(request.getSetMap()).isEmpty()
-                        || names.lookup().allows(FeatureLevels.CONFIG_AUTHORS)
-                ? Stream.empty()
-                : names.lookup().streamsOfUsers().stream();
     }
 }

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 /** The secret part of an access key as it is stored; {@link SealingKeys} makes and opens it. */
 public sealed interface StoredSecret {
 
-    /** The secret itself, as it is written below {@code FeatureLevels.SEALED_SECRETS}. */
+    /** The secret itself, as clusters below feature level 5 stored it. */
     record Clear(String secret) implements StoredSecret {
 
         /** Without the secret, so that it never gets into a log. */

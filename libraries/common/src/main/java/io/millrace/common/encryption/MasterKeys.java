@@ -4,7 +4,6 @@ import io.millrace.common.encryption.KeyService.Wrapped;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.proto.storage.v1.DataKeyState;
 import java.security.MessageDigest;
@@ -103,13 +102,6 @@ public final class MasterKeys {
         return wrapping.masterKey(MANAGED_ALIAS.matcher(keyId).matches() ? defaultKey : keyId);
     }
 
-    /** Returns the feature level of a log entry with the keys that are wrapped for a cluster. */
-    public static int featureLevel(ClusterInfo cluster) {
-        return cluster.allows(FeatureLevels.STRETCHED_PASSPHRASES)
-                ? FeatureLevels.STRETCHED_PASSPHRASES
-                : FeatureLevels.ENCRYPTION;
-    }
-
     /** Creates a wrapped data key for a stream. The metadata log assigns its generation and time. */
     public CompletableFuture<DataKeyState> create(ClusterInfo cluster, String keyId, long streamUid) {
         byte[] key = new byte[DATA_KEY_BYTES];
@@ -171,7 +163,7 @@ public final class MasterKeys {
 
     /** The cluster's ID is random, and one salt for all keys means that a server stretches each passphrase once. */
     private String salt(ClusterInfo cluster) {
-        return !wrapping.isRemote() && cluster.allows(FeatureLevels.STRETCHED_PASSPHRASES) ? cluster.clusterId() : "";
+        return wrapping.isRemote() ? "" : cluster.clusterId();
     }
 
     /** A key that servers can wrap but not unwrap would make records unreadable, so each new key is unwrapped once. */

@@ -155,7 +155,7 @@ public record GroupConfigs(Map<String, String> values, Map<String, Caller> autho
         return next;
     }
 
-    /** Returns whether a config is one of consumer groups, which need {@code FeatureLevels.CONSUMER_GROUP_CONFIGS}. */
+    /** Returns whether a config is one of consumer groups. */
     public static boolean isOfConsumers(String name) {
         return name.equals(CONSUMER_HEARTBEAT.name()) || name.equals(CONSUMER_SESSION.name());
     }

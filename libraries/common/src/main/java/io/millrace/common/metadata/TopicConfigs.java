@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -56,32 +55,6 @@ public final class TopicConfigs {
     private static final String NO_COPY_LAG =
             "Has no effect, because records are uploaded when an object is full or half of the local retention has passed.";
     private static final String ONE_FORMAT = "Has no effect, because only message format 2 is supported.";
-
-    /** The configs of which servers of feature level 6 accept only the default. */
-    private static final Set<String> EARLIER_ONLY_DEFAULT = Set.of(
-            RETENTION_BYTES,
-            COMPRESSION_TYPE,
-            MAX_COMPACTION_LAG_MS,
-            TIMESTAMP_BEFORE_MAX_MS,
-            TIMESTAMP_AFTER_MAX_MS,
-            TIMESTAMP_DIFFERENCE_MAX_MS,
-            REMOTE_STORAGE_ENABLE,
-            REMOTE_LOG_COPY_DISABLE,
-            "remote.log.delete.on.disable",
-            LOCAL_RETENTION_MS,
-            LOCAL_RETENTION_BYTES,
-            "unclean.leader.election.enable",
-            "leader.replication.throttled.replicas",
-            "follower.replication.throttled.replicas");
-
-    /** The configs that servers of feature level 6 do not know. */
-    private static final Set<String> EARLIER_UNKNOWN = Set.of(
-            MAX_DECOMPRESSED_BYTES,
-            "remote.copy.lag.ms",
-            "remote.copy.lag.bytes",
-            DEAD_LETTERS_ENABLE,
-            "internal.segment.bytes",
-            "message.format.version");
 
     private static final SortedMap<String, TopicConfig> ALL = byName(
             new TopicConfig(
@@ -259,14 +232,6 @@ public final class TopicConfigs {
         Map<String, String> checked = new TreeMap<>(configs);
         checked.replaceAll((name, value) -> named(name).checked(value));
         return checked;
-    }
-
-    /** Returns whether servers of feature level 6 accept a valid value too. */
-    public static boolean isAcceptedByEarlierServers(String name, String value) {
-        return !EARLIER_UNKNOWN.contains(name)
-                && (!EARLIER_ONLY_DEFAULT.contains(name)
-                        || named(name).defaultValue().equals(value))
-                && !(name.equals(CLEANUP_POLICY) && value.isEmpty());
     }
 
     /** Returns the configs that are set on a stream, including the settings that were made through other APIs. */

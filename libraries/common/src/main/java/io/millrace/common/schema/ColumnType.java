@@ -11,16 +11,6 @@ public sealed interface ColumnType {
         return this;
     }
 
-    /** Whether servers from before feature level 6 know this type, once it is {@linkplain #widened widened}. */
-    default boolean isKnownToEarlierServers() {
-        return true;
-    }
-
-    /** Whether this type, or one inside it, names the unit of a numeric time. */
-    default boolean namesUnit() {
-        return false;
-    }
-
     /** Types without parameters. */
     enum Plain implements ColumnType {
         /** Text in UTF-8. */
@@ -56,11 +46,6 @@ public sealed interface ColumnType {
         }
 
         @Override
-        public boolean isKnownToEarlierServers() {
-            return this != BINARY;
-        }
-
-        @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -92,11 +77,6 @@ public sealed interface ColumnType {
     record NumericTime(Plain type, EpochUnit unit) implements ColumnType {
 
         @Override
-        public boolean namesUnit() {
-            return true;
-        }
-
-        @Override
         public String toString() {
             return type + "(" + unit + ")";
         }
@@ -118,16 +98,6 @@ public sealed interface ColumnType {
         }
 
         @Override
-        public boolean isKnownToEarlierServers() {
-            return members.stream().allMatch(it -> it.type().isKnownToEarlierServers());
-        }
-
-        @Override
-        public boolean namesUnit() {
-            return members.stream().anyMatch(it -> it.type().namesUnit());
-        }
-
-        @Override
         public String toString() {
             return "{" + Schema.text(members, ", ") + "}";
         }
@@ -139,16 +109,6 @@ public sealed interface ColumnType {
         @Override
         public ColumnType widened() {
             return new Sequence(element.widened());
-        }
-
-        @Override
-        public boolean isKnownToEarlierServers() {
-            return element.isKnownToEarlierServers();
-        }
-
-        @Override
-        public boolean namesUnit() {
-            return element.namesUnit();
         }
 
         @Override
@@ -167,16 +127,6 @@ public sealed interface ColumnType {
         @Override
         public ColumnType widened() {
             return new Mapping(key.widened(), value.widened());
-        }
-
-        @Override
-        public boolean isKnownToEarlierServers() {
-            return false;
-        }
-
-        @Override
-        public boolean namesUnit() {
-            return value.namesUnit();
         }
 
         @Override

@@ -64,13 +64,7 @@ public record Schema(List<Column> columns) {
         return new Schema(new ColumnType.Group(columns).widened().members());
     }
 
-    /** Whether a column names a unit or is filled with metadata, which servers from before feature level 7 cannot read. */
-    public boolean hasUnitsOrMetadata() {
-        return columns.stream()
-                .anyMatch(it -> it.type().namesUnit() || it.metadata().isPresent());
-    }
-
-    /** Whether names differ only in case, at any depth, which servers from before feature level 9 cannot read. */
+    /** Whether names differ only in case, at any depth. */
     public boolean hasSimilarNames() {
         return hasSimilarNames(new ColumnType.Group(columns));
     }

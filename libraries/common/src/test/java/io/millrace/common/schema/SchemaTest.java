@@ -68,10 +68,6 @@ class SchemaTest {
                 + "'h': 'map<string,string> from headers'");
         assertThat(schema).hasToString(stored).isEqualTo(Schema.parse(stored)).isEqualTo(schema.widened());
         assertThat(Schema.parse(String.join("\n", schema.lines()))).isEqualTo(schema);
-        assertThat(Schema.parse("a {b map<text,[date(days)]>}").hasUnitsOrMetadata())
-                .isTrue();
-        assertThat(Schema.parse("a timestamp(3)\nfrom text").hasUnitsOrMetadata())
-                .isFalse();
     }
 
     @Test

@@ -124,8 +124,8 @@ final class MoveWorld implements AutoCloseable, SnapshotStore {
                 "s", 1, Duration.ofDays(1), 1024, Map.of(), StreamMode.PROVISIONED, StreamOptions.NONE));
         PhaseWork creation =
                 ProcessSteps.step(metadata.image().processes().firstEntry().getValue(), metadata.image());
-        opening = GroupCommand.parseFrom(
-                GroupCommandCodec.encode(creation.calls().get(0).command()));
+        opening = GroupCommand.parseFrom(GroupCommandCodec.encode(
+                creation.calls().get(0).command(), metadata.image().cluster()));
         group(1).apply(opening.toBuilder());
         commit(creation.whenDone());
         uid = stream().shards().get(0).uid();

@@ -161,7 +161,8 @@ final class SimulatedCluster implements AutoCloseable {
         for (ProcessInfo process : image().processes().values()) {
             PhaseWork work = ProcessSteps.step(process, image());
             for (PhaseWork.Call call : work.calls()) {
-                group(call.group()).commit(GroupCommand.parseFrom(GroupCommandCodec.encode(call.command())));
+                group(call.group())
+                        .commit(GroupCommand.parseFrom(GroupCommandCodec.encode(call.command(), image().cluster())));
             }
             commit(work.whenDone());
         }
@@ -170,7 +171,11 @@ final class SimulatedCluster implements AutoCloseable {
     MetadataResult commit(MetadataEntry command) {
         return metadata.apply(
                 new LogPosition(1, ++index),
-                MetadataEntryCodec.encode(new Stamp(now(), Quotas.of(Limits.UNLIMITED), Optional.empty()), command));
+                MetadataEntryCodec.encode(
+                        new Stamp(now(), Quotas.of(Limits.UNLIMITED), Optional.empty()),
+                        command.toBuilder()
+                                .setFeatureLevel(image().cluster().featureLevel())
+                                .build()));
     }
 
     /** Returns the metadata of a coordinator that has decided all transactions below a number. */

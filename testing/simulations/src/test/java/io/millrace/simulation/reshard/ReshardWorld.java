@@ -343,7 +343,8 @@ final class ReshardWorld {
 
     /** The controllers' door to the groups: whoever seems to lead is asked. */
     private CompletableFuture<Void> propose(GroupId group, DataGroupCommand command) {
-        ByteBuffer bytes = GroupCommandCodec.encode(command).asReadOnlyByteBuffer();
+        ByteBuffer bytes =
+                GroupCommandCodec.encode(command, controllers.image().cluster()).asReadOnlyByteBuffer();
         NodeId asked = ids("n").get(traffic.nextInt(nodes.size()));
         NodeId leader = groups.leader(group, asked).orElse(asked);
         return network.call(leader, () -> nodes.get(leader).propose(group, bytes.duplicate()));

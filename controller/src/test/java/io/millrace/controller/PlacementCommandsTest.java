@@ -25,30 +25,27 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Until an upgrade is finalized, placement writes nothing that the earlier version would decide differently. */
-class PlacementUpgradeTest {
+/** The commands with which the leading controller places shards and replica groups. */
+class PlacementCommandsTest {
 
     private final SimulatedEnvironment env = new SimulatedEnvironment(1);
     private final NodeLiveness liveness = new NodeLiveness(env.time(), Duration.ofSeconds(5), () -> 0.85);
-    private final World world = World.withGroups(1);
+    private final World world = World.withGroups();
 
     @Test
-    void streamsAreSpreadOnlyAfterTheUpgradeIsFinalized() {
+    void newAndReshardedStreamsAreSpread() {
         LoadStamps stamps = new LoadStamps(world::image, liveness, env.time());
         MetadataEntry create = MetadataCommands.createStream(
                 "s", 6, World.DAY, 1024, Map.of(), StreamMode.PROVISIONED, StreamOptions.NONE);
         MetadataEntry split = MetadataCommands.updateShardCount("old", 2);
-        world.stream("old", 1).accept(MetadataCommands.raiseLevel(FeatureLevels.TOPICS));
-        assertThat(stamps.of(create)).isEmpty();
-        assertThat(stamps.of(split).map(Loads::spreads)).contains(false);
+        world.stream("old", 1);
 
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.SPREAD_PLACEMENT));
         assertThat(stamps.of(create).map(Loads::spreads)).contains(true);
         assertThat(stamps.of(split).map(Loads::spreads)).contains(true);
     }
 
     @Test
-    void largeNodesAddTheirGroupsOnlyAfterTheUpgradeIsFinalized() {
+    void largeNodesAddTheirGroups() {
         Balancing balancing = new Balancing(
                 new PlacementSettings(
                         3, 1, PlacementSettings.ZoneRule.ONE_REPLICA_PER_ZONE, true, Duration.ZERO, false),
@@ -59,22 +56,16 @@ class PlacementUpgradeTest {
                 .keySet()
                 .forEach(node -> liveness.heard(NodeReport.ofNew(node, 1, FeatureLevels.KNOWN, 4)));
         long now = env.time().monotonicNanos();
-        assertThat(balancing.newGroups(world.image(), liveness.view(), now)).isEmpty();
-
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.SPREAD_PLACEMENT));
         world.accept(balancing.newGroups(world.image(), liveness.view(), now).orElseThrow());
         assertThat(world.image().groups()).hasSize(4);
     }
 
     @Test
-    void surplusGroupsAreEmptiedOnlyAfterTheUpgradeIsFinalized() {
+    void surplusGroupsAreEmptied() {
         BalanceRounds rounds = new BalanceRounds(
                 new PlacementSettings(3, 1, PlacementSettings.ZoneRule.ONE_REPLICA_PER_ZONE),
                 () -> CompletableFuture.completedFuture((group, shard) -> OptionalLong.of(0)),
                 0);
-        assertThat(firstCommand(rounds)).isEmpty();
-
-        world.accept(MetadataCommands.raiseLevel(FeatureLevels.PARTITION_MOVES));
         assertThat(firstCommand(rounds)).contains(BalanceCommands.retire(List.of(1, 2)));
     }
 
