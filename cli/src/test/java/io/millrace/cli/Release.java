@@ -15,26 +15,30 @@ import java.util.zip.ZipInputStream;
 
 /** A released version, and its files in {@code src/test/resources/released}. */
 enum Release {
-    FIRST("0f9e8b8", "ReleasedProgram", "2026-12-21T03:00:00Z"),
-    SECOND("69c4eae", "ReleasedFeatures", "2026-12-25T22:00:00Z"),
-    THIRD("4654069", "ReleasedMessaging", "2026-12-26T14:53:30Z"),
-    FOURTH("aa66d540", "ReleasedStorage", "2026-12-28T12:59:33Z"),
-    FIFTH("28823f99", "ReleasedPacks", "2026-12-31T14:19:42Z"),
-    SIXTH("692da4e31", "ReleasedProducers", "2027-01-02T17:02:10Z");
+    FIRST("0f9e8b8", 4, "2026-12-21T03:00:00Z"),
+    SECOND("69c4eae", 5, "2026-12-25T22:00:00Z"),
+    THIRD("4654069", 6, "2026-12-26T14:53:30Z"),
+    FOURTH("aa66d540", 7, "2026-12-28T12:59:33Z"),
+    FIFTH("28823f99", 8, "2026-12-31T14:19:42Z"),
+    SIXTH("692da4e31", 9, "2027-01-02T17:02:10Z"),
+    SEVENTH("cb149ec01", 10, "2027-01-05T16:48:22Z");
+
+    /** The only release with lists of names. */
+    static final Release LATEST = SEVENTH;
 
     private final String commit;
-    private final String mainClass;
+    private final int level;
     private final Instant soonAfter;
 
-    Release(String commit, String mainClass, String soonAfter) {
+    Release(String commit, int level, String soonAfter) {
         this.commit = commit;
-        this.mainClass = mainClass;
+        this.level = level;
         this.soonAfter = Instant.parse(soonAfter);
     }
 
-    /** Returns the main class of {@code program.jar}. */
-    String mainClass() {
-        return mainClass;
+    /** Returns the highest feature level of the release, which its data has. */
+    int level() {
+        return level;
     }
 
     /** Returns a time shortly after the data was written, at which no record has expired. */

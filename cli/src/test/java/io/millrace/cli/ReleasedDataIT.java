@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import static io.millrace.cli.ReleasedServers.assertContents;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,25 +11,15 @@ import io.millrace.client.NewMessage;
 import io.millrace.client.QueueClient;
 import io.millrace.client.QueueMessage;
 import io.millrace.client.ReceiveOptions;
-import io.millrace.common.encryption.Keyring;
-import io.millrace.common.env.Environment;
-import io.millrace.common.env.RandomSource;
-import io.millrace.common.env.TimeSource;
-import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.cluster.TestCluster;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -37,15 +28,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -55,40 +43,39 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A server opens the data directory of each released version. A program that was compiled with that version's SDK must read the
- * same contents as it did then, both before and after the upgrade is finalized. The server's clock is set to the time of the data,
+ * A server opens the data directory of each released version, and raises its feature level to the floor. Clients must read the same
+ * contents as they did then, both before and after the upgrade is finalized. The server's clock is set to the time of the data,
  * because the records would otherwise have expired.
  */
 class ReleasedDataIT {
 
-    static final String CLUSTER_SECRET = "of-a-test-0123456789";
-
-    private static final Pattern DELIVERY_LEASE_EPOCH =
-            Pattern.compile("^(lease (?:events|firehose\\.logs) \\S+) \\d+");
+    /** The changelog names the successor of each. */
+    private static final List<String> REMOVED_METRICS = List.of(
+            "millrace_consumer_group_checkpoint_age_max_millis",
+            "millrace_consumer_group_drain_millis",
+            "millrace_consumer_group_lag_max_millis",
+            "millrace_function_blocked_seconds");
 
     @TempDir
     Path directory;
 
     @Test
     void readsTheDataOfTheFirstRelease() throws Exception {
-        try (TestCluster cluster = server(Release.FIRST, directory)) {
-            cluster.start();
-            assertContents(Release.FIRST, cluster);
-            MetricsPage.checkAgainst(assertMetrics(Release.FIRST, cluster));
+        try (TestCluster cluster = ReleasedServers.withData(Release.FIRST, directory, Map.of())) {
+            startAtTheFloor(Release.FIRST, cluster);
+            MetricsPage.checkAgainst(metrics(cluster));
+            assertBacksUp(cluster);
         }
     }
 
     @Test
     void readsAndUsesTheDataOfTheSecondRelease() throws Exception {
-        try (TestCluster cluster = server(Release.SECOND, directory)) {
-            cluster.start();
-            assertContents(Release.SECOND, cluster);
-            assertMetrics(Release.SECOND, cluster);
+        try (TestCluster cluster = ReleasedServers.withData(Release.SECOND, directory, Map.of())) {
+            startAtTheFloor(Release.SECOND, cluster);
+            assertBacksUp(cluster);
             try (MillraceClient client = clientOf(cluster).build()) {
-                assertThatThrownBy(() -> client.encryption().start("events", "key"))
-                        .hasMessageContaining("finalize-upgrade");
-                assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
                 client.encryption().start("events", "key");
+                assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
                 assertContents(Release.SECOND, cluster);
                 putAsTheStoredUser(Release.SECOND, cluster);
                 assertDeliveriesResume(cluster, client);
@@ -97,8 +84,8 @@ class ReleasedDataIT {
                                 .version())
                         .isEqualTo(3);
                 assertLeaseIsRenewedOnce(cluster);
-                assertThat(read(Release.SECOND, cluster))
-                        .as("the released SDK reads old and encrypted records")
+                assertThat(ReleasedServers.contents(Release.SECOND, cluster))
+                        .as("old and encrypted records are read together")
                         .contains("records of events shardId-000000000000: 4");
             }
         }
@@ -118,10 +105,12 @@ class ReleasedDataIT {
         Map<String, String> settings = Map.of(
                 "delivery.functions",
                 "auditor=http://127.0.0.1:" + handler.getAddress().getPort() + "/");
-        try (TestCluster cluster = server(release, directory, settings)) {
-            cluster.start();
-            assertContents(release, cluster);
-            assertMetrics(release, cluster);
+        try (TestCluster cluster = ReleasedServers.withData(release, directory, settings)) {
+            startAtTheFloor(release, cluster);
+            if (release == Release.LATEST) {
+                assertMetrics(cluster);
+            }
+            assertBacksUp(cluster);
             try (MillraceClient client = clientOf(cluster).build()) {
                 assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
                 assertContents(release, cluster);
@@ -193,7 +182,8 @@ class ReleasedDataIT {
         List<String> key = release.lines("access-key.txt");
         byte[] record = "{\"id\":4}".getBytes(StandardCharsets.UTF_8);
         try (MillraceClient user = clientOf(cluster)
-                .environment(new At(release.soonAfter(), cluster.environment())) // A signature contains the time.
+                .environment(new PastEnvironment(
+                        release.soonAfter(), cluster.environment())) // A signature contains the time.
                 .accessKey(key.get(0), key.get(1))
                 .build()) {
             user.put("events", "key", record);
@@ -250,27 +240,27 @@ class ReleasedDataIT {
                 .contains("ConditionalCheckFailedException");
     }
 
-    private static void assertContents(Release release, TestCluster cluster) throws Exception {
-        assertThat(withoutDeliveryEpochs(read(release, cluster)))
-                .containsExactlyElementsOf(withoutDeliveryEpochs(release.lines("contents.txt")));
+    /** The groups of the new backup still have the files of the release. */
+    private void assertBacksUp(TestCluster cluster) throws IOException {
+        Path backup = directory.resolve("backup");
+        ReleasedServers.backUp(cluster, backup);
+        ReleasedServers.verify(backup);
     }
 
-    /** A restarted server takes the leases of its deliveries again, which raises their epochs. */
-    private static List<String> withoutDeliveryEpochs(List<String> lines) {
-        return lines.stream()
-                .map(line -> DELIVERY_LEASE_EPOCH.matcher(line).replaceFirst("$1"))
-                .toList();
+    private static void startAtTheFloor(Release release, TestCluster cluster) {
+        cluster.start();
+        assertThat(cluster.client().admin().clusterStatus().featureLevel()).isEqualTo(FeatureLevels.FLOOR);
+        assertContents(release, cluster);
     }
 
-    private static String assertMetrics(Release release, TestCluster cluster) {
-        String metrics =
-                metrics("http://127.0.0.1:" + cluster.config(0).listen().adminPort() + "/metrics");
-        assertThat(release.lines("server-metrics.txt"))
-                .allSatisfy(name -> assertThat(metrics).contains("\n# TYPE " + name + " "));
-        return metrics;
+    private static void assertMetrics(TestCluster cluster) {
+        String metrics = metrics(cluster);
+        assertThat(Release.LATEST.lines("server-metrics.txt"))
+                .filteredOn(name -> !metrics.contains("\n# TYPE " + name + " "))
+                .isSubsetOf(REMOVED_METRICS);
     }
 
-    static MillraceClientBuilder clientOf(TestCluster cluster) {
+    private static MillraceClientBuilder clientOf(TestCluster cluster) {
         return MillraceClient.builder().endpoints(cluster.endpoints());
     }
 
@@ -282,73 +272,11 @@ class ReleasedDataIT {
                 .POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
-    /** Returns a server of this version with the data of a release. The server is not started. */
-    static TestCluster server(Release release, Path directory) throws IOException {
-        return server(release, directory, Map.of());
-    }
-
-    static TestCluster server(Release release, Path directory, Map<String, String> more) throws IOException {
-        release.unpack("data.zip", directory.resolve("data"));
-        if (release.hasTier()) {
-            release.unpack("tier.zip", directory.resolve("tier"));
-        }
-        return serverIn(release, directory, more);
-    }
-
-    /** Returns a server with the settings and the time of a release, and unpacks nothing. The server is not started. */
-    static TestCluster serverIn(Release release, Path directory, Map<String, String> more) {
-        Path data = directory.resolve("data");
-        Map<String, String> settings = new HashMap<>(more);
-        settings.putAll(Map.of(
-                "cluster.name", "released",
-                "cluster.secret", CLUSTER_SECRET,
-                "cluster.groups-per-three-nodes", "3",
-                "node.zone", "a",
-                "raft.flush-interval", "1s",
-                "data.dir", data.toString()));
-        if (release.hasTier()) {
-            settings.put("tier.place", directory.resolve("tier").toString());
-        }
-        if (release.hasPacks()) {
-            settings.put("retention.deleted-streams", "24h");
-        }
-        return TestCluster.builder(directory)
-                .nodeId("one")
-                .failover()
-                .settings(settings)
-                .passphraseIterations(Keyring.DEFAULT_ITERATIONS)
-                .environment(real -> new At(release.soonAfter(), real))
-                .prepare();
-    }
-
-    /** Returns what the release's program prints. */
-    static List<String> read(Release release, TestCluster cluster) throws Exception {
-        return run(release, cluster, "read");
-    }
-
-    /** Runs the release's program in one of its modes, and returns what it prints. */
-    static List<String> run(Release release, TestCluster cluster, String mode) throws Exception {
-        URL program = release.file("program.jar");
-        PrintStream before = System.out;
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        try (URLClassLoader loader = new URLClassLoader(new URL[] {program}, ReleasedDataIT.class.getClassLoader())) {
-            System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
-            loader.loadClass(release.mainClass())
-                    .getMethod("main", String[].class)
-                    .invoke(null, (Object) new String[] {
-                        mode, cluster.endpoints().get(0), cluster.gateway(0).toString(), cluster.bootstrap()
-                    });
-        } finally {
-            System.setOut(before);
-        }
-        return printed.toString(StandardCharsets.UTF_8).lines().toList();
-    }
-
     /** Waits for all metrics. Those about other servers appear shortly after the controller becomes the leader. */
-    private static String metrics(String address) {
+    private static String metrics(TestCluster cluster) {
         AtomicReference<String> metrics = new AtomicReference<>("");
         Await.until("the metrics of a leading controller", () -> {
-            metrics.set(send(HttpRequest.newBuilder(URI.create(address))));
+            metrics.set(cluster.metrics(0));
             return metrics.get().contains("\nmillrace_nodes_alive ");
         });
         return metrics.get();
@@ -359,43 +287,5 @@ class ReleasedDataIT {
                 .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
                 .join()
                 .body();
-    }
-
-    /** The real environment with a different date. */
-    private static final class At implements Environment {
-
-        private final Environment system;
-        private final long aheadMillis;
-
-        At(Instant now, Environment system) {
-            this.system = system;
-            this.aheadMillis = now.toEpochMilli() - system.time().wallMillis();
-        }
-
-        @Override
-        public TimeSource time() {
-            TimeSource real = system.time();
-            return new TimeSource() {
-                @Override
-                public long wallMillis() {
-                    return real.wallMillis() + aheadMillis;
-                }
-
-                @Override
-                public long monotonicNanos() {
-                    return real.monotonicNanos();
-                }
-            };
-        }
-
-        @Override
-        public Timers timers() {
-            return system.timers();
-        }
-
-        @Override
-        public RandomSource random(String component) {
-            return system.random(component);
-        }
     }
 }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ReleasedLogsTest {
 
+    private static final String DATA = "data.zip";
     private static final HexFormat HEX = HexFormat.of();
 
     /** The first bytes of the rows that describe a replica's own files. */
@@ -51,10 +52,18 @@ class ReleasedLogsTest {
     @AutoClose
     private final SystemEnvironment system = new SystemEnvironment();
 
+    /** In {@code continued.zip}, the logs go on with commands that a later level decides differently. */
+    static Stream<Arguments> archives() {
+        return Stream.concat(
+                Stream.of(Release.values()).map(release -> Arguments.of(release, DATA)),
+                EnumSet.range(Release.THIRD, Release.SIXTH).stream()
+                        .map(release -> Arguments.of(release, "continued.zip")));
+    }
+
     @ParameterizedTest
-    @EnumSource
-    void theMetadataLogGivesTheStoredSnapshot(Release release) throws IOException {
-        release.unpack("data.zip", stored);
+    @MethodSource("archives")
+    void theMetadataLogGivesTheStoredSnapshot(Release release, String archive) throws IOException {
+        release.unpack(archive, stored);
         byte[] expected = Files.readAllBytes(stored.resolve("metadata").resolve(MetadataStateMachine.FILE));
 
         try (MetadataStateMachine metadata = new MetadataStateMachine(replayed, (records, image) -> {})) {
@@ -65,17 +74,19 @@ class ReleasedLogsTest {
         }
     }
 
-    /** The records that fill packs have made the release drop the beginning of the other logs. */
+    /** Only the log of group 2 is whole in every archive, because packs have replaced the beginning of the others. */
     static Stream<Arguments> wholeLogs() {
-        return Stream.of(Release.values())
-                .flatMap(release -> (release.hasPacks() ? IntStream.of(2) : IntStream.of(1, 2, 3))
-                        .mapToObj(group -> Arguments.of(release, new GroupId(group))));
+        return archives().map(Arguments::get).flatMap(archive -> {
+            boolean hasAll = archive[1].equals(DATA) && !((Release) archive[0]).hasPacks();
+            return (hasAll ? IntStream.of(1, 2, 3) : IntStream.of(2))
+                    .mapToObj(group -> Arguments.of(archive[0], archive[1], new GroupId(group)));
+        });
     }
 
     @ParameterizedTest
     @MethodSource("wholeLogs")
-    void theLogOfAGroupGivesTheStoredReplica(Release release, GroupId group) throws IOException {
-        release.unpack("data.zip", stored);
+    void theLogOfAGroupGivesTheStoredReplica(Release release, String archive, GroupId group) throws IOException {
+        release.unpack(archive, stored);
         Path copy = replayed.resolve("copy");
         Path fresh = replayed.resolve("fresh");
 
@@ -104,7 +115,7 @@ class ReleasedLogsTest {
     }
 
     private StoppedLog log(GroupId group) throws IOException {
-        return StoppedLog.of(stored.resolve("raft"), List.of(), "released", group);
+        return StoppedLog.of(stored.resolve("raft"), List.of(), ReleasedServers.CLUSTER, group);
     }
 
     /** Unlike bytes, these show what differs. */

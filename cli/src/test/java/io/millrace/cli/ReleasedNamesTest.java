@@ -7,34 +7,30 @@ import io.millrace.server.config.ConfigDocs;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Every name of a released version still exists, because users' scripts, configuration files and dashboards depend on it. */
+/** Every name of the latest release still exists, because users' scripts, configuration files and dashboards depend on it. */
 class ReleasedNamesTest {
 
-    @ParameterizedTest
-    @EnumSource
-    void commandsAndTheirOptions(Release release) {
+    @Test
+    void commandsAndTheirOptions() {
         Set<String> names = new TreeSet<>();
         collect(MillraceCommand.commandLine(), "millrace", names);
-        assertThat(names).containsAll(release.lines("commands.txt"));
+        assertThat(names).containsAll(Release.LATEST.lines("commands.txt"));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void settings(Release release) {
+    @Test
+    void settings() {
         String documented = ConfigDocs.markdown();
-        assertThat(release.lines("settings.txt"))
+        assertThat(Release.LATEST.lines("settings.txt"))
                 .allSatisfy(name -> assertThat(documented).contains("`" + name + "`"));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void metricsOfClients(Release release) {
+    @Test
+    void metricsOfClients() {
         assertThat(Stream.of(ClientMetric.values()).map(ClientMetric::metricName))
-                .containsAll(release.lines("client-metrics.txt"));
+                .containsAll(Release.LATEST.lines("client-metrics.txt"));
     }
 
     private static void collect(CommandLine command, String path, Set<String> names) {

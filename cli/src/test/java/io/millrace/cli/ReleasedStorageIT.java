@@ -19,12 +19,10 @@ import io.millrace.node.replica.offline.OfflineReplica;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.proto.api.v1.EndTransactionRequest;
 import io.millrace.proto.api.v1.TransactionServiceGrpc;
-import io.millrace.server.config.ServerConfig;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +31,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
@@ -52,7 +49,6 @@ class ReleasedStorageIT {
 
     private static final Map<String, String> SETTINGS =
             Map.of("cleaner.interval", "100ms", "retention.interval", "100ms");
-    private static final Pattern LEASE_EPOCH = Pattern.compile("^(lease \\S+ \\S+) \\d+");
 
     private static final List<String> TIERED =
             List.of("0 a=plain", "1 b=plain", "3 d=gzip", "4 e=gzip", "5 f=encrypted");
@@ -85,10 +81,11 @@ class ReleasedStorageIT {
     @ParameterizedTest
     @EnumSource(from = "FOURTH")
     void continuesFromTheDataDirectory(Release release) throws Exception {
-        try (TestCluster cluster = ReleasedDataIT.server(release, directory, SETTINGS)) {
+        try (TestCluster cluster = ReleasedServers.withData(release, directory, SETTINGS)) {
             cluster.start();
             ReleasedTopics topics = new ReleasedTopics(release, cluster.bootstrap());
-            try (MillraceClient client = ReleasedDataIT.clientOf(cluster).build()) {
+            try (MillraceClient client =
+                    MillraceClient.builder().endpoints(cluster.endpoints()).build()) {
                 assertStored(client, topics);
                 assertThat(client.operations().balance().moves())
                         .extracting(Move::stream, Move::phase)
@@ -106,8 +103,7 @@ class ReleasedStorageIT {
                     assertFeaturesOfLevel8(cluster, client, topics);
                 }
                 if (release.hasFormerProducers()) {
-                    assertThat(ReleasedDataIT.run(release, cluster, "resume"))
-                            .containsExactly("repeated 0", "continued 1010", "in the transaction 2");
+                    assertProducersResume(cluster);
                     assertThat(topics.committed("older")).containsExactly("0 a=committed", "1 a=open", "2 a=resumed");
                     assertBothStreamsOfOneName(client, topics);
                 }
@@ -118,14 +114,18 @@ class ReleasedStorageIT {
     @ParameterizedTest
     @EnumSource(from = "FOURTH")
     void continuesFromTheBackup(Release release) throws Exception {
-        try (TestCluster cluster = ReleasedDataIT.serverIn(release, directory, SETTINGS)) {
-            restore(release, cluster.config(0));
+        try (TestCluster cluster = ReleasedServers.empty(release, directory, SETTINGS)) {
+            // The tier is empty, so the objects come from the backup.
+            Path backup = directory.resolve("backup");
+            release.unpack("backup.zip", backup);
+            ReleasedServers.verify(backup);
+            ReleasedServers.restore(cluster, 0, backup);
             cluster.start();
             ReleasedTopics topics = new ReleasedTopics(release, cluster.bootstrap());
-            try (MillraceClient client = ReleasedDataIT.clientOf(cluster).build()) {
+            try (MillraceClient client =
+                    MillraceClient.builder().endpoints(cluster.endpoints()).build()) {
                 assertStored(client, topics);
-                assertThat(withoutLeaseEpochs(ReleasedDataIT.read(release, cluster)))
-                        .containsExactlyElementsOf(withoutLeaseEpochs(release.lines("contents.txt")));
+                ReleasedServers.assertRestoredContents(release, cluster);
                 Await.until(
                         "the open transaction is aborted",
                         () -> client.transactions().describe("teller").state().equals("CompleteAbort"));
@@ -152,7 +152,6 @@ class ReleasedStorageIT {
     void restoresSingleTopicsFromTheBackup(Release release) throws Exception {
         Path backup = directory.resolve("backup");
         release.unpack("backup.zip", backup);
-        Files.createDirectory(directory.resolve("tier"));
         Map<String, List<String>> expected = new TreeMap<>(Map.of(
                 "tiered", TIERED,
                 "compacted", List.of("1 b=1", "3 d=1", "5 c=null", "6 a=3", "7 e=1"),
@@ -164,19 +163,11 @@ class ReleasedStorageIT {
         }
         Map<String, Integer> counts =
                 release.hasPacks() ? Map.of("sorted", 120, "adopted", 40, "deleted", 1) : Map.of();
-        try (TestCluster cluster = ReleasedDataIT.serverIn(release, directory, SETTINGS)) {
+        try (TestCluster cluster = ReleasedServers.empty(release, directory, SETTINGS)) {
             cluster.start();
-            String config = Files.write(
-                            directory.resolve("server.yaml"),
-                            List.of(
-                                    "cluster.replication-factor: 1",
-                                    "cluster.secret: " + ReleasedDataIT.CLUSTER_SECRET,
-                                    "node.id: one",
-                                    "data.dir: " + directory.resolve("data")))
-                    .toString();
+            String config = ReleasedServers.configOption(cluster, 0);
             for (String topic : Sets.union(expected.keySet(), counts.keySet())) {
-                assertThat(Commands.millrace(
-                                cluster, "topic", "restore", topic, "--from", backup.toString(), "--config", config))
+                assertThat(Commands.millrace(cluster, "topic", "restore", topic, "--from", backup.toString(), config))
                         .startsWith("0: ");
             }
 
@@ -207,7 +198,7 @@ class ReleasedStorageIT {
                 .toList();
     }
 
-    /** The release's program compares the packed records, so this method leaves them out. */
+    /** The contents include the packed records, so this method leaves them out. */
     private static void assertFeaturesOfLevel8(TestCluster cluster, MillraceClient client, ReleasedTopics topics)
             throws Exception {
         topics.write("shared", "a", "new");
@@ -228,6 +219,16 @@ class ReleasedStorageIT {
 
         signIn(cluster, "released password");
         assertThatThrownBy(() -> signIn(cluster, "another")).hasCauseInstanceOf(SaslAuthenticationException.class);
+    }
+
+    /** The oldest producer of the crowd repeats its batch and goes on. The open transaction does not add its partition again. */
+    private static void assertProducersResume(TestCluster cluster) throws Exception {
+        ReleasedProducer oldest = new ReleasedProducer(cluster, "crowded", null);
+        assertThat(oldest.send(0, "first")).isZero();
+        assertThat(oldest.send(1, "second")).isEqualTo(1010);
+        ReleasedProducer veteran = new ReleasedProducer(cluster, "older", "veteran");
+        assertThat(veteran.send(2, "resumed")).isEqualTo(2);
+        veteran.commit();
     }
 
     /** The deleted stream gets none of the writes to its name, and accepts writes once it is back. */
@@ -326,7 +327,7 @@ class ReleasedStorageIT {
     }
 
     /** Commits as the producer would that outlives an upgrade. A new Kafka producer can only abort the transaction. */
-    private static void commit(TestCluster cluster, TransactionDescription open) {
+    static void commit(TestCluster cluster, TransactionDescription open) {
         EndTransactionRequest.Builder request =
                 EndTransactionRequest.newBuilder().setCommit(true).setNextEpoch(true);
         request.getProducerBuilder()
@@ -345,36 +346,6 @@ class ReleasedStorageIT {
         } finally {
             channel.shutdownNow();
         }
-    }
-
-    /** Restores into an empty tier, so that the objects come from the backup. */
-    private void restore(Release release, ServerConfig server) throws IOException {
-        Path backup = directory.resolve("backup");
-        release.unpack("backup.zip", backup);
-        Path config = Files.write(
-                directory.resolve("server.yaml"),
-                List.of(
-                        "cluster.name: " + server.cluster().name(),
-                        "cluster.replication-factor: 1",
-                        "cluster.secret: " + ReleasedDataIT.CLUSTER_SECRET,
-                        "node.id: " + server.node().id(),
-                        "data.dir: " + server.data().dir(),
-                        "tier.place: " + Files.createDirectory(directory.resolve("tier"))));
-        run("cluster", "verify-backup", "--from", backup.toString());
-        run("cluster", "restore", "--config", config.toString(), "--from", backup.toString());
-    }
-
-    private static void run(String... args) {
-        assertThat(MillraceCommand.commandLine(args).execute(args))
-                .as("the exit code of %s", List.of(args))
-                .isZero();
-    }
-
-    /** A restore raises the epochs of all leases. */
-    private static List<String> withoutLeaseEpochs(List<String> lines) {
-        return lines.stream()
-                .map(line -> LEASE_EPOCH.matcher(line).replaceFirst("$1"))
-                .toList();
     }
 
     private static List<String> plus(List<String> records, String last) {

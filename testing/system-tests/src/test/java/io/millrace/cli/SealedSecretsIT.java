@@ -7,7 +7,6 @@ import io.millrace.cli.backup.RestoreCommand;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.common.auth.StoredSecret;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.AccessKeyInfo;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.server.config.ServerConfig;
@@ -18,9 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,41 +71,28 @@ class SealedSecretsIT {
                 .contains("security.sealing-keys");
     }
 
-    /** Until an upgrade is final, servers of the released version may come back, and must read them. */
     @Test
-    void leaveTheDiskOfAReleasedVersionWhenItsUpgradeIsFinal() throws IOException {
-        try (TestCluster cluster = ReleasedDataIT.server(Release.FIRST, directory)) {
+    void leaveTheDiskOfAReleasedVersionAfterTheRaise() throws IOException {
+        try (TestCluster cluster = ReleasedServers.withData(Release.FIRST, directory, Map.of())) {
             Path data = cluster.config(0).data().dir();
             AccessKeyInfo old = accessKey(data.resolve("metadata/metadata.snapshot"));
             String oldSecret = ((StoredSecret.Clear) old.secret()).secret();
+            assertThat(FileSearch.filesWith(data, oldSecret)).isNotEmpty();
             cluster.start();
-            String newSecret;
-            try (MillraceClient client = client(cluster)) {
-                newSecret = client.admin().createAccessKey("meanwhile").secret();
-                assertThat(FileSearch.filesWith(data, oldSecret)).isNotEmpty();
-                assertThat(FileSearch.filesWith(data, newSecret)).isNotEmpty();
-                assertThat(client.operations().finalizeUpgrade()).isEqualTo(FeatureLevels.KNOWN);
-            }
             Await.until(
-                    "no file has a secret",
+                    "no file has the secret",
                     Await.LIMIT,
                     Duration.ofMillis(100),
                     () -> {
                         letAnHourPass(data.resolve("raft/log"));
-                        return filesWith(data, oldSecret, newSecret).isEmpty();
+                        return FileSearch.filesWith(data, oldSecret).isEmpty();
                     },
-                    () -> filesWith(data, oldSecret, newSecret).toString());
+                    () -> FileSearch.filesWith(data, oldSecret).toString());
             Path backups = directory.resolve("backups");
             backUp(cluster.config(0), backups);
             assertThat(FileSearch.filesWith(backups, old.id())).isNotEmpty();
-            assertThat(filesWith(directory, oldSecret, newSecret)).isEmpty();
+            assertThat(FileSearch.filesWith(directory, oldSecret)).isEmpty();
         }
-    }
-
-    private static List<Path> filesWith(Path root, String one, String other) {
-        return Stream.of(one, other)
-                .flatMap(text -> FileSearch.filesWith(root, text).stream())
-                .toList();
     }
 
     private static AccessKeyInfo accessKey(Path snapshot) throws IOException {
