@@ -445,6 +445,7 @@ class ArchitectureTest {
                     "io.millrace.objectstore..",
                     "io.millrace.server.encryption..",
                     "io.millrace.mirror.kinesis..",
+                    "io.millrace.bench",
                     TEST_CLUSTER)
             .should()
             .dependOnClassesThat()
@@ -480,7 +481,7 @@ class ArchitectureTest {
             .and()
             .haveNameNotMatching("io.millrace.agent.(FlowMonitor|disk.DiskJournal|mqtt.SessionFile)")
             .and()
-            // These pass the bytes on to TextFile, except that Jackson finds the encoding of an export of leases.
+            // These leave the encoding of the bytes to TextFile, TextEncoding or Jackson.
             .haveNameNotMatching(
                     "io.millrace.(common.(file.TextFile|tls.Contents)|cli.(input.DocumentFile|access.UserImport|record.PutCommand|group.GroupCommand))")
             .should()

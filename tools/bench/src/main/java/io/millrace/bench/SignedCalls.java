@@ -1,7 +1,6 @@
 package io.millrace.bench;
 
-import io.millrace.common.hash.HmacSha256;
-import io.millrace.common.hash.MessageDigests;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -9,12 +8,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 
 /** Calls the JSON protocols of the Kinesis port, signed with an access key (Signature Version 4). Thread-safe. */
 final class SignedCalls {
@@ -59,20 +58,15 @@ final class SignedCalls {
 
     private static final int OK = 200;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final DateTimeFormatter BASIC =
-            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
     private static final String REGION = "us-east-1";
-    private static final String END = "aws4_request";
-    private static final String SIGNED = "host;x-amz-date;x-amz-target";
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final String accessKey;
-    private final String secret;
+    private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
+    private final AwsCredentialsIdentity key;
 
     SignedCalls(String accessKey, String secret) {
-        this.accessKey = accessKey;
-        this.secret = secret;
+        key = AwsCredentialsIdentity.create(accessKey, secret);
     }
 
     /**
@@ -87,40 +81,31 @@ final class SignedCalls {
 
     byte[] call(String url, Api api, String operation, byte[] body) throws IOException, InterruptedException {
         URI uri = URI.create(url + "/");
-        String now = BASIC.format(Instant.now());
-        String target = api.version + "." + operation;
-        HttpRequest request = HttpRequest.newBuilder(uri)
-                .timeout(TIMEOUT)
-                .header("Content-Type", api.contentType)
-                .header("X-Amz-Target", target)
-                .header("X-Amz-Date", now)
-                .header("Authorization", authorization(api.service, uri.getAuthority(), now, target, body))
-                .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(uri).timeout(TIMEOUT).POST(HttpRequest.BodyPublishers.ofByteArray(body));
+        SdkHttpRequest plain = SdkHttpRequest.builder()
+                .method(SdkHttpMethod.POST)
+                .uri(uri)
+                .putHeader("Content-Type", api.contentType)
+                .putHeader("X-Amz-Target", api.version + "." + operation)
                 .build();
-        HttpResponse<byte[]> answer = http.send(request, HttpResponse.BodyHandlers.ofByteArray());
+        signer.sign(it -> it.identity(key)
+                        .request(plain)
+                        .payload(() -> new ByteArrayInputStream(body))
+                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, api.service)
+                        .putProperty(AwsV4HttpSigner.REGION_NAME, REGION))
+                .request()
+                .forEachHeader((name, values) -> {
+                    // The HTTP client sets the host itself.
+                    if (!name.equalsIgnoreCase("Host")) {
+                        values.forEach(value -> request.header(name, value));
+                    }
+                });
+        HttpResponse<byte[]> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
         if (answer.statusCode() != OK) {
             throw new RejectedException(
                     operation, answer.statusCode(), new String(answer.body(), StandardCharsets.UTF_8));
         }
         return answer.body();
-    }
-
-    private String authorization(String service, String host, String now, String target, byte[] body) {
-        String canonical = "POST\n/\n\nhost:" + host + "\nx-amz-date:" + now + "\nx-amz-target:" + target + "\n\n"
-                + SIGNED + "\n" + sha256(body);
-        String day = now.substring(0, now.indexOf('T'));
-        String scope = String.join("/", day, REGION, service, END);
-        byte[] key = ("AWS4" + secret).getBytes(StandardCharsets.UTF_8);
-        for (String part : new String[] {day, REGION, service, END}) {
-            key = HmacSha256.of(key, part);
-        }
-        String toSign =
-                String.join("\n", "AWS4-HMAC-SHA256", now, scope, sha256(canonical.getBytes(StandardCharsets.UTF_8)));
-        return "AWS4-HMAC-SHA256 Credential=" + accessKey + "/" + scope + ", SignedHeaders=" + SIGNED + ", Signature="
-                + HexFormat.of().formatHex(HmacSha256.of(key, toSign));
-    }
-
-    private static String sha256(byte[] bytes) {
-        return HexFormat.of().formatHex(MessageDigests.sha256().digest(bytes));
     }
 }
