@@ -23,8 +23,8 @@ import org.junit.jupiter.api.condition.OS;
  *
  * <p>The regular test plays one round with a light load, in which a server freezes during a split, a move and a backup.
  * The long part {@code whole-light} plays four fixed rounds, in which servers also join, leave and lose a disk, and the
- * bucket and the key service fail. The parts {@code upgrade} and {@code upgrade-last} start on the jars of an earlier
- * release, and upgrade under load before the first round.
+ * bucket and the key service fail. The part {@code upgrade-last} starts on the jars of the previous
+ * release, and upgrades under load before the first round.
  *
  * <p>The part {@code whole} has the full load, and three replica groups instead of two. The writers offer more than
  * 1,000 records a second, and a share group reads them too. Each server has a disk of 1 GiB in memory. Two more topics

@@ -7,7 +7,6 @@ import io.millrace.common.encryption.MissingKeys;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
@@ -100,16 +99,14 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
 
     @Override
     public void registerNode(RegisterNodeRequest request, StreamObserver<RegisterNodeResponse> caller) {
-        ClusterInfo cluster = backend.image().cluster();
-        // A stranger of an earlier version stops only when it is rejected, and it may have deposed the leader.
-        boolean isStranger = isOtherCluster(cluster, request.getClusterId());
-        if (!isStranger && refusesAsFollower(caller)) {
+        if (refusesAsFollower(caller)) {
             return;
         }
+        ClusterInfo cluster = backend.image().cluster();
         String clusterId = cluster.clusterId();
         if (clusterId.isEmpty() || cluster.restore().isPending()) {
             fail(caller, ErrorCode.UNAVAILABLE, "the cluster is being created; try again");
-        } else if (isStranger) {
+        } else if (isOtherCluster(cluster, request.getClusterId())) {
             fail(
                     caller,
                     ErrorCode.INVALID_ARGUMENT,
@@ -123,14 +120,13 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                     ErrorCode.INVALID_ARGUMENT,
                     "node " + request.getNodeId() + " must hold replicas of a restored backup, but its data directory"
                             + " is new; fill it with 'millrace cluster restore' first");
-        } else if (FeatureLevels.reported(request.getFeatureLevel())
-                < backend.image().cluster().featureLevel()) {
+        } else if (request.getFeatureLevel() < backend.image().cluster().featureLevel()) {
             fail(
                     caller,
                     ErrorCode.INVALID_ARGUMENT,
                     "node " + request.getNodeId() + " runs version " + request.getVersion()
                             + ", which supports feature level "
-                            + FeatureLevels.reported(request.getFeatureLevel())
+                            + request.getFeatureLevel()
                             + "; the cluster was finalized at level "
                             + backend.image().cluster().featureLevel() + ", so upgrade this server");
         } else {
@@ -141,9 +137,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
     }
 
     private static boolean isOtherCluster(ClusterInfo cluster, String id) {
-        return !cluster.clusterId().isEmpty()
-                && !cluster.restore().isPending()
-                && !id.isEmpty()
+        return !id.isEmpty()
                 && !id.equals(cluster.clusterId())
                 && !id.equals(cluster.restore().provisionalId());
     }
@@ -180,8 +174,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
             return;
         }
         // Heard before it is known, so that groups can be made for it at once.
-        backend.heard(NodeReport.ofNew(
-                node.id(), node.incarnation(), FeatureLevels.reported(request.getFeatureLevel()), request.getCores()));
+        backend.heard(NodeReport.ofNew(node.id(), node.incarnation(), request.getFeatureLevel(), request.getCores()));
         answerWhen(caller, done, List.of(MetadataCommands.registerNode(node)));
     }
 
@@ -255,7 +248,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                 request.getDiskFreeBytes(),
                 request.getMetadataVersion(),
                 request.getDiskFill(),
-                FeatureLevels.reported(request.getFeatureLevel()),
+                request.getFeatureLevel(),
                 request.getStopping() ? Intent.STOPS : Intent.GOES_ON,
                 request.hasClock() ? Optional.of(ClockMessages.read(request.getClock())) : Optional.empty(),
                 request.getRolesList(),

@@ -1,6 +1,5 @@
 package io.millrace.controller.cluster;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.Reply;
 import io.millrace.common.id.GroupId;
@@ -68,8 +67,7 @@ public final class ControllerQuorum {
                         .map(entry -> "Controller " + entry.getKey()
                                 + (entry.getValue().getRunning()
                                         ? " supports only feature level "
-                                                + FeatureLevels.reported(
-                                                        entry.getValue().getFeatureLevel()) + "."
+                                                + entry.getValue().getFeatureLevel() + "."
                                         : " does not respond."))
                         .toList());
     }
@@ -91,7 +89,7 @@ public final class ControllerQuorum {
     }
 
     private static boolean knows(DescribeReplicaResponse answer, int level) {
-        return answer.getRunning() && FeatureLevels.reported(answer.getFeatureLevel()) >= level;
+        return answer.getRunning() && answer.getFeatureLevel() >= level;
     }
 
     /** What each controller says of its replica; of one that does not answer, that it does not run. */

@@ -54,7 +54,7 @@ final class UpgradeFinalizer {
             if (!heard.isHeard(node, nowNanos)) {
                 objections.add("Node " + node + " is not running.");
             } else {
-                int level = heard.report(node).map(NodeReport::featureLevel).orElse(FeatureLevels.UNGATED);
+                int level = heard.report(node).map(NodeReport::featureLevel).orElse(0);
                 if (level < FeatureLevels.KNOWN) {
                     objections.add("Node " + node + " supports only feature level " + level + ".");
                 }

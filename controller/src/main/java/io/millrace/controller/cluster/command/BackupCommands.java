@@ -35,7 +35,7 @@ public final class BackupCommands {
                 : cluster.backups().contains(announcement.getId());
     }
 
-    /** Returns the command that begins the wait for a first backup, unless it has begun . */
+    /** Returns the command that begins the wait for a first backup, unless it has begun. */
     public static Optional<MetadataEntry> expect(ClusterInfo cluster) {
         return cluster.backupHistory().waitingSinceMillis().isEmpty()
                 ? Optional.of(MetadataEntry.newBuilder().setExpectBackups(true).build())

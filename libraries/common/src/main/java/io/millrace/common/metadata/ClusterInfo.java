@@ -100,7 +100,7 @@ public record ClusterInfo(
      * to a version that does not.
      */
     public boolean allows(int level) {
-        return level <= Math.max(featureLevel, FeatureLevels.UNGATED);
+        return level <= featureLevel;
     }
 
     /**
