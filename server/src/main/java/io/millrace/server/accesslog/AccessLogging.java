@@ -22,7 +22,6 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +32,6 @@ public final class AccessLogging implements ServerInterceptor {
 
     private static final Set<String> REFUSALS =
             Set.of(ErrorCode.ACCESS_DENIED.name(), ErrorCode.UNAUTHENTICATED.name());
-
-    private static final Pattern ROUTINE =
-            Pattern.compile(".*/((Describe|List|Get|Report)\\w+|ClusterStatus|CanStopNode|GroupLag)");
 
     private final AccessLog log;
     private final @Nullable DataSums sums;
@@ -76,9 +72,7 @@ public final class AccessLogging implements ServerInterceptor {
      */
     private static boolean isOfAServer(MethodDescriptor<?, ?> method, Metadata headers) {
         return Callers.isServer(Callers.current())
-                && (headers.containsKey(Callers.HEADER)
-                        || PublicServices.isDataMethod(method.getFullMethodName())
-                        || ROUTINE.matcher(method.getFullMethodName()).matches());
+                && (headers.containsKey(Callers.HEADER) || PublicServices.isRoutine(method.getFullMethodName()));
     }
 
     /** Logs a call that was refused before anybody knew who made it. */

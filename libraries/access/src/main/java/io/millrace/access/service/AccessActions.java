@@ -21,7 +21,7 @@ final class AccessActions {
             AccessServiceGrpc.getServiceDescriptor(),
             Handler.CONTROLLER,
             // Any caller may ask for its own identity.
-            harmless(AccessServiceGrpc.getGetCallerMethod()).forAnyCaller(),
+            harmless(AccessServiceGrpc.getGetCallerMethod()).forAnyCaller().routine(),
             call(AccessServiceGrpc.getPutIdentityMethod(), Effect.GRANTS_ACCESS)
                     .needsOnUser("millrace:PutIdentity", it -> it.getIdentity().getName())
                     .logsIn("Identity", "name policies groups trust_policy"),
@@ -30,14 +30,18 @@ final class AccessActions {
             call(AccessServiceGrpc.getDeleteIdentityMethod(), Effect.GRANTS_ACCESS)
                     .needsOnUser("millrace:DeleteIdentity", it -> it.getName())
                     .logs("name"),
-            harmless(AccessServiceGrpc.getListIdentitiesMethod()).needsOnUser("millrace:ListIdentities", it -> "*"),
+            harmless(AccessServiceGrpc.getListIdentitiesMethod())
+                    .needsOnUser("millrace:ListIdentities", it -> "*")
+                    .routine(),
             call(AccessServiceGrpc.getPutPolicyMethod(), Effect.GRANTS_ACCESS)
                     .needsOnCluster("millrace:PutPolicy")
                     .logs("name document"),
             call(AccessServiceGrpc.getDeletePolicyMethod(), Effect.GRANTS_ACCESS)
                     .needsOnCluster("millrace:DeletePolicy")
                     .logs("name"),
-            harmless(AccessServiceGrpc.getListPoliciesMethod()).needsOnCluster("millrace:ListPolicies"),
+            harmless(AccessServiceGrpc.getListPoliciesMethod())
+                    .needsOnCluster("millrace:ListPolicies")
+                    .routine(),
             harmless(AccessServiceGrpc.getSimulatePolicyMethod())
                     .needsOnCluster("millrace:SimulatePolicy")
                     .logs("principal action resource !context"),
@@ -47,7 +51,8 @@ final class AccessActions {
                     .logsIn("Acl", "resource_type resource_name pattern_type principal host operation effect"),
             harmless(AccessServiceGrpc.getDescribeAclsMethod())
                     .needsOnCluster("millrace:DescribeAcls")
-                    .logsIn("AclFilter", "resource_type resource_name pattern_type principal host operation effect"),
+                    .logsIn("AclFilter", "resource_type resource_name pattern_type principal host operation effect")
+                    .routine(),
             call(AccessServiceGrpc.getDeleteAclsMethod(), Effect.GRANTS_ACCESS).needsOnCluster("millrace:DeleteAcls"),
             harmless(AccessServiceGrpc.getAlterQuotaMethod())
                     .needsOnCluster("millrace:AlterQuota")
@@ -60,7 +65,8 @@ final class AccessActions {
                     .logsIn("ClientQuota", "user default_user client_id write_bytes_per_second read_bytes_per_second"),
             harmless(AccessServiceGrpc.getDescribeQuotasMethod())
                     .needsOnCluster("millrace:DescribeQuotas")
-                    .logs("user"),
+                    .logs("user")
+                    .routine(),
             call(AccessServiceGrpc.getAlterPasswordsMethod(), Effect.GRANTS_ACCESS)
                     .needsSome(
                             List.of(SET_PASSWORD, REMOVE_PASSWORD),
@@ -74,7 +80,9 @@ final class AccessActions {
                     .logs("user remove remove_all")
                     .logsIn("ScramCredential", "mechanism iterations"),
             // Kafka requires Describe on the cluster for both.
-            harmless(AccessServiceGrpc.getListPasswordsMethod()).needsOnCluster("millrace:DescribeAcls"),
+            harmless(AccessServiceGrpc.getListPasswordsMethod())
+                    .needsOnCluster("millrace:DescribeAcls")
+                    .routine(),
             harmless(AccessServiceGrpc.getEndSessionMethod())
                     .needsOnCluster("millrace:EndSession")
                     .logs("owner !id !expires_millis"));

@@ -21,12 +21,15 @@ final class AccountActions {
                     .needsComputed(
                             List.of(IndirectPermissions.CREATE_ADMINISTRATOR_KEY), IndirectPermissions::createKey)
                     .logs("description user"),
-            harmless(AccountServiceGrpc.getListAccessKeysMethod()).needsOnUser("millrace:ListAccessKeys", it -> "*"),
+            harmless(AccountServiceGrpc.getListAccessKeysMethod())
+                    .needsOnUser("millrace:ListAccessKeys", it -> "*")
+                    .routine(),
             harmless(AccountServiceGrpc.getDeleteAccessKeyMethod())
                     .needs("millrace:DeleteAccessKey", AccountActions::keyOwner)
                     .logs("id"),
             harmless(AccountServiceGrpc.getDescribeAccountMethod())
-                    .needs("kinesis:DescribeAccountSettings", (it, names) -> "*"),
+                    .needs("kinesis:DescribeAccountSettings", (it, names) -> "*")
+                    .routine(),
             harmless(AccountServiceGrpc.getUpdateAccountMethod())
                     .needs("kinesis:UpdateAccountSettings", (it, names) -> "*")
                     .logs("committed"));

@@ -52,17 +52,21 @@ final class AdminActions {
                     .logs("stream_name enforce_consumer_deletion stream_uid"),
             harmless(AdminServiceGrpc.getDescribeStreamMethod())
                     .needsOnStream("kinesis:DescribeStream", it -> it.getStreamName())
-                    .logs("stream_name limit exclusive_start_shard_id"),
+                    .logs("stream_name limit exclusive_start_shard_id")
+                    .routine(),
             harmless(AdminServiceGrpc.getDescribeStreamSummaryMethod())
                     .needsOnStream("kinesis:DescribeStreamSummary", it -> it.getStreamName())
-                    .logs("stream_name"),
+                    .logs("stream_name")
+                    .routine(),
             harmless(AdminServiceGrpc.getListStreamsMethod())
                     .needs("kinesis:ListStreams", (it, names) -> "*")
-                    .logs("limit exclusive_start_stream_name !omit_delivery_streams"),
+                    .logs("limit exclusive_start_stream_name !omit_delivery_streams")
+                    .routine(),
             harmless(AdminServiceGrpc.getListShardsMethod())
                     .needsOnStream("kinesis:ListShards", it -> it.getStreamName())
                     .logs("stream_name exclusive_start_shard_id max_results filter filter_shard_id !next_token")
-                    .logs("!filter_timestamp_millis"),
+                    .logs("!filter_timestamp_millis")
+                    .routine(),
             harmless(AdminServiceGrpc.getSplitShardMethod())
                     .needsOnStream("kinesis:SplitShard", it -> it.getStreamName())
                     .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
@@ -81,7 +85,8 @@ final class AdminActions {
                     .logs("stream_name mode"),
             call(AdminServiceGrpc.getDescribeStreamLoadMethod(), Effect.QUOTES)
                     .needsOnStream("millrace:DescribeStreamLoad", it -> it.getStreamName())
-                    .logs("stream_name limit"),
+                    .logs("stream_name limit")
+                    .routine(),
             call(AdminServiceGrpc.getUpdateRetentionMethod(), Effect.DESTROYS)
                     .affectingOnlyIf(it -> it.getDirection() != RetentionDirection.INCREASE)
                     .needsSome(RETENTION, AdminActions::retention, (it, names) -> names.stream(it.getStreamName()))
@@ -129,7 +134,8 @@ final class AdminActions {
                             LIST_TAGS,
                             it -> ofTags(LIST_TAGS, it.getConsumerName()),
                             (it, names) -> names.consumer(it.getStreamName(), it.getConsumerName()))
-                    .logs("stream_name consumer_name"),
+                    .logs("stream_name consumer_name")
+                    .routine(),
             harmless(AdminServiceGrpc.getRegisterConsumerMethod())
                     .needsOnStream("kinesis:RegisterStreamConsumer", it -> it.getStreamName())
                     .settingTags(it -> it.getTagsMap())
@@ -141,24 +147,31 @@ final class AdminActions {
                     .logs("stream_name consumer_name"),
             harmless(AdminServiceGrpc.getListConsumersMethod())
                     .needsOnStream("kinesis:ListStreamConsumers", it -> it.getStreamName())
-                    .logs("stream_name max_results exclusive_start_consumer_name"),
+                    .logs("stream_name max_results exclusive_start_consumer_name")
+                    .routine(),
             harmless(AdminServiceGrpc.getDescribeConsumerMethod())
                     .needs(
                             "kinesis:DescribeStreamConsumer",
                             (it, names) -> names.consumer(it.getStreamName(), it.getConsumerName()))
-                    .logs("stream_name consumer_name"),
+                    .logs("stream_name consumer_name")
+                    .routine(),
             call(AdminServiceGrpc.getPutResourcePolicyMethod(), Effect.GRANTS_ACCESS)
                     .needs("kinesis:PutResourcePolicy", (it, names) -> arn(it.getResource(), names))
                     .needsOnOwner(UPDATE_DESTINATION, it -> it.getResource().getStreamName())
                     .logs("policy")
                     .logsIn("Resource", "stream_name consumer_name"),
             harmless(AdminServiceGrpc.getGetResourcePolicyMethod())
-                    .needs("kinesis:GetResourcePolicy", (it, names) -> arn(it.getResource(), names)),
+                    .needs("kinesis:GetResourcePolicy", (it, names) -> arn(it.getResource(), names))
+                    .routine(),
             call(AdminServiceGrpc.getDeleteResourcePolicyMethod(), Effect.GRANTS_ACCESS)
                     .needs("kinesis:DeleteResourcePolicy", (it, names) -> arn(it.getResource(), names))
                     .needsOnOwner(UPDATE_DESTINATION, it -> it.getResource().getStreamName()),
-            harmless(AdminServiceGrpc.getDescribeLimitsMethod()).needs("kinesis:DescribeLimits", (it, names) -> "*"),
-            harmless(AdminServiceGrpc.getClusterStatusMethod()).needsOnCluster("millrace:ClusterStatus"));
+            harmless(AdminServiceGrpc.getDescribeLimitsMethod())
+                    .needs("kinesis:DescribeLimits", (it, names) -> "*")
+                    .routine(),
+            harmless(AdminServiceGrpc.getClusterStatusMethod())
+                    .needsOnCluster("millrace:ClusterStatus")
+                    .routine());
 
     private AdminActions() {}
 

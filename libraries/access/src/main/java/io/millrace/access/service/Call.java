@@ -53,6 +53,7 @@ final class Call<M extends Message> {
     private @Nullable Function<M, RequestTags> tags;
     private @Nullable Level level;
     private boolean isData;
+    private boolean isRoutine;
 
     private Call(MethodDescriptor<M, ?> method, Set<Effect> effects) {
         this.method = method;
@@ -173,6 +174,12 @@ final class Call<M extends Message> {
         return this;
     }
 
+    /** The method looks something up or reports on it, as servers and probes do all day. The access log omits their calls. */
+    Call<M> routine() {
+        isRoutine = true;
+        return this;
+    }
+
     /**
      * Declares the request's fields, separated by spaces. The access log shows their values, except for those that begin with
      * {@code !}. Mark credentials, URLs, records, partition keys, iterators, and text that servers only pass on. Leave out fields of
@@ -220,6 +227,10 @@ final class Call<M extends Message> {
 
     boolean isData() {
         return isData;
+    }
+
+    boolean isRoutine() {
+        return isRoutine || isData;
     }
 
     boolean declaresPermissions() {

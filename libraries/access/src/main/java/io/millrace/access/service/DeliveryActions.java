@@ -81,13 +81,15 @@ final class DeliveryActions {
                     .logs("name version id"),
             call(DeliveryServiceGrpc.getDescribeDeliveryMethod(), Effect.QUOTES)
                     .needsComputed(DESCRIPTIONS, DeliveryActions::describing)
-                    .logs("name only_tags"),
+                    .logs("name only_tags")
+                    .routine(),
             call(DeliveryServiceGrpc.getListDeliveriesMethod(), Effect.QUOTES)
                     .needsSome(
                             LIST,
                             it -> List.of(LIST.get(isOfDeliveryStreams(it) ? 1 : 0)),
                             DeliveryActions::listedDeliveries)
-                    .logs("limit exclusive_start_name stream_names id kind"),
+                    .logs("limit exclusive_start_name stream_names id kind")
+                    .routine(),
             call(DeliveryServiceGrpc.getPauseDeliveryMethod(), Effect.QUOTES)
                     .needs("millrace:PauseDelivery", (it, names) -> names.delivery(it.getName()))
                     .logs("name"),
@@ -103,7 +105,8 @@ final class DeliveryActions {
             call(DeliveryServiceGrpc.getReportDeliveryMethod(), Effect.QUOTES)
                     .needs("millrace:ReportDelivery", (it, names) -> names.delivery(it.getName()))
                     .logs("name id version status !reason !message !from_check")
-                    .logsIn("DeliveryProgress", "!server !stalled_since_millis !reason"),
+                    .logsIn("DeliveryProgress", "!server !stalled_since_millis !reason")
+                    .routine(),
             call(DeliveryServiceGrpc.getTagDeliveryMethod(), Effect.QUOTES)
                     .needsSome(TAGS, DeliveryActions::tagging, (it, names) -> names.delivery(it.getName()))
                     .changingTags(it -> it.getTagsMap(), it -> it.getRemovedKeysList())

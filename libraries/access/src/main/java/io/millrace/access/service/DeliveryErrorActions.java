@@ -24,7 +24,8 @@ final class DeliveryErrorActions {
                     .needsComputed(
                             List.of(IndirectPermissions.READ_SOURCE),
                             (it, names) -> IndirectPermissions.readSourceOf(it.getName(), names))
-                    .logs("name"));
+                    .logs("name")
+                    .routine());
 
     private DeliveryErrorActions() {}
 }

@@ -17,7 +17,8 @@ final class EncryptionActions {
             Handler.CONTROLLER,
             harmless(EncryptionServiceGrpc.getDescribeEncryptionMethod())
                     .needsOnCluster("millrace:DescribeEncryption")
-                    .logs("exclusive_start_stream_name"),
+                    .logs("exclusive_start_stream_name")
+                    .routine(),
             harmless(EncryptionServiceGrpc.getRotateMasterKeyMethod())
                     .needsOnCluster("millrace:RotateKeys")
                     .logs("key_id"),

@@ -59,10 +59,12 @@ final class FunctionActions {
                     .logs("name version"),
             call(FunctionServiceGrpc.getDescribeFunctionMethod(), Effect.QUOTES)
                     .needs("lambda:GetEventSourceMapping", (it, names) -> arn(it.getName(), names))
-                    .logs("name"),
+                    .logs("name")
+                    .routine(),
             call(FunctionServiceGrpc.getListFunctionsMethod(), Effect.QUOTES)
                     .needs("lambda:ListEventSourceMappings", (it, names) -> "*")
-                    .logs("after_name"),
+                    .logs("after_name")
+                    .routine(),
             call(FunctionServiceGrpc.getPauseFunctionMethod(), Effect.QUOTES)
                     .needs(UPDATE, (it, names) -> arn(it.getName(), names)),
             call(FunctionServiceGrpc.getResumeFunctionMethod(), Effect.READS, Effect.QUOTES)
@@ -79,7 +81,8 @@ final class FunctionActions {
                     .needs("millrace:ReportFunction", (it, names) -> arn(it.getName(), names))
                     .logs("name id version !server !check_failure")
                     .logsIn("BlockedSource", "!shard_id !since_millis !reason !server")
-                    .logsIn("FunctionCounts", "!read !filtered !delivered !given_up !expired !returned"));
+                    .logsIn("FunctionCounts", "!read !filtered !delivered !given_up !expired !returned")
+                    .routine());
 
     private FunctionActions() {}
 

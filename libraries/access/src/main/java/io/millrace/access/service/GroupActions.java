@@ -53,13 +53,16 @@ final class GroupActions {
                     .logs("group_name !producer_id !epoch"),
             harmless(GroupServiceGrpc.getListGroupsMethod())
                     .needsOnGroup("millrace:ListGroups", it -> "*")
-                    .logs("limit exclusive_start_group_name"),
+                    .logs("limit exclusive_start_group_name")
+                    .routine(),
             harmless(GroupServiceGrpc.getDescribeGroupMethod())
                     .needsOnGroup("millrace:DescribeGroup", it -> it.getGroupName())
-                    .logs("group_name"),
+                    .logs("group_name")
+                    .routine(),
             harmless(GroupServiceGrpc.getGroupLagMethod())
                     .needsOnGroup("millrace:GroupLag", it -> it.getGroupName())
-                    .logs("group_name"),
+                    .logs("group_name")
+                    .routine(),
             harmless(GroupServiceGrpc.getExplainGroupMethod())
                     .needsOnGroup("millrace:ExplainGroup", it -> it.getGroupName())
                     .logs("group_name"),
@@ -74,7 +77,8 @@ final class GroupActions {
                     .logs("group_name"),
             harmless(GroupServiceGrpc.getListIdleGroupsMethod())
                     .needsOnGroup("millrace:ListGroups", it -> "*")
-                    .logs("idle_millis exclusive_start_group_name"),
+                    .logs("idle_millis exclusive_start_group_name")
+                    .routine(),
             harmless(GroupServiceGrpc.getDeleteIdleGroupMethod())
                     .needsOnGroup("millrace:DeleteGroup", it -> it.getGroupName())
                     .logs("group_name idle_millis dry_run"));

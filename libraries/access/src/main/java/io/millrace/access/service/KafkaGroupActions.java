@@ -61,7 +61,8 @@ final class KafkaGroupActions {
                     .needsComputed(List.of(PUT, PUT_TO_OWNER), KafkaGroupActions::toWriteDeadLetters)
                     .logs("group_name set reset replace validate_only"),
             harmless(KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod())
-                    .needsOnGroup("millrace:DescribeGroupConfigs", it -> it.getGroupName()),
+                    .needsOnGroup("millrace:DescribeGroupConfigs", it -> it.getGroupName())
+                    .routine(),
             harmless(KafkaGroupServiceGrpc.getUpdateMatchedTopicsMethod())
                     .needsOnGroup(JOIN, it -> it.getGroupName())
                     .carriesData()
@@ -91,8 +92,11 @@ final class KafkaGroupActions {
                     .logs("group_name share"),
             harmless(KafkaGroupServiceGrpc.getDescribeKafkaGroupMethod())
                     .needsOnGroup(DESCRIBE, it -> it.getGroupName())
-                    .logs("group_name"),
-            harmless(KafkaGroupServiceGrpc.getListKafkaGroupsMethod()).needsOnGroup("millrace:ListGroups", it -> "*"),
+                    .logs("group_name")
+                    .routine(),
+            harmless(KafkaGroupServiceGrpc.getListKafkaGroupsMethod())
+                    .needsOnGroup("millrace:ListGroups", it -> "*")
+                    .routine(),
             harmless(KafkaGroupServiceGrpc.getDeleteKafkaGroupMethod())
                     .needsOnGroup("millrace:DeleteGroup", it -> it.getGroupName()));
 

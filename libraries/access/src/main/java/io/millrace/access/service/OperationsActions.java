@@ -27,7 +27,8 @@ final class OperationsActions {
             OperationsServiceGrpc.getServiceDescriptor(),
             Handler.CONTROLLER,
             harmless(OperationsServiceGrpc.getListDeletedStreamsMethod())
-                    .needs("millrace:ListDeletedStreams", (it, names) -> "*"),
+                    .needs("millrace:ListDeletedStreams", (it, names) -> "*")
+                    .routine(),
             call(OperationsServiceGrpc.getUndeleteStreamMethod(), Effect.READS)
                     .affectingThoseOf(OperationsActions::renamed)
                     .needsComputed(
@@ -39,7 +40,8 @@ final class OperationsActions {
                     .needsComputed(List.of(PURGE, DELETE), OperationsActions::purge)
                     .logs("stream_name stream_uid"),
             harmless(OperationsServiceGrpc.getListNodesMethod())
-                    .needs("millrace:ListNodes", (it, names) -> names.node("*")),
+                    .needs("millrace:ListNodes", (it, names) -> names.node("*"))
+                    .routine(),
             harmless(OperationsServiceGrpc.getDrainNodeMethod())
                     .needs("millrace:DrainNode", (it, names) -> names.node(it.getNodeId()))
                     .logs("node_id cancel"),
@@ -48,10 +50,17 @@ final class OperationsActions {
                     .logs("node_id"),
             harmless(OperationsServiceGrpc.getCanStopNodeMethod())
                     .needs("millrace:CanStopNode", (it, names) -> names.node(it.getNodeId()))
-                    .logs("node_id claim"),
-            harmless(OperationsServiceGrpc.getDescribeControllersMethod()).needsOnCluster("millrace:ClusterStatus"),
-            harmless(OperationsServiceGrpc.getDescribeTierMethod()).needsOnCluster("millrace:ClusterStatus"),
-            harmless(OperationsServiceGrpc.getDescribeBalanceMethod()).needsOnCluster("millrace:ClusterStatus"),
+                    .logs("node_id claim")
+                    .routine(),
+            harmless(OperationsServiceGrpc.getDescribeControllersMethod())
+                    .needsOnCluster("millrace:ClusterStatus")
+                    .routine(),
+            harmless(OperationsServiceGrpc.getDescribeTierMethod())
+                    .needsOnCluster("millrace:ClusterStatus")
+                    .routine(),
+            harmless(OperationsServiceGrpc.getDescribeBalanceMethod())
+                    .needsOnCluster("millrace:ClusterStatus")
+                    .routine(),
             harmless(OperationsServiceGrpc.getPauseBalancerMethod())
                     .needsOnCluster("millrace:BalanceCluster")
                     .logs("paused"),

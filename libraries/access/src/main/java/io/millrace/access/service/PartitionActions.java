@@ -83,7 +83,8 @@ final class PartitionActions {
                                     READ,
                                     streams(it.getPartitionsList(), PartitionProducersQuery::getStreamName),
                                     names))
-                    .logsIn("PartitionProducersQuery", "stream_name partition"),
+                    .logsIn("PartitionProducersQuery", "stream_name partition")
+                    .routine(),
             call(PartitionServiceGrpc.getTrimPartitionsMethod(), Effect.DESTROYS)
                     .needsComputed(List.of(TRIM, UPDATE_DESTINATION), PartitionActions::trim)
                     .logsIn("PartitionTrim", "stream_name partition before_offset"));

@@ -77,6 +77,12 @@ public final class PublicServices {
         return call != null && call.isData();
     }
 
+    /** Returns whether servers and probes may repeat the method with this full name all day. That includes the data methods. */
+    public static boolean isRoutine(String method) {
+        Call<?> call = CALLS.get(method);
+        return call != null && call.isRoutine();
+    }
+
     /** Returns whether the access log may show the value of a request's field. A field that nobody declared is private. */
     public static boolean isLoggable(FieldDescriptor field) {
         return FIELDS.getOrDefault(field.getFullName(), false);

@@ -87,7 +87,8 @@ final class QueueActions {
                     .needs("sqs:CancelMessageMoveTask", (it, names) -> standalone(it.getQueueName(), names))
                     .logs("queue_name task_id"),
             harmless(QueueServiceGrpc.getListMoveTasksMethod())
-                    .needs("sqs:ListMessageMoveTasks", (it, names) -> standalone(it.getQueueName(), names)));
+                    .needs("sqs:ListMessageMoveTasks", (it, names) -> standalone(it.getQueueName(), names))
+                    .routine());
 
     private QueueActions() {}
 

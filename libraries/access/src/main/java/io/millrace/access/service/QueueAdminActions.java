@@ -60,10 +60,12 @@ final class QueueAdminActions {
                     .logs("name id"),
             harmless(QueueAdminServiceGrpc.getDescribeQueueMethod())
                     .needsComputed(DESCRIBE.and(FIND).and(LIST_TAGS).all(), QueueAdminActions::describe)
-                    .logs("name id view"),
+                    .logs("name id view")
+                    .routine(),
             harmless(QueueAdminServiceGrpc.getListQueuesMethod())
                     .needsComputed(QueueRules.concat(LIST.all(), List.of(LIST_SOURCES)), QueueAdminActions::list)
-                    .logs("name_prefix stream_name after_name limit kind dead_letter_queue"),
+                    .logs("name_prefix stream_name after_name limit kind dead_letter_queue")
+                    .routine(),
             call(QueueAdminServiceGrpc.getDeleteQueueMethod(), Effect.OWNED_RECORDS)
                     .needsOnQueue(DELETE, it -> it.getName())
                     .logs("name id"),

@@ -49,16 +49,19 @@ final class RegistryActions {
                     .logs("subject version !include_deleted !serialized"),
             harmless(RegistryServiceGrpc.getListSubjectsMethod())
                     .needs("millrace:ListSchemas", (it, names) -> names.schema("*"))
-                    .logs("prefix include_deleted after"),
+                    .logs("prefix include_deleted after")
+                    .routine(),
             harmless(RegistryServiceGrpc.getDescribeSubjectMethod())
                     .needs(DESCRIBE, (it, names) -> subject(it.getSubject(), names))
-                    .logs("subject !include_deleted"),
+                    .logs("subject !include_deleted")
+                    .routine(),
             harmless(RegistryServiceGrpc.getDeleteSubjectMethod())
                     .needs("millrace:DeleteSchema", (it, names) -> subject(it.getSubject(), names))
                     .logs("subject version permanent"),
             harmless(RegistryServiceGrpc.getGetRegistryConfigMethod())
                     .needs(DESCRIBE, (it, names) -> subject(it.getSubject(), names))
-                    .logs("subject"),
+                    .logs("subject")
+                    .routine(),
             harmless(RegistryServiceGrpc.getUpdateRegistryConfigMethod())
                     .needs(CONFIGURE, (it, names) -> subject(it.getSubject(), names))
                     .logs("subject compatibility mode normalize force"));

@@ -17,9 +17,11 @@ final class SchemaActions {
                     .logsIn("SchemaSpec", "columns"),
             harmless(SchemaServiceGrpc.getDescribeSchemaMethod())
                     .needs("millrace:DescribeSchema", (it, names) -> names.schema(it.getName()))
-                    .logs("name"),
+                    .logs("name")
+                    .routine(),
             harmless(SchemaServiceGrpc.getListSchemasMethod())
-                    .needs("millrace:ListSchemas", (it, names) -> names.schema("*")),
+                    .needs("millrace:ListSchemas", (it, names) -> names.schema("*"))
+                    .routine(),
             harmless(SchemaServiceGrpc.getDeleteSchemaMethod())
                     .needs("millrace:DeleteSchema", (it, names) -> names.schema(it.getName()))
                     .logs("name"));

@@ -39,10 +39,12 @@ final class TableActions {
                     .logs("table_name"),
             harmless(TableServiceGrpc.getDescribeTableMethod())
                     .needs("dynamodb:DescribeTable", (it, names) -> names.table(it.getTableName()))
-                    .logs("table_name"),
+                    .logs("table_name")
+                    .routine(),
             harmless(TableServiceGrpc.getListTablesMethod())
                     .needs("dynamodb:ListTables", (it, names) -> "*")
-                    .logs("limit exclusive_start_table_name"),
+                    .logs("limit exclusive_start_table_name")
+                    .routine(),
             harmless(TableServiceGrpc.getReadItemsMethod())
                     .needsSome(READS, TableActions::reading, TableActions::tableOrIndex)
                     .carriesData()

@@ -42,12 +42,14 @@ final class TransactionActions {
                     .logs("commit !next_epoch"),
             harmless(TransactionServiceGrpc.getListTransactionsMethod())
                     .needs("millrace:ListTransactions", (it, names) -> names.transactionalId("*"))
-                    .logs("states producer_ids min_duration_millis after_transactional_id limit"),
+                    .logs("states producer_ids min_duration_millis after_transactional_id limit")
+                    .routine(),
             harmless(TransactionServiceGrpc.getDescribeTransactionMethod())
                     .needs(
                             "millrace:DescribeTransaction",
                             (it, names) -> names.transactionalId(it.getTransactionalId()))
-                    .logs("transactional_id !with_partitions"),
+                    .logs("transactional_id !with_partitions")
+                    .routine(),
             harmless(TransactionServiceGrpc.getAbortTransactionMethod())
                     .needs("millrace:AbortTransaction", (it, names) -> names.transactionalId(it.getTransactionalId()))
                     .logs("transactional_id number"));

@@ -104,6 +104,17 @@ class PublicServicesTest {
                 .isEqualTo(new RequestTags(Map.of("team", "a"), List.of("old")));
     }
 
+    /** The access log omits these calls if they come with the cluster's secret, so none of them may be an operator's change. */
+    @Test
+    void onlyLookupsAndReportsAreRoutine() {
+        assertThat(PublicServices.methods())
+                .filteredOn(method -> !PublicServices.isDataMethod(method.getFullMethodName()))
+                .allSatisfy(method -> assertThat(PublicServices.isRoutine(method.getFullMethodName()))
+                        .as(method.getFullMethodName())
+                        .isEqualTo(method.getFullMethodName()
+                                .matches(".*/((Describe|List|Get|Report)\\w+|ClusterStatus|CanStopNode|GroupLag)")));
+    }
+
     /** The access log omits the successful calls of these methods, so an addition has to be deliberate. */
     @Test
     void onlyCallsAboutRecordsAreDataMethods() {
