@@ -168,9 +168,9 @@ public final class Controller implements AutoCloseable {
         this.threads = threads;
         liveness = new NodeLiveness(
                 env.time(),
-                config.settings().nodeTimeout(),
+                ControllerSettings.NODE_TIMEOUT,
                 config.settings().purges().slowAt());
-        publisher = new ImagePublisher(threads.publisher(), config.settings().historyRecords());
+        publisher = new ImagePublisher(threads.publisher(), ControllerSettings.HISTORY_RECORDS);
         stateMachine = new MetadataStateMachine(config.directory(), this::imageChanged);
         budget = new MetadataBudget(stateMachine::snapshot, config.settings().memory());
         report = new ClusterReport(
@@ -291,7 +291,7 @@ public final class Controller implements AutoCloseable {
                         config.settings().idleGroupRetention(),
                         budget));
         List<Timers.Timer> ticks = List.of(
-                env.timers().every(config.settings().tick(), this::tickSoon),
+                env.timers().every(ControllerSettings.TICK, this::tickSoon),
                 env.timers()
                         .every(
                                 MetadataBudget.INTERVAL,

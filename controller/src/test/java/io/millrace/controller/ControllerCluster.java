@@ -90,10 +90,7 @@ final class ControllerCluster implements AutoCloseable {
                             directory.resolve("c" + i),
                             () -> limits,
                             () -> sealing,
-                            ControllerSettings.DEFAULT
-                                    .withMaxBackupAge(() -> maxBackupAge)
-                                    .withIdleGroupRetention(() -> idleGroupRetention)
-                                    .withMemory(() -> memory)),
+                            settings()),
                     own,
                     toOthers,
                     registry,
@@ -114,6 +111,20 @@ final class ControllerCluster implements AutoCloseable {
         for (int i = 1; i <= 3; i++) {
             serve(endpoint("n" + i), List.of(((BindableService) nodes).bindService()));
         }
+    }
+
+    private ControllerSettings settings() {
+        ControllerSettings usual = ControllerSettings.DEFAULT;
+        return new ControllerSettings(
+                usual.placement(),
+                usual.autoscale(),
+                usual.maxTransactionTimeout(),
+                usual.kafkaSessions(),
+                usual.purges(),
+                () -> maxBackupAge,
+                () -> idleGroupRetention,
+                () -> memory,
+                usual.retentionGrace());
     }
 
     /** What the controllers' Raft hosts would say of their replicas of the metadata. */

@@ -127,7 +127,7 @@ class LastBackupTest {
         overdue();
         cluster.logs.lead(ControllerCluster.controller(2));
         // No node tells it the time, so it goes by its own clock after the timeout of the nodes.
-        cluster.env.runFor(ControllerSettings.DEFAULT.nodeTimeout().plusSeconds(1));
+        cluster.env.runFor(ControllerSettings.NODE_TIMEOUT.plusSeconds(1));
 
         assertThat(cluster.findings(2)).containsAllEntriesOf(OVERDUE);
     }

@@ -112,7 +112,7 @@ final class PlacementWorld {
         this.bug = bug;
         random = new SplittableRandom(seed);
         env = new SimulatedEnvironment(seed);
-        liveness = new NodeLiveness(env.time(), ControllerSettings.DEFAULT.nodeTimeout(), () -> 0.85);
+        liveness = new NodeLiveness(env.time(), ControllerSettings.NODE_TIMEOUT, () -> 0.85);
         stateMachine =
                 new MetadataStateMachine(new NoSnapshots(), MetadataStateMachine.Rules.REAL, (records, image) -> {});
         PlacementSettings settings = new PlacementSettings(

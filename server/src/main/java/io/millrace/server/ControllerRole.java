@@ -56,17 +56,7 @@ final class ControllerRole implements AutoCloseable {
                         directory.path().resolve("metadata"),
                         live::limits,
                         live::sealing,
-                        settings(config)
-                                .withMaxBackupAge(() -> live.loaded().backup().maxAge())
-                                .withIdleGroupRetention(
-                                        () -> live.loaded().retention().idleGroups())
-                                .withMemory(() -> new MemoryLimit(
-                                        Runtime.getRuntime().maxMemory(),
-                                        live.loaded().limits().metadataMemory().map(DataSize::bytes)))
-                                .withRetentionGrace(config.retention().gracePeriod())
-                                .withPurges(new PurgePolicy(
-                                        config.retention().deletedStreams(),
-                                        () -> live.watermarks().slowAt())),
+                        settings(config, live),
                         Optional.of(new EncryptionSettings(masterKeys, live::encryptsNewStreams)),
                         config.kafka().topicConfigs()),
                 context.environment(),
@@ -137,21 +127,30 @@ final class ControllerRole implements AutoCloseable {
         return new RaftMember(address.id(), address.raftEndpoint(), address.grpcEndpoint());
     }
 
-    private static ControllerSettings settings(ServerConfig config) {
-        return ControllerSettings.DEFAULT
-                .withPlacement(new PlacementSettings(
+    private static ControllerSettings settings(ServerConfig config, LiveSettings live) {
+        return new ControllerSettings(
+                new PlacementSettings(
                         config.cluster().replicas(),
                         config.cluster().groupsPerThreeNodes().orElse(1),
                         PlacementSettings.ZoneRule.ONE_REPLICA_PER_ZONE,
                         config.cluster().groupsPerThreeNodes().isEmpty(),
                         config.cluster().replaceAfter(),
-                        config.cluster().replicationFactor().isEmpty()))
-                .withMaxTransactionTimeout(config.kafka().maxTransactionTimeout())
-                .withKafkaSessions(new SessionTimeouts(
+                        config.cluster().replicationFactor().isEmpty()),
+                autoscale(config.autoscale()),
+                config.kafka().maxTransactionTimeout(),
+                new SessionTimeouts(
                         config.kafka().minSessionTimeout(),
                         config.kafka().maxSessionTimeout(),
-                        config.kafka().consumerSessionTimeout()))
-                .withAutoscale(autoscale(config.autoscale()));
+                        config.kafka().consumerSessionTimeout()),
+                new PurgePolicy(
+                        config.retention().deletedStreams(),
+                        () -> live.watermarks().slowAt()),
+                () -> live.loaded().backup().maxAge(),
+                () -> live.loaded().retention().idleGroups(),
+                () -> new MemoryLimit(
+                        Runtime.getRuntime().maxMemory(),
+                        live.loaded().limits().metadataMemory().map(DataSize::bytes)),
+                config.retention().gracePeriod());
     }
 
     private static AutoscaleSettings autoscale(AutoscaleConfig config) {
