@@ -54,7 +54,8 @@ public final class DeleteStreamHandler {
         List<DefinitionState> readers = image.definitions().reading(stream.name());
         if (!readers.isEmpty()) {
             return CommandRefusals.inUse("Stream " + stream.name() + " under account " + CommandRefusals.ACCOUNT
-                    + " is read by " + DefinitionHandlers.called(readers.get(0))
+                    + " is read by " + readers.get(0).getKind() + " "
+                    + readers.get(0).getName()
                     + (readers.size() == 1 ? "; delete it first." : " and others; delete them first."));
         }
         return command.getKeep() ? keep(image, stamp, stream) : begin(image, stamp, List.of(stream));

@@ -1,4 +1,4 @@
-package io.millrace.controller.stream.command;
+package io.millrace.controller.delivery.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.millrace.controller.stream.command;
+package io.millrace.controller.delivery.command;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.function.Functions;
@@ -13,6 +13,8 @@ import io.millrace.controller.command.Outcome.Refused;
 import io.millrace.controller.command.Response;
 import io.millrace.controller.command.Rules;
 import io.millrace.controller.command.Stamp;
+import io.millrace.controller.stream.command.CreateStreamHandler;
+import io.millrace.controller.stream.command.DeleteStreamHandler;
 import io.millrace.proto.storage.v1.DefinitionGone;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
@@ -269,7 +271,7 @@ public final class DefinitionHandlers {
     }
 
     /** For people, such as {@code delivery archive}. */
-    static String called(DefinitionState definition) {
+    private static String called(DefinitionState definition) {
         return called(definition.getKind(), definition.getName());
     }
 
