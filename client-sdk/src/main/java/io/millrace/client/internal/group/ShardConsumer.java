@@ -1,17 +1,12 @@
 package io.millrace.client.internal.group;
 
 import io.millrace.client.ConsumerGroup.HeldShard;
-import io.millrace.client.ReadRecord;
-import io.millrace.client.internal.group.ShardCounters.Result;
+import io.millrace.client.internal.group.ShardState.Phase;
 import io.millrace.client.internal.lease.FencingToken;
 import io.millrace.client.internal.lease.Lease;
 import io.millrace.client.internal.lease.Position;
 import io.millrace.client.internal.lease.WorkerEvent;
-import io.millrace.client.internal.read.ShardFeed;
-import io.millrace.common.error.MillraceException;
-import io.millrace.common.hash.HashKeyRange;
 import io.millrace.proto.api.v1.FailedStep;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,37 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Processes one shard for a worker. It prefetches and deaggregates records, delivers them to the application in lanes
- * by partition key, and stops either gracefully or immediately. This class is thread-safe.
+ * Processes one shard for a worker: starts it, and stops it either gracefully or immediately. {@link LaneSupplier} reads the records,
+ * and {@link LaneRunner} delivers them to the application. This class is thread-safe.
  *
- * <p>One lock guards all mutable state. The work is done by tasks on the thread pool. {@link #active} counts these
- * tasks, and the last one to finish checks whether the shard is finished. The application is never called with the lock
- * held. Neither are feeds, because they call this class while holding their own locks.
+ * <p>One lock, the {@link ShardState}, guards all mutable state. The work is done by tasks on the thread pool, and the last one to
+ * finish checks whether the shard is finished. Neither the application nor a feed is called with the lock held.
  *
  * <p>To restart after a failure, a shard releases its lease. The next lease brings the stored checkpoint and prepared
  * range, and fences whatever the old processor still does.
  */
-final class ShardConsumer implements ShardFeed.Listener {
+final class ShardConsumer implements ShardFailures {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardConsumer.class);
-    private static final Duration FEED_PAUSE = Duration.ofSeconds(1);
-    private static final Duration DISTRIBUTION_PAUSE = Duration.ofMillis(50);
-    private static final Duration GATE_PAUSE = Duration.ofMillis(50);
-
-    /** About a minute of calls of {@link #checkServer}. */
-    private static final int CHECKS_BEFORE_WARNING = 12;
-
-    /** The processing state of the shard. */
-    private enum State {
-        /** Records are being delivered to the application. */
-        RUNNING,
-        /** Work in progress is being finished, after which the application may store a checkpoint. */
-        DRAINING,
-        /** The application has failed, and receives no more records under this lease. */
-        STOPPED,
-        /** Other workers may be processing the shard, so no more records are delivered. */
-        ABORTED
-    }
 
     private final Lease lease;
     private final ShardParts parts;
@@ -58,15 +34,13 @@ final class ShardConsumer implements ShardFeed.Listener {
     private final ShardCounters counters;
     private final FailureRule rule;
     private final CompletableFuture<Void> rested = new CompletableFuture<>();
-    private final Object lock = new Object();
-    // Guarded by the lock.
+    private final ShardState state = new ShardState(this::finishIfDone);
+    private final LaneSupplier supplier;
+    private final LaneRunner runner;
+    // Guarded by the state.
     private final ShardIntake intake;
     private final ShardLanes lanes;
     private final ShardHealth health;
-    private State state = State.RUNNING;
-    private int active;
-    private int checksWithoutMemory;
-    private boolean distributing;
     private boolean finishing;
 
     ShardConsumer(Lease lease, ShardParts parts) {
@@ -79,6 +53,13 @@ final class ShardConsumer implements ShardFeed.Listener {
         this.intake = new ShardIntake(parts.budget(), lease.checkpoint());
         this.lanes = new ShardLanes(lease, parts);
         this.health = new ShardHealth(parts, intake, lanes, counters);
+        this.supplier =
+                new LaneSupplier(lease, parts, state, intake, lanes, health, counters, this, this::scheduleLanes);
+        this.runner = new LaneRunner(parts, state, lanes, health, processor, counters, this, supplier);
+    }
+
+    private void scheduleLanes() {
+        runner.scheduleLanes();
     }
 
     Lease lease() {
@@ -94,7 +75,7 @@ final class ShardConsumer implements ShardFeed.Listener {
     }
 
     long heldBytes() {
-        synchronized (lock) {
+        synchronized (state) {
             return intake.heldBytes();
         }
     }
@@ -106,14 +87,14 @@ final class ShardConsumer implements ShardFeed.Listener {
 
     /** Returns the position up to which the shard has been processed without gaps. */
     Optional<Position> processed() {
-        synchronized (lock) {
+        synchronized (state) {
             return lanes.processed();
         }
     }
 
     /** Returns what keeps the shard from making progress, if anything. */
     Optional<ShardFailure> problem() {
-        synchronized (lock) {
+        synchronized (state) {
             return health.failure().filter(ShardFailure::isReported);
         }
     }
@@ -125,7 +106,7 @@ final class ShardConsumer implements ShardFeed.Listener {
 
     /** See {@link ShardHealth#millisBehind}. */
     long millisBehind() {
-        synchronized (lock) {
+        synchronized (state) {
             return health.millisBehind();
         }
     }
@@ -136,26 +117,14 @@ final class ShardConsumer implements ShardFeed.Listener {
     }
 
     void checkServer() {
-        feed().ifPresent(ShardFeed::checkServer);
-        boolean warn;
-        synchronized (lock) {
-            checksWithoutMemory = intake.isWaitingForMemory() ? checksWithoutMemory + 1 : 0;
-            warn = checksWithoutMemory == CHECKS_BEFORE_WARNING;
-        }
-        if (warn) {
-            LOG.warn(
-                    "Shard {}/{} is waiting for memory to decompress its records, because other shards have not"
-                            + " processed theirs. Look for a blocked consumer in this process, or raise the heap size.",
-                    lease.stream(),
-                    lease.shardId());
-        }
+        supplier.checkServer();
     }
 
     // ---- Commands from the worker
 
     /** Continues the failure of the shard's previous lease, until this one gets past it. */
     void inherit(ShardFailure earlier) {
-        synchronized (lock) {
+        synchronized (state) {
             health.inherit(earlier);
         }
     }
@@ -166,19 +135,19 @@ final class ShardConsumer implements ShardFeed.Listener {
      */
     void start(CompletableFuture<Void> earlier) {
         parts.budget().enter();
-        synchronized (lock) {
-            active++;
+        synchronized (state) {
+            state.taskBegins();
         }
         var unused = earlier.thenRun(() -> parts.pool().execute(this::startProcessor));
     }
 
     private void startProcessor() {
         boolean aborted;
-        synchronized (lock) {
-            aborted = state == State.ABORTED;
+        synchronized (state) {
+            aborted = state.is(Phase.ABORTED);
         }
         if (aborted) {
-            leave();
+            state.taskEnds();
             return;
         }
         @Nullable Throwable thrown = processor.started();
@@ -186,30 +155,30 @@ final class ShardConsumer implements ShardFeed.Listener {
             // Queue this behind the start calls of shards assigned at the same time, because connecting takes
             // longer than those calls.
             parts.pool().execute(() -> {
-                openFeed();
-                leave();
+                supplier.openFeed();
+                state.taskEnds();
             });
         } else {
             stop(FailedStep.STEP_START, List.of(), thrown);
-            leave();
+            state.taskEnds();
         }
     }
 
     /** Finishes the records that the application has started, and then notifies the worker. */
     void drain() {
         counters.drains(parts.gate().now());
-        synchronized (lock) {
-            if (state == State.RUNNING) {
-                state = State.DRAINING;
+        synchronized (state) {
+            if (state.is(Phase.RUNNING)) {
+                state.enter(Phase.DRAINING);
                 intake.cutOff();
                 lanes.dropUnneeded();
-            } else if (state == State.STOPPED) {
-                state = State.DRAINING;
+            } else if (state.is(Phase.STOPPED)) {
+                state.enter(Phase.DRAINING);
             }
-            scheduleLanes();
-            finishIfIdle();
+            runner.scheduleLanes();
+            state.checkIdle();
         }
-        closeFeed();
+        supplier.closeFeed();
     }
 
     /** Notes that the group has taken the shard back. */
@@ -219,38 +188,38 @@ final class ShardConsumer implements ShardFeed.Listener {
 
     /** Stops immediately. The application keeps the records that it has, but receives no more. */
     void abort() {
-        synchronized (lock) {
-            if (state != State.ABORTED) {
-                state = State.ABORTED;
+        synchronized (state) {
+            if (!state.is(Phase.ABORTED)) {
+                state.enter(Phase.ABORTED);
                 intake.cutOff();
                 lanes.clear();
                 intake.releaseMemory();
-                finishIfIdle();
+                state.checkIdle();
             }
         }
-        closeFeed();
+        supplier.closeFeed();
     }
 
-    /** Stops a shard that cannot be processed, until it restarts or the group takes it back. */
-    private void stop(FailedStep step, List<LaneRecord> items, Throwable cause) {
+    @Override
+    public void stop(FailedStep step, List<LaneRecord> items, Throwable cause) {
         boolean restarts = rule.isRetried(cause);
         ShardFailure noted;
         Optional<Position> processed;
-        synchronized (lock) {
-            if (state != State.RUNNING && state != State.DRAINING) {
+        synchronized (state) {
+            if (!state.delivers()) {
                 return;
             }
             lanes.clear();
             intake.releaseMemory();
             noted = health.stopped(step, items, cause, restarts);
-            if (state == State.DRAINING) {
+            if (state.is(Phase.DRAINING)) {
                 return; // the next holder retries the record
             }
             intake.cutOff();
-            state = State.STOPPED;
+            state.enter(Phase.STOPPED);
             processed = lanes.processed();
         }
-        closeFeed();
+        supplier.closeFeed();
         parts.events().accept(new WorkerEvent.Stopped(token(), parts.storable(processed)));
         if (restarts) {
             parts.timers().after(rule.pauseBeforeRestart(noted.times()), this::restart);
@@ -259,16 +228,16 @@ final class ShardConsumer implements ShardFeed.Listener {
     }
 
     private void restart() {
-        synchronized (lock) {
-            if (state == State.STOPPED) {
-                state = State.DRAINING;
-                finishIfIdle();
+        synchronized (state) {
+            if (state.is(Phase.STOPPED)) {
+                state.enter(Phase.DRAINING);
+                state.checkIdle();
             }
         }
     }
 
-    /** Logs a failure. The application is told when it begins, and when it becomes final. */
-    private void report(ShardFailure noted, Throwable cause) {
+    @Override
+    public void report(ShardFailure noted, Throwable cause) {
         String problem = noted.describe(lease);
         if (noted.isRetried() && noted.times() > 1) {
             LOG.warn("{} The latest failure is {}", problem, String.valueOf(cause));
@@ -282,320 +251,15 @@ final class ShardConsumer implements ShardFeed.Listener {
         }
     }
 
-    // ---- Reading
-
-    private Optional<ShardFeed> feed() {
-        synchronized (lock) {
-            return intake.feed();
-        }
-    }
-
-    private void closeFeed() {
-        feed().ifPresent(ShardFeed::close);
-    }
-
-    /** Starts reading, or resumes after the last record that was distributed to the lanes. */
-    private void openFeed() {
-        Optional<Position> from;
-        synchronized (lock) {
-            if (!mayRead()) {
-                return;
-            }
-            if (distributing) { // the new feed would bring that piece again
-                parts.timers().after(DISTRIBUTION_PAUSE, this::openFeed);
-                return;
-            }
-            from = intake.restart();
-        }
-        ShardFeed opened;
-        try {
-            opened = parts.feeds().open(lease, from, this);
-        } catch (MillraceException notNow) { // the client or the worker is closing
-            failed(notNow);
-            return;
-        }
-        synchronized (lock) {
-            if (!mayRead()) { // the shard stopped or ended while the feed was being opened
-                return;
-            }
-            intake.feed(opened);
-        }
-        opened.start();
-    }
-
-    /** Returns false once the shard is released, lost or read to its end. The caller must hold the lock. */
-    private boolean mayRead() {
-        return state == State.RUNNING && !intake.hasEnded();
-    }
-
-    @Override
-    public void received(ShardFeed.Piece piece) {
-        if (piece.isEncrypted()) {
-            parts.deadLetters().noteEncrypted(lease.stream());
-        }
-        synchronized (lock) {
-            if (state == State.RUNNING) {
-                intake.add(piece);
-                distributeSoon();
-            }
-        }
-    }
-
-    @Override
-    public boolean hasRoom() {
-        synchronized (lock) {
-            return intake.hasRoom();
-        }
-    }
-
-    @Override
-    public void ended() {
-        synchronized (lock) {
-            intake.end();
-            finishIfIdle();
-        }
-    }
-
-    @Override
-    public void retrying(MillraceException cause) {
-        synchronized (lock) {
-            if (state == State.RUNNING) {
-                health.unreadable(cause);
-            }
-        }
-    }
-
-    @Override
-    public void failed(MillraceException cause) {
-        synchronized (lock) {
-            if (state != State.RUNNING) {
-                return;
-            }
-        }
-        retrying(cause);
-        LOG.warn("Cannot read {}/{}, trying again: {}", lease.stream(), lease.shardId(), cause.getMessage());
-        parts.timers().after(FEED_PAUSE, this::openFeed);
-    }
-
-    // ---- Deaggregating received pieces and distributing them to the lanes, one piece at a time
-
-    /** Schedules distribution of the next piece if the lanes need more. The caller must hold the lock. */
-    private void distributeSoon() {
-        if (!distributing && lanes.wantMore() && intake.mayDecode(this::memoryGranted)) {
-            distributing = true;
-            active++;
-            parts.pool().execute(this::distributeNext);
-        }
-    }
-
-    /** Is called with the lock of the shard that has freed the memory, so it must not take this one's. */
-    private void memoryGranted() {
-        parts.pool().execute(() -> {
-            synchronized (lock) {
-                distributeSoon();
-            }
-        });
-    }
-
-    private void distributeNext() {
-        ShardFeed.@Nullable Piece piece;
-        synchronized (lock) {
-            piece = intake.next();
-        }
-        Optional<ShardFeed> resumed = Optional.empty();
-        try {
-            if (piece != null) {
-                resumed = distribute(piece, piece.records());
-            }
-        } catch (RuntimeException | Error e) { // a block is malformed or too large, or its codec cannot be loaded
-            synchronized (lock) {
-                intake.cut(); // if this was the last piece, nothing else shows that records are missing
-            }
-            stop(FailedStep.STEP_DECODE, List.of(), e);
-        }
-        synchronized (lock) {
-            distributing = false;
-            distributeSoon();
-        }
-        resumed.ifPresent(ShardFeed::resume);
-        leave();
-    }
-
-    private Optional<ShardFeed> distribute(ShardFeed.Piece piece, List<ReadRecord> records) {
-        counters.trimmed(feed().map(ShardFeed::trimmed).orElse(0L));
-        Optional<HashKeyRange> range = parts.feeds().range(lease);
-        synchronized (lock) {
-            if (state != State.RUNNING) {
-                intake.cut();
-                return Optional.empty();
-            }
-            long foreign = lanes.foreign();
-            long bytes = lanes.distribute(records, range);
-            counters.foreign(lanes.foreign() - foreign);
-            if (!records.isEmpty()) {
-                intake.distributed(
-                        Position.after(records.get(records.size() - 1).sequenceNumber()));
-            }
-            scheduleLanes();
-            return intake.decoded(piece, bytes);
-        }
-    }
-
-    // ---- Delivering records to the application, sequentially within each lane
-
-    /** Schedules every lane that has work. The caller must hold the lock. */
-    private void scheduleLanes() {
-        lanes.forEach(this::schedule);
-    }
-
-    private void schedule(KeyLane lane) {
-        if (!lane.running && !lane.pausing && lanes.mayStart(lane)) {
-            lane.running = true;
-            active++;
-            parts.pool().execute(() -> work(lane));
-        }
-    }
-
-    private void work(KeyLane lane) {
-        List<LaneRecord> items;
-        synchronized (lock) {
-            items = take(lane);
-        }
-        if (!items.isEmpty()) {
-            try {
-                @Nullable Throwable thrown = processor.process(items);
-                if (thrown == null) {
-                    done(lane, items, Result.PROCESSED);
-                } else {
-                    failed(lane, items, thrown);
-                }
-            } catch (RuntimeException | Error e) { // from parking, logging or the application's metrics
-                stop(FailedStep.STEP_PROCESS, items, e);
-            }
-        }
-        synchronized (lock) {
-            lane.running = false;
-            schedule(lane);
-        }
-        leave();
-    }
-
-    private List<LaneRecord> take(KeyLane lane) {
-        if (state != State.RUNNING && state != State.DRAINING) {
-            lane.clear();
-            return List.of();
-        }
-        if (!parts.gate().isOpen()) {
-            pause(lane, GATE_PAUSE); // an abort is imminent, unless a heartbeat response is being handled
-            return List.of();
-        }
-        return lanes.take(lane);
-    }
-
-    private void done(KeyLane lane, List<LaneRecord> items, Result result) {
-        counters.done(result, items.size());
-        if (result != Result.PROCESSED) {
-            processor.givenUp(items.get(0));
-        }
-        Optional<ShardFeed> resumed;
-        synchronized (lock) {
-            long free = lanes.finish(lane, items);
-            scheduleLanes();
-            resumed = intake.free(free);
-            distributeSoon();
-        }
-        resumed.ifPresent(ShardFeed::resume);
-        parts.progressed().run();
-    }
-
-    /** Applies the failure policy to records that the application failed to process. */
-    private void failed(KeyLane lane, List<LaneRecord> items, Throwable thrown) {
-        counters.failed();
-        int failures;
-        synchronized (lock) {
-            failures = ++lane.failures;
-        }
-        switch (rule.after(failures, items.size(), thrown)) {
-            case STOP -> stall(lane, items, thrown);
-            case SKIP -> {
-                LOG.warn("Skipping record {} after {} attempts", items.get(0).record(), failures, thrown);
-                done(lane, items, Result.SKIPPED);
-            }
-            case PARK -> park(lane, items, failures, thrown);
-            case RETRY -> retry(lane);
-            case SPLIT -> {
-                synchronized (lock) {
-                    lane.split();
-                }
-            }
-        }
-    }
-
-    /** A restart would give a {@code RecordProcessor} nothing new, and would repeat the records of its other keys. */
-    private void stall(KeyLane lane, List<LaneRecord> items, Throwable thrown) {
-        if (processor.isPerLease() || !rule.isRetried(thrown)) {
-            stop(FailedStep.STEP_PROCESS, items, thrown);
-            return;
-        }
-        Optional<ShardFailure> noted;
-        synchronized (lock) {
-            noted = state == State.RUNNING ? Optional.of(health.retried(lane, items, thrown)) : Optional.empty();
-        }
-        retry(lane);
-        noted.ifPresent(it -> report(it, thrown));
-    }
-
-    private void retry(KeyLane lane) {
-        synchronized (lock) {
-            if (state == State.RUNNING) {
-                pause(lane, rule.pauseAfter(lane.failures));
-            } else {
-                lane.clear(); // the next holder retries the failed record
-            }
-        }
-    }
-
-    private void pause(KeyLane lane, Duration pause) {
-        lane.pausing = true;
-        parts.timers().after(pause, () -> {
-            synchronized (lock) {
-                lane.pausing = false;
-                schedule(lane);
-                finishIfIdle();
-            }
-        });
-    }
-
-    private void park(KeyLane lane, List<LaneRecord> items, int failures, Throwable thrown) {
-        LaneRecord item = items.get(0);
-        try {
-            parts.deadLetters().park(item.record(), failures, thrown);
-        } catch (RuntimeException e) {
-            e.addSuppressed(thrown);
-            stall(lane, items, e); // a record is never skipped silently
-            return;
-        }
-        LOG.warn("Parked record {} after {} attempts", item.record(), failures, thrown);
-        done(lane, items, Result.PARKED);
-    }
-
     // ---- Finishing
 
-    /** Notes that a task has finished. */
-    private void leave() {
-        synchronized (lock) {
-            active--;
-            finishIfIdle();
-        }
-    }
-
-    /** Finishes the shard if no work remains. The caller must hold the lock. */
-    private void finishIfIdle() {
-        if (active > 0 || finishing) {
+    /** Finishes the shard if no work remains. The caller must hold the lock, and no task may be running. */
+    private void finishIfDone() {
+        if (finishing) {
             return;
         }
         boolean atEnd = intake.isWhole() && lanes.isDone();
-        boolean finished = switch (state) {
+        boolean finished = switch (state.phase()) {
             case RUNNING -> atEnd;
             case DRAINING -> lanes.isEmpty();
             case ABORTED -> true;
@@ -603,32 +267,32 @@ final class ShardConsumer implements ShardFeed.Listener {
         };
         if (finished) {
             finishing = true;
-            active++;
-            parts.pool().execute(atEnd && state != State.ABORTED ? this::finishEnd : this::finishRest);
+            state.taskBegins();
+            parts.pool().execute(atEnd && !state.is(Phase.ABORTED) ? this::finishEnd : this::finishRest);
         }
     }
 
     private void finishEnd() {
         @Nullable Throwable thrown = processor.shardEnded();
         if (thrown == null) {
-            synchronized (lock) {
+            synchronized (state) {
                 health.completed();
             }
             rest(new WorkerEvent.Ended(token()));
             return;
         }
-        synchronized (lock) {
+        synchronized (state) {
             finishing = false;
             intake.cut(); // the shard is not complete, regardless of what was processed
         }
         stop(FailedStep.STEP_END, List.of(), thrown);
-        leave();
+        state.taskEnds();
     }
 
     private void finishRest() {
         boolean aborted;
-        synchronized (lock) {
-            aborted = state == State.ABORTED;
+        synchronized (state) {
+            aborted = state.is(Phase.ABORTED);
         }
         if (aborted) {
             processor.leaseLost();
@@ -639,7 +303,7 @@ final class ShardConsumer implements ShardFeed.Listener {
     }
 
     private void rest(WorkerEvent event) {
-        synchronized (lock) {
+        synchronized (state) {
             intake.releaseMemory();
         }
         parts.budget().leave();

@@ -44,6 +44,7 @@ class FailingProcessorTest {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final List<WorkerEvent> events = new ArrayList<>();
     private final PendingCheckpoints checkpoints = new PendingCheckpoints(this::store, Duration.ofSeconds(10));
+    private final SixRecords feeds = new SixRecords();
     private final List<Long> processed = new ArrayList<>();
     private final List<String> output = new ArrayList<>();
     /** The offset of the checkpoint. */
@@ -134,7 +135,8 @@ class FailingProcessorTest {
 
     @Test
     void theEndOfAShardCommitsWhatTheProcessorHolds() {
-        end(startBatches(ShardParts.Stores.APPLICATION, new Collector()));
+        startBatches(ShardParts.Stores.APPLICATION, new Collector());
+        end();
 
         assertThat(output).containsExactly("0", "1", "2", "3", "4", "5");
         assertThat(events).singleElement().isInstanceOf(WorkerEvent.Ended.class);
@@ -142,19 +144,21 @@ class FailingProcessorTest {
 
     @Test
     void aShardStaysIncompleteIfThatCommitFails() {
-        end(startBatches(ShardParts.Stores.APPLICATION, new Collector() {
+        startBatches(ShardParts.Stores.APPLICATION, new Collector() {
             @Override
             public void handOver(Checkpointer checkpointer) {
                 throw new IllegalStateException("the output stream is missing");
             }
-        }));
+        });
+        end();
 
         assertThat(events).singleElement().isInstanceOf(WorkerEvent.Stopped.class);
     }
 
     @Test
     void aProcessorThatNeverStoresACheckpointStillCompletesItsShard() {
-        end(startBatches(ShardParts.Stores.APPLICATION, (records, checkpointer) -> {}));
+        startBatches(ShardParts.Stores.APPLICATION, (records, checkpointer) -> {});
+        end();
 
         assertThat(events).singleElement().isInstanceOf(WorkerEvent.Ended.class);
     }
@@ -162,14 +166,15 @@ class FailingProcessorTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theEndOfAShardIsNoHandOverIfNoRecordLiesBeyondTheCheckpoint(boolean isManual) {
-        end(startBatches(isManual ? ShardParts.Stores.APPLICATION : ShardParts.Stores.GROUP, new Collector() {
+        startBatches(isManual ? ShardParts.Stores.APPLICATION : ShardParts.Stores.GROUP, new Collector() {
             @Override
             public void process(List<ConsumerRecord> records, Checkpointer checkpointer) {
                 if (isManual) {
                     checkpointer.checkpoint(records.get(records.size() - 1));
                 }
             }
-        }));
+        });
+        end();
 
         assertThat(handOvers).isZero();
         assertThat(events).singleElement().isInstanceOf(WorkerEvent.Ended.class);
@@ -271,11 +276,11 @@ class FailingProcessorTest {
     void aShardThatCannotBeReadSaysSoButHasNotStopped() {
         ShardConsumer shard = startBatches(ShardParts.Stores.GROUP, (records, checkpointer) -> failAt(0, records));
         MillraceException denied = new MillraceException(ErrorCode.ACCESS_DENIED, "denied");
-        shard.failed(denied);
-        shard.failed(denied);
+        feeds.listener.failed(denied);
+        feeds.listener.failed(denied);
         assertThat(shard.problem()).isEmpty();
 
-        shard.failed(denied);
+        feeds.listener.failed(denied);
 
         assertThat(shard.problem().map(ShardFailure::cause)).contains(denied);
         assertThat(shard.held().failure()).isEmpty();
@@ -340,7 +345,7 @@ class FailingProcessorTest {
                         new DeadLetters("app", Optional.empty(), (source, destination) -> {}, stream -> {
                             throw new AssertionError("no letters");
                         }),
-                        new SixRecords(),
+                        feeds,
                         data -> Optional.empty(),
                         events::add,
                         () -> {},
@@ -360,8 +365,8 @@ class FailingProcessorTest {
         return Objects.requireNonNull(position.sequence()).offset();
     }
 
-    private void end(ShardConsumer shard) {
-        shard.ended();
+    private void end() {
+        feeds.listener.ended();
         work();
     }
 
@@ -381,8 +386,12 @@ class FailingProcessorTest {
     /** Five records of the key "a", and then one of "b". */
     private static final class SixRecords implements ShardParts.Feeds {
 
+        /** The listener of the feed that was opened last. */
+        private ShardFeed.Listener listener;
+
         @Override
         public ShardFeed open(Lease lease, Optional<Position> received, ShardFeed.Listener listener) {
+            this.listener = listener;
             BlockEncoder block = new BlockEncoder(64);
             for (String key : List.of("a", "a", "a", "a", "a", "b")) {
                 block.add(key.getBytes(UTF_8), null, new byte[1]);

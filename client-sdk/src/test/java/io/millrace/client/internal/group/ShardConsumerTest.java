@@ -68,7 +68,7 @@ class ShardConsumerTest {
     void aNewFeedStartsAfterThePieceThatIsBeingDistributed() {
         feeds.open = true;
         feeds.whileDistributing = () -> {
-            shard.failed(new MillraceException(ErrorCode.ACCESS_DENIED, "the policy has changed"));
+            feeds.listener.failed(new MillraceException(ErrorCode.ACCESS_DENIED, "the policy has changed"));
             env.runFor(Duration.ofSeconds(2));
         };
         for (int i = 0; i < 2; i++) {
@@ -113,11 +113,13 @@ class ShardConsumerTest {
     private static final class Feeds implements ShardParts.Feeds {
 
         private final List<Optional<Position>> starts = new ArrayList<>();
+        private ShardFeed.Listener listener;
         private boolean open;
         private Runnable whileDistributing = () -> {};
 
         @Override
         public ShardFeed open(Lease lease, Optional<Position> received, ShardFeed.Listener listener) {
+            this.listener = listener;
             if (!open) {
                 throw new MillraceException(ErrorCode.UNAVAILABLE, "the client is closed");
             }
