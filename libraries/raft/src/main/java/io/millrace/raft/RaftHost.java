@@ -13,22 +13,17 @@ import io.millrace.common.log.ReplicatedStateMachine;
 import io.millrace.raft.checkpoint.CheckpointFetcher;
 import io.millrace.raft.checkpoint.CheckpointServer;
 import io.millrace.raft.log.LogFailure;
-import io.millrace.raft.log.LogFiles;
 import io.millrace.raft.member.ConfiguredVoters;
-import io.millrace.raft.member.DoubtResolver;
 import io.millrace.raft.member.GracefulStop;
 import io.millrace.raft.member.GroupStarter;
 import io.millrace.raft.member.MemberChange;
 import io.millrace.raft.member.MemberFiles;
-import io.millrace.raft.member.RemovalCheck;
 import io.millrace.raft.metrics.RaftMetrics;
 import io.millrace.raft.monitor.DeadLeaders;
 import io.millrace.raft.monitor.HostHealth;
 import io.millrace.raft.monitor.HostedReplicas;
 import io.millrace.raft.monitor.LogKeeper;
-import io.millrace.raft.monitor.StartNudge;
 import io.millrace.raft.monitor.UnheardLeaders;
-import io.millrace.raft.monitor.Watchdog;
 import io.millrace.raft.replica.HostedGroup;
 import io.millrace.raft.replica.RatisStateMachine;
 import io.millrace.raft.transport.ForkGuard;
@@ -49,18 +44,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The replicas of one process: one Raft server with a division for each group. It owns the Raft port, the logs on disk, and their
@@ -71,15 +60,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftHost implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
     private static final Duration FETCH_PAUSE = Duration.ofMillis(500);
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(20);
 
     /** A first start waits for the other controllers, so they are asked often for this many rounds. */
     private static final int EAGER_ATTEMPTS = 100;
 
     private final RaftHostConfig config;
     private final Map<GroupId, HostedGroup<?>> groups = new ConcurrentHashMap<>();
+    private final MemberAddresses addresses = new MemberAddresses();
     private final SpaceBudget space;
     private final MemberFiles memberFiles;
     private final RatisServer server;
@@ -89,8 +77,7 @@ public final class RaftHost implements AutoCloseable {
     private final GroupFactory factory;
     private final GroupStarter starter;
     private final LogKeeper keeper;
-    private final Watchdog watchdog;
-    private final StartNudge nudge;
+    private final HostRounds rounds;
     private final GracefulStop gracefulStop;
     private final MemberChange memberChange;
     private final DeadLeaders deadLeaders;
@@ -98,11 +85,10 @@ public final class RaftHost implements AutoCloseable {
     private final HostHealth health;
     private final ForkGuard forks;
     private final UnheardLeaders unheard;
+    private final HostShutdown shutdown;
     private final FatalHandler fatal;
     private Optional<Founding> founding = Optional.empty();
     private boolean started;
-    private volatile List<RaftMember> configured = List.of();
-    private volatile Supplier<Stream<String>> registered = Stream::empty;
 
     /**
      * Creates a host without opening anything.
@@ -149,17 +135,16 @@ public final class RaftHost implements AutoCloseable {
         unheard = new UnheardLeaders(groups::values, health, gracefulStop);
         checkpointServer = new CheckpointServer(
                 self.value(),
-                new HostedReplicas(groups, starter, health, unheard, () -> configured),
+                new HostedReplicas(groups, starter, health, unheard, addresses::configured),
                 env,
                 tuning.checkpoints().bytesPerSecond(),
                 tuning.checkpoints().forgetAfter());
         keeper = new LogKeeper(groups::values, tuning.flush(), space, env, fatal, checkpointServer.neededLog());
-        watchdog = new Watchdog(
-                groups::values, tuning.timeouts(), env.time(), fatal, new RemovalCheck(self, probe, factory::endpoint));
-        nudge = new StartNudge(groups::values, self, probe, factory::endpoint);
+        rounds = new HostRounds(config, env, groups, threads, server, fetcher, factory, addresses, probe, fatal);
         memberChange = new MemberChange(self, probe, gracefulStop, threads.events());
         deadLeaders =
                 new DeadLeaders(self, groups::values, probe, factory::endpoint, env.timers(), threads.connecting());
+        shutdown = new HostShutdown(self, groups.values(), server, keeper);
         new RaftMetrics(groups, health, fetcher::receivedBytes).register(metrics);
     }
 
@@ -199,7 +184,7 @@ public final class RaftHost implements AutoCloseable {
             return add(
                             group,
                             memberFiles.read(group).stream()
-                                    .map(this::asConfigured)
+                                    .map(addresses::asConfigured)
                                     .toList(),
                             state)
                     .log();
@@ -216,7 +201,7 @@ public final class RaftHost implements AutoCloseable {
         founding = Optional.of(permission);
         return memberFiles.contains(GroupId.METADATA)
                 ? register(GroupId.METADATA, state)
-                : create(GroupId.METADATA, configured, state);
+                : create(GroupId.METADATA, addresses.configured(), state);
     }
 
     /** Returns whether this server is so much slower than the others that it should not serve. This does not block. */
@@ -300,16 +285,16 @@ public final class RaftHost implements AutoCloseable {
      * logs, so these servers can move to other ports or hosts.
      */
     public synchronized void useAddresses(List<RaftMember> members) {
-        configured = List.copyOf(members);
+        addresses.configure(members);
     }
 
     /**
      * Also admits these servers to the Raft port, because a group may have elected a member that the local replica has not heard of.
      *
-     * @param addresses returns the Raft addresses of the cluster's nodes, without blocking
+     * @param registered returns the Raft addresses of the cluster's nodes, without blocking
      */
-    public void admit(Supplier<Stream<String>> addresses) {
-        registered = addresses;
+    public void admit(Supplier<Stream<String>> registered) {
+        addresses.admit(registered);
     }
 
     /**
@@ -324,15 +309,6 @@ public final class RaftHost implements AutoCloseable {
     /** Checks the sender of every Raft request before a replica sees it. Without this call, all senders are admitted. */
     public void checkPeers(PeerCheck check) {
         server.checkPeers(check);
-    }
-
-    private Stream<String> peerAddresses() {
-        Stream<String> ofGroups = groups.values().stream()
-                .flatMap(hosted -> Stream.concat(
-                        hosted.members().stream().map(RaftMember::raftAddress),
-                        hosted.handle().voters().stream().map(RaftPeer::getAddress)));
-        return Stream.concat(
-                Stream.concat(configured.stream().map(RaftMember::raftAddress), registered.get()), ofGroups);
     }
 
     /** Returns the members of each local group, as last given to {@link #create}, {@link #join} or {@link #membersAre}. */
@@ -405,9 +381,9 @@ public final class RaftHost implements AutoCloseable {
         fetcher.recover(groups.keySet());
         starter.makeNamesDurable();
         starter.doubtCopiedLogs(groups.values());
-        server.start(deadLeaders::suspect, new PeersOnly(this::peerAddresses), forks);
+        server.start(deadLeaders::suspect, new PeersOnly(() -> addresses.peers(groups.values())), forks);
         started = true;
-        server.useAddresses(configured);
+        server.useAddresses(addresses.configured());
         for (HostedGroup<?> hosted : new TreeMap<>(groups).values()) {
             starter.start(hosted, founding.filter(given -> hosted.group().equals(GroupId.METADATA)));
         }
@@ -419,19 +395,17 @@ public final class RaftHost implements AutoCloseable {
                         return !starter.isWaiting(metadata);
                     },
                     EAGER_ATTEMPTS);
-            threads.everySecondSlowly(new ConfiguredVoters(
-                    config.self(), metadata, configured, probe, memberChange, gracefulStop, memberFiles)::run);
+            threads.everySecondSlowly(
+                    new ConfiguredVoters(
+                            config.self(),
+                            metadata,
+                            addresses.configured(),
+                            probe,
+                            memberChange,
+                            gracefulStop,
+                            memberFiles)::run);
         }
-        threads.everySecond(health::run);
-        threads.everySecond(watchdog::run);
-        threads.everySecond(nudge::run);
-        threads.everySecond(unheard::run);
-        threads.everySecond(() -> server.replaceDeadConnections(threads.disconnecting()));
-        threads.everySecondSlowly(
-                new DoubtResolver(config.self(), groups::values, probe, this::endpointWithoutLeader)::run);
-        threads.everySecondSlowly(this::dropUnneededCopies);
-        threads.everySecondSlowly(keeper::run);
-        threads.everySecondSlowly(this::retryWaiting);
+        rounds.start(health, unheard, keeper, starter);
     }
 
     /** Stops the local replica of a group and deletes its log. The state machine is closed, and its files are left to its owner. */
@@ -491,95 +465,30 @@ public final class RaftHost implements AutoCloseable {
         if (started) {
             threads.stopRounds();
             handOver();
-            groups.values().forEach(this::flushQuietly);
+            shutdown.flush();
             starter.stopping();
         }
-        close(RaftHost::giveLogQuietly);
+        close(true);
     }
 
     /** Closes without transferring leadership or flushing. The log contains everything that is not durable elsewhere. */
     synchronized void closeAtOnce() {
-        close(hosted -> {});
+        close(false);
     }
 
-    /** @param lastly runs for each group after its log is closed and before its state is closed */
-    private void close(Consumer<HostedGroup<?>> lastly) {
+    private void close(boolean givesLogs) {
         threads.stopRounds();
-        groups.values().forEach(hosted -> hosted.handle().closed());
-        if (started) {
-            started = false;
-            if (closeServer()) {
-                groups.values().forEach(lastly);
-            }
-        }
-        groups.values().forEach(hosted -> hosted.committed().close());
-        groups.values().forEach(hosted -> hosted.machine().closeState());
+        boolean wasStarted = started;
+        started = false;
+        shutdown.close(wasStarted, givesLogs);
         checkpointServer.close();
         fetcher.close();
         threads.close();
     }
 
-    /** A failure is harmless, because the log contains everything that is not durable. */
-    private void flushQuietly(HostedGroup<?> hosted) {
-        try {
-            keeper.flush(hosted);
-        } catch (RuntimeException e) {
-            LOG.warn("{}: not flushed at shutdown", hosted.group(), e);
-        }
-    }
-
-    /**
-     * The state also receives the open log file, so that it is complete without the log. While the log runs, that file may be closed
-     * or truncated.
-     */
-    private static void giveLogQuietly(HostedGroup<?> hosted) {
-        try {
-            hosted.machine()
-                    .keptFiles()
-                    .giveAll(
-                            LogFiles.list(hosted.progress().directory()),
-                            hosted.machine().applied().index());
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: its records are incomplete without its log", hosted.group(), e);
-        }
-    }
-
-    /** Ratis waits up to a day for its threads. Returns false if this method gave up waiting earlier. */
-    private boolean closeServer() {
-        CountDownLatch closed = new CountDownLatch(1);
-        Thread closer = new Thread(
-                () -> {
-                    server.stop();
-                    closed.countDown();
-                },
-                "raft-close-" + config.self());
-        closer.setDaemon(true);
-        closer.start();
-        try {
-            if (closed.await(CLOSE_LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-                return true;
-            }
-            LOG.warn("Raft did not close within {} s; continuing without it", CLOSE_LIMIT.toSeconds());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return false;
-    }
-
     @Override
     public void close() {
         stop();
-    }
-
-    /** The files of an unfinished copy take space, and may hold records that have been deleted since. */
-    private void dropUnneededCopies() {
-        for (HostedGroup<?> hosted : groups.values()) {
-            hosted.machine().dropUnneededCopy();
-            if (hosted.lag().problem().isEmpty()) {
-                hosted.progress().caughtUp();
-                fetcher.discard(hosted.group());
-            }
-        }
     }
 
     /** Restarts the groups whose log was lost, if their other members are now healthy. */
@@ -591,22 +500,6 @@ public final class RaftHost implements AutoCloseable {
     @Nullable Division division(GroupId group) {
         HostedGroup<?> hosted = groups.get(group);
         return hosted == null ? null : hosted.handle().division();
-    }
-
-    /** After a move, the metadata has the controllers' old endpoints until they have elected a leader. */
-    private Optional<String> endpointWithoutLeader(NodeId node, List<RaftMember> members) {
-        return configured.stream()
-                .filter(member -> member.id().equals(node))
-                .findFirst()
-                .map(RaftMember::grpcEndpoint)
-                .or(() -> factory.endpoint(node, members));
-    }
-
-    private RaftMember asConfigured(RaftMember stored) {
-        return configured.stream()
-                .filter(member -> member.id().equals(stored.id()))
-                .findFirst()
-                .orElse(stored);
     }
 
     private <R> HostedGroup<R> add(GroupId group, List<RaftMember> members, ReplicatedStateMachine<R> state) {
