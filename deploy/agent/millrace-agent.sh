@@ -24,7 +24,7 @@ version=$("$java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | hea
 flags='-XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=1'
 # Standard output is for the results of commands.
 flags="$flags -XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout -Xlog:all=warning:stderr"
-[ "$version" -lt 24 ] || flags="$flags --sun-misc-unsafe-memory-access=allow"
+flags="$flags -Dsun.misc.unsafe.memory.access=allow"
 case "${MILLRACE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
     *-XX:+Use*GC*) ;;
     *) flags="$flags -XX:+UseSerialGC" ;;

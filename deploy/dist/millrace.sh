@@ -43,11 +43,9 @@ cache=${XDG_CACHE_HOME:-${HOME:+$HOME/.cache}}
 . "$lib/class-archive.sh"
 use_class_archive "${1:-}" "${CACHE_DIRECTORY:-${cache:+$cache/millrace}}" "$java_home" "$lib/*" "$lib/classes.list" "$lib"/*.jar
 
-flags=
-# Before Java 22, G1 reports that memory has run out if native calls, as for gzip, delay a collection twice.
-[ "$version" -ge 22 ] || flags="$flags -XX:+UnlockDiagnosticVMOptions -XX:GCLockerRetryAllocationCount=100"
-[ "$version" -lt 24 ] || flags="$flags --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
-[ "$version" -lt 25 ] || flags="$flags -Xlog:aot*=off:stderr"
+# shellcheck source=deploy/dist/version-options.sh
+. "$lib/version-options.sh"
+flags=$(version_options "$lib/jvm.options" "$version")
 # Huge pages speed up memory access. Only JVMs for Linux know the option, and they warn if the kernel has them turned off.
 ! grep -Eqs '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled || flags="$flags -XX:+UseTransparentHugePages"
 collector=-XX:+UseSerialGC

@@ -113,11 +113,14 @@ base=${BASE_IMAGE:-}
 if [ -z "$base" ] && docker image inspect millrace-base:17 >/dev/null 2>&1; then
     base=millrace-base:17
 fi
-# Before Java 22, G1 reports that memory has run out if native calls delay a collection twice. Newer versions may lack the option.
-gc_options=(-XX:+UnlockDiagnosticVMOptions -XX:GCLockerRetryAllocationCount=100)
-if [ -z "${BASE_IMAGE:-}" ] || docker run --rm --network none --entrypoint java "$base" "${gc_options[@]}" -version >/dev/null 2>&1; then
-    printf '%s\n' "${gc_options[@]}" >>"$context/app/jvm.options"
+version=17
+if [ -n "${BASE_IMAGE:-}" ]; then
+    version=$(docker run --rm --network none --entrypoint java "$base" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p') || true
+    [ -n "$version" ] || die "the base image $base does not run java"
 fi
+# shellcheck source=deploy/dist/version-options.sh
+. "$home/deploy/dist/version-options.sh"
+version_options "$home/tools/support/src/main/resources/io/millrace/local/jvm.options" "$version" >>"$context/app/jvm.options"
 # Without the plug-in for BuildKit, Docker has only its older builder. The Dockerfile works with both.
 docker buildx version >/dev/null 2>&1 || export DOCKER_BUILDKIT=0
 docker build -q -t "$image" ${base:+--build-arg BASE_IMAGE="$base"} "$context" >/dev/null

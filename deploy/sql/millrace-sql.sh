@@ -22,7 +22,7 @@ version=${version%%[!0-9]*}
 flags='-XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=1'
 # Standard output is for the results of commands.
 flags="$flags -XX:+DisplayVMOutputToStderr -Xlog:all=off:stdout -Xlog:all=warning:stderr"
-[ "$version" -lt 24 ] || flags="$flags --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+flags="$flags --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow"
 case ${MILLRACE_JAVA_OPTS:-} in *-Xmx* | *-XX:MaxRAMPercentage*) ;; *) flags="$flags -Xmx1g" ;; esac
 case "${MILLRACE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
     *-XX:+Use*GC*) ;;

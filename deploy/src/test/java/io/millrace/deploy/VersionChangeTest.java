@@ -26,7 +26,8 @@ class VersionChangeTest {
         run("""
                 cd "$SOURCE"
                 { find . -type d \\( -name target -o -name node_modules -o -name '.?*' \\) -prune -o -name pom.xml -print
-                  printf '%s\\n' .ci/set-version CHANGELOG.md docs/start docs/build deploy/k8s millrace deploy/dist/class-archive.sh
+                  printf '%s\\n' .ci/set-version CHANGELOG.md docs/start docs/build deploy/k8s millrace deploy/dist/*.sh
+                  echo tools/support/src/main/resources/io/millrace/local/jvm.options
                 } | tar -cf - -T - | tar -xf - -C "$ROOT"
                 """);
         current =

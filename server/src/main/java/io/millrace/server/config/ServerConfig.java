@@ -326,8 +326,8 @@ public record ServerConfig(
         return !isLoopback(listen.host());
     }
 
-    /** A name that this machine cannot resolve is not its own. */
-    private static boolean isElsewhere(String host) {
+    /** Returns whether a host is anything but a loopback address. A name that this machine cannot resolve is not its own. */
+    public static boolean isElsewhere(String host) {
         try {
             return !InetAddress.getByName(host).isLoopbackAddress();
         } catch (UnknownHostException e) {

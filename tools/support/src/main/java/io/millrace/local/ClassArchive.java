@@ -5,8 +5,7 @@ import java.util.List;
 /** Passes the class-data archive that the launcher gave this JVM on to the servers that this JVM starts. */
 final class ClassArchive {
 
-    private static final List<String> OPTION_PREFIXES =
-            List.of("-XX:SharedArchiveFile=", "-Xlog:cds*=off", "-Xlog:aot*=off");
+    private static final List<String> OPTION_PREFIXES = List.of("-XX:SharedArchiveFile=", "-Xlog:cds*=off");
 
     private ClassArchive() {}
 

@@ -2,12 +2,11 @@ package io.millrace.local;
 
 import io.millrace.common.env.FreePorts;
 import io.millrace.common.env.SystemEnvironment;
+import io.millrace.server.config.ServerConfig;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +16,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,9 +31,6 @@ public final class LocalClusterBuilder {
 
     /** As the launcher gives a server; three of them share this machine. */
     private static final String HEAP = "-Xmx1g";
-
-    /** What launchers and image give a server's JVM. */
-    private static final String JVM_OPTIONS = "jvm.options";
 
     private int servers = 3;
     private boolean kafka;
@@ -191,15 +186,11 @@ public final class LocalClusterBuilder {
         }
         all.put("data.dir", quoted(home.resolve("data").toString()));
         all.put("data.shared-disk", "true");
-        if (isLoopback(settings.getOrDefault("listen.host", "localhost"))) {
+        if (!ServerConfig.isElsewhere(settings.getOrDefault("listen.host", "localhost"))) {
             all.put("security.authentication", "optional");
         }
         all.putAll(settings);
         return new ServerSpec(id, home, own, all, command(), readyTimeout);
-    }
-
-    private static boolean isLoopback(String host) {
-        return host.equals("localhost") || host.equals("::1") || host.startsWith("127.0.0.");
     }
 
     private static String controllerList(int controllers, List<Ports> ports) {
@@ -221,19 +212,14 @@ public final class LocalClusterBuilder {
     private List<String> command() {
         List<String> command = new ArrayList<>();
         command.add(javaHome.resolve("bin").resolve("java").toString());
-        command.addAll(serverOptions());
+        command.addAll(JvmOptions.common());
         command.add(HEAP);
         if (hasHugePages()) {
             command.add("-XX:+UseTransparentHugePages");
         }
-        if (Runtime.version().feature() < 22 && javaHome.equals(OWN_JAVA_HOME)) {
-            // G1 would report that memory has run out if native calls, as for gzip, delay a collection twice.
-            command.add("-XX:+UnlockDiagnosticVMOptions");
-            command.add("-XX:GCLockerRetryAllocationCount=100");
-        }
-        if (Runtime.version().feature() >= 24) {
-            command.add("--enable-native-access=ALL-UNNAMED");
-            command.add("--sun-misc-unsafe-memory-access=allow");
+        // The version of another Java is unknown, and the common options suffice to run.
+        if (javaHome.equals(OWN_JAVA_HOME)) {
+            command.addAll(JvmOptions.ofVersion(Runtime.version().feature()));
         }
         if (classPath.equals(OWN_CLASS_PATH) && javaHome.equals(OWN_JAVA_HOME)) {
             command.addAll(
@@ -253,18 +239,6 @@ public final class LocalClusterBuilder {
                     .contains("[never]");
         } catch (IOException anotherSystem) {
             return false;
-        }
-    }
-
-    private static List<String> serverOptions() {
-        try (InputStream options =
-                Objects.requireNonNull(LocalClusterBuilder.class.getResourceAsStream(JVM_OPTIONS), JVM_OPTIONS)) {
-            return new String(options.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith("-"))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + JVM_OPTIONS, e);
         }
     }
 
