@@ -118,9 +118,7 @@ class GroupMetricsTest {
         assertThat(gauge("lag_records")).isEqualTo(1);
         assertThat(gauge("retention_used_ratio")).as("18 of 24 hours").isCloseTo(0.75, within(0.001));
         assertThat(gauge("lag_max_seconds")).isCloseTo(18 * 3600, within(60.0));
-        assertThat(gauge("lag_max_millis")).isEqualTo(gauge("lag_max_seconds") * 1000);
         assertThat(gauge("drain_seconds")).as("it does not catch up").isEqualTo(-1);
-        assertThat(gauge("drain_millis")).isEqualTo(-1);
     }
 
     @Test

@@ -177,15 +177,15 @@ public final class GroupMetrics extends Collector {
                 "lag_bytes",
                 "Estimated bytes after the checkpoints, summed over all shards.",
                 it -> it.lag().bytes()));
-        all.addAll(times(
+        all.add(seconds(
                 "lag_max",
                 "Age of the oldest record after a checkpoint.",
                 it -> it.lag().maxMillis()));
-        all.addAll(times(
+        all.add(seconds(
                 "checkpoint_age_max",
                 "Time since the oldest checkpoint of a shard that is behind.",
                 it -> it.lag().maxCheckpointAgeMillis()));
-        all.addAll(times(
+        all.add(seconds(
                 "drain",
                 "Time until the group catches up at its current rate; -1 if it is not catching up.",
                 it -> it.lag().drainMillis().orElse(NEVER)));
@@ -247,12 +247,10 @@ public final class GroupMetrics extends Collector {
                         .sum();
     }
 
-    /** In seconds, as Prometheus has it, and in milliseconds, as released versions had it. */
-    private static List<Gauge> times(String name, String help, ToLongFunction<Measured> millis) {
-        return List.of(
-                new Gauge(name + "_millis", help, millis::applyAsLong), new Gauge(name + "_seconds", help, it -> {
-                    long value = millis.applyAsLong(it);
-                    return value == NEVER ? NEVER : value / 1000.0;
-                }));
+    private static Gauge seconds(String name, String help, ToLongFunction<Measured> millis) {
+        return new Gauge(name + "_seconds", help, it -> {
+            long value = millis.applyAsLong(it);
+            return value == NEVER ? NEVER : value / 1000.0;
+        });
     }
 }
