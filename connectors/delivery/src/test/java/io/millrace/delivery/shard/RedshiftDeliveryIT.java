@@ -173,6 +173,22 @@ class RedshiftDeliveryIT {
     }
 
     @Test
+    void aRangeThatAnOldVersionPreparedWithoutACopyIsLoadedOnce() throws IOException {
+        processors = List.of(RecordStep.function("clean", 0, 1 << 20));
+        faults(Fault.LOST_RESPONSE);
+        deliver(Steps.NONE);
+        assertThat(rows()).isEqualTo("0,1,2");
+        shard.unstage();
+
+        shard.function.failures = 1;
+        deliver(Steps.NONE);
+
+        assertThat(rows()).isEqualTo("0,1,2");
+        assertThat(shard.unread()).isEmpty();
+        assertThat(shard.retry(environment, target(), Steps.NONE).next("s", "")).isEmpty();
+    }
+
+    @Test
     void lostMessagesAndConflictsAreRetried() {
         faults(Fault.LOST_REQUEST, Fault.SERIALIZATION_FAILURE, Fault.LOST_RESPONSE, Fault.LOST_RESPONSE);
         deliver(Steps.NONE);

@@ -33,8 +33,12 @@ class SearchDeliveryTest {
     }
 
     private void deliver() {
+        deliver(Steps.NONE);
+    }
+
+    private void deliver(Steps steps) {
         ShardDelivery delivery =
-                shard.hold(environment, TestShard.indexTarget("https://search.example", INDEX), Steps.NONE, 64 << 20);
+                shard.hold(environment, TestShard.indexTarget("https://search.example", INDEX), steps, 64 << 20);
         shard.records.forEach(delivery::take);
         delivery.cutEarly();
     }
@@ -83,6 +87,23 @@ class SearchDeliveryTest {
         });
         assertThat(shard.count("millrace_delivery_records_total")).isEqualTo(4);
         assertThat(shard.count("millrace_delivery_failed_records_total")).isEqualTo(1);
+    }
+
+    @Test
+    void aRangeThatAnOldVersionPreparedWithoutACopyIsIndexedOnce() throws IOException {
+        shard.records.set(1, TestShard.record(0, 1, "{\"wrong\": 1}"));
+        deliver(() -> {
+            if (shard.prepared != null && shard.prepared.plan().staging() != null) {
+                throw new IllegalStateException("the server has crashed");
+            }
+        });
+        shard.unstage();
+        deliver();
+
+        assertThat(cluster.tries).isEqualTo(2);
+        assertThat(cluster.documents).hasSize(4);
+        assertThat(failed()).hasSize(1);
+        assertThat(shard.unread()).isEmpty();
     }
 
     @Test

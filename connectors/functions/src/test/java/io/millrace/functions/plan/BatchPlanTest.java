@@ -148,25 +148,21 @@ class BatchPlanTest {
     }
 
     @Test
-    void recordsWithoutAKeyUseAllLanesOnceTheUpgradeIsFinalized() {
-        for (boolean spreads : List.of(false, true)) {
-            use(new BatchRules(4, 0, 3, -1, 0, false, 0, spreads, true));
-            for (int offset = 0; offset < 6; offset++) {
-                plan.take(new Position(offset, 0), null, now, new EventRecord("" + offset, now, new byte[1]), now);
-            }
-            assertThat(start(now)).hasSize(spreads ? 3 : 1);
+    void recordsWithoutAKeyUseAllLanes() {
+        use(new BatchRules(4, 0, 3, -1, 0, false, 0, true, true));
+        for (int offset = 0; offset < 6; offset++) {
+            plan.take(new Position(offset, 0), null, now, new EventRecord("" + offset, now, new byte[1]), now);
         }
+        assertThat(start(now)).hasSize(3);
     }
 
     @Test
-    void recordsWithAnEmptyKeyKeepTheirOrderOnceTheUpgradeIsFinalized() {
-        for (boolean orders : List.of(false, true)) {
-            use(new BatchRules(4, 0, 3, -1, 0, false, 0, true, orders));
-            for (int offset = 0; offset < 6; offset++) {
-                plan.take(new Position(offset, 0), "", now, new EventRecord("" + offset, now, new byte[1]), now);
-            }
-            assertThat(start(now)).hasSize(orders ? 1 : 3);
+    void recordsWithAnEmptyKeyKeepTheirOrder() {
+        use(new BatchRules(4, 0, 3, -1, 0, false, 0, true, true));
+        for (int offset = 0; offset < 6; offset++) {
+            plan.take(new Position(offset, 0), "", now, new EventRecord("" + offset, now, new byte[1]), now);
         }
+        assertThat(start(now)).hasSize(1);
     }
 
     @Test
