@@ -64,21 +64,6 @@ public record Schema(List<Column> columns) {
         return new Schema(new ColumnType.Group(columns).widened().members());
     }
 
-    /** Whether names differ only in case, at any depth. */
-    public boolean hasSimilarNames() {
-        return hasSimilarNames(new ColumnType.Group(columns));
-    }
-
-    private static boolean hasSimilarNames(ColumnType type) {
-        if (type instanceof ColumnType.Group group) {
-            return Column.haveSimilarNames(group.members())
-                    || group.members().stream().anyMatch(it -> hasSimilarNames(it.type()));
-        } else if (type instanceof ColumnType.Sequence list) {
-            return hasSimilarNames(list.element());
-        }
-        return type instanceof ColumnType.Mapping map && hasSimilarNames(map.value());
-    }
-
     private int compressedBytes() {
         Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION);
         try {

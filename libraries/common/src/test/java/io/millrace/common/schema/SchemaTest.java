@@ -121,11 +121,4 @@ class SchemaTest {
                 .collect(Collectors.joining("\n"));
         assertThat(Schema.parse(usual).columns()).hasSize(300);
     }
-
-    @Test
-    void namesThatDifferOnlyInCaseAreFoundAtAnyDepth() {
-        assertThat(Schema.parse("t int, k {t int}").hasSimilarNames()).isFalse();
-        assertThat(Schema.parse("k map<text,[{t int, T int}]>").hasSimilarNames())
-                .isTrue();
-    }
 }
