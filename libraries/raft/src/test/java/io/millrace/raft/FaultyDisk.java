@@ -156,7 +156,11 @@ final class FaultyDisk implements AutoCloseable {
         }
         synchronized (this) {
             if (step == Step.SYNCED && !crashed) {
-                noteSynced(Files.isDirectory(path) ? path.resolve(META) : path);
+                if (!Files.isDirectory(path)) {
+                    noteSynced(path);
+                } else if (Files.exists(path.resolve(META))) {
+                    noteSynced(path.resolve(META));
+                }
             }
         }
     }

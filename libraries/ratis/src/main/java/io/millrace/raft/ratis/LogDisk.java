@@ -61,14 +61,13 @@ public final class LogDisk {
 
     /** Replaces a small file atomically and durably. */
     public static void replace(Path file, byte[] bytes) throws IOException {
-        announce(Step.WRITE, file);
-        DurableFiles.replace(file, bytes);
+        replace(file, DurableFiles.temporary(file), bytes);
     }
 
     /** Like {@link #replace(Path, byte[])}, for a file whose unfinished copy Ratis knows by another name. With any other, a new log could not start after a crash. */
     public static void replace(Path file, Path copy, byte[] bytes) throws IOException {
         DurableFiles.write(copy, out -> {
-            announce(Step.WRITE, copy);
+            announce(Step.WRITE, file);
             out.write(bytes);
         });
         rename(copy, file);
