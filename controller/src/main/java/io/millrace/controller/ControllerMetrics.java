@@ -47,7 +47,7 @@ final class ControllerMetrics extends Collector {
                 image.processes().size()));
         GaugeMetricFamily backupTime = new GaugeMetricFamily(
                 "millrace_last_backup_timestamp_seconds",
-                "When the last successful backup began, or 0 if there is none. ",
+                "When the last successful backup began, or 0 if there is none.",
                 List.of());
         GaugeMetricFamily backupBytes = new GaugeMetricFamily(
                 "millrace_last_backup_bytes", "The size of the last successful backup.", List.of());

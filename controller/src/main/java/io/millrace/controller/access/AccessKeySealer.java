@@ -149,7 +149,7 @@ public final class AccessKeySealer {
                                 .setSeenVersion(function.getVersion())));
     }
 
-    /** Returns whether the secret part of a URL is stored  in clear. Thread-safe. */
+    /** Returns whether the secret part of a URL is stored in clear. Thread-safe. */
     public static boolean hasClearUrls(MetadataImage image) {
         return defined(image, Functions.KIND).map(Functions::spec).anyMatch(EndpointKeys::hasClearUrl)
                 || defined(image, Deliveries.KIND)

@@ -12,7 +12,7 @@ public final class OverdueBackup {
 
     private OverdueBackup() {}
 
-    /** Returns the warning, if one is due.  */
+    /** Returns the warning, if one is due. */
     public static Optional<Finding> of(BackupHistory history, Duration maxAge, long nowMillis) {
         OptionalLong since = history.waitingSinceMillis();
         if (since.isEmpty() || nowMillis - since.getAsLong() <= maxAge.toMillis()) {

@@ -21,7 +21,7 @@ public record RetentionConfig(
 
         @Setting(
                 doc =
-                        "How long a consumer group may be idle before it is deleted with its offsets or checkpoints, at least `1h`. By default, idle groups stay. ",
+                        "How long a consumer group may be idle before it is deleted with its offsets or checkpoints, at least `1h`. By default, idle groups stay.",
                 live = true)
         Optional<Duration> idleGroups,
 

@@ -69,7 +69,7 @@ public final class KafkaUsers {
         return user.equals(Callers.KAFKA_ADMIN) ? ADMIN_NAME : user.substring(Callers.USER.length());
     }
 
-    /** Returns whether an identity is a user whose name AWS would not accept.  */
+    /** Returns whether an identity is a user whose name AWS would not accept. */
     public static boolean isWide(String identity) {
         return identity.startsWith(Callers.USER)
                 && !AWS_NAME.matcher(identity.substring(Callers.USER.length())).matches();
