@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -32,9 +33,15 @@ public final class FakeLog implements CommandLog<GroupResult> {
     private MillraceException refusal;
     private volatile Leadership leadership;
     private volatile CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
-    private long index;
+    private final AtomicLong index;
 
     public FakeLog(GroupId group, NodeId self, Function<ByteBuffer, GroupResult> apply) {
+        this(group, self, new AtomicLong(), apply);
+    }
+
+    /** @param index that of the last entry; replicas that share it never lag behind each other */
+    public FakeLog(GroupId group, NodeId self, AtomicLong index, Function<ByteBuffer, GroupResult> apply) {
+        this.index = index;
         this.group = group;
         this.apply = apply;
         this.leadership = new Leadership(1, self, true);
@@ -148,7 +155,8 @@ public final class FakeLog implements CommandLog<GroupResult> {
 
     @Override
     public synchronized LogStatus status() {
-        return new LogStatus(index, index, index, 0, 0, 0);
+        long last = index.get();
+        return new LogStatus(last, last, last, 0, 0, 0);
     }
 
     @Override
@@ -164,8 +172,7 @@ public final class FakeLog implements CommandLog<GroupResult> {
     private Committed<GroupResult> applied(ByteBuffer command) {
         GroupResult result = apply.apply(command.duplicate());
         synchronized (this) {
-            index++;
-            return new Committed<>(new LogPosition(1, index), result);
+            return new Committed<>(new LogPosition(1, index.incrementAndGet()), result);
         }
     }
 

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Three nodes with a replica of one group each, on real stores, which reach each other over gRPC. */
 public final class AuditTrio implements AutoCloseable {
@@ -56,11 +57,13 @@ public final class AuditTrio implements AutoCloseable {
     public AuditTrio(Path directory, long seed) {
         nodes = ServingNode.start(env, Limits.UNLIMITED, "a", "b", "c");
         List<NodeId> members = nodes.stream().map(node -> node.id).toList();
+        // A leader's own jobs may propose at any time, and the comparison of share groups waits for their entries.
+        AtomicLong lastIndex = new AtomicLong();
         for (ServingNode node : nodes) {
             PackingReplica store = PackingReplica.simulated(
                     directory.resolve(node.id.value()), GROUP, RemovalRules.STANDARD, 3 * seed + stores.size());
             ReplicaRig rig = store.rig;
-            FakeLog log = new FakeLog(GROUP, node.id, bytes -> new GroupResult.Done());
+            FakeLog log = new FakeLog(GROUP, node.id, lastIndex, bytes -> new GroupResult.Done());
             rig.replica.attach(log, () -> ClusterInfo.NONE);
             stores.add(store);
             logs.add(log);

@@ -57,6 +57,7 @@ import io.millrace.node.reader.ReadLimit;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.Commands;
+import io.millrace.node.replica.GroupEntries;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.PackingReplica;
 import io.millrace.node.replica.ReplicaRig;
@@ -392,10 +393,19 @@ final class TieredWorld implements AutoCloseable {
             replica = overriding(
                     GroupReplica.class,
                     rig.replica,
-                    Map.of("log", arguments -> proposals, "group", arguments -> group, "maintenance", arguments -> {
-                        maintenanceCalls++;
-                        return rig.replica.maintenance();
-                    }));
+                    Map.of(
+                            "log",
+                            arguments -> proposals,
+                            "propose",
+                            arguments -> propose(GroupEntries.encode(
+                                    (GroupCommand) arguments[0], view.image().cluster())),
+                            "group",
+                            arguments -> group,
+                            "maintenance",
+                            arguments -> {
+                                maintenanceCalls++;
+                                return rig.replica.maintenance();
+                            }));
             view.replica(replica);
             keys = new DataKeys(
                     view::image, masterKeys, env.time(), env.random("nonces" + number + "-" + disk.rig.index()));
