@@ -17,11 +17,15 @@ public record DataSize(long bytes) {
         return new DataSize(count * MIB);
     }
 
-    /** @throws IllegalArgumentException when it is not of that form */
+    /** @throws IllegalArgumentException when it is not of that form, or overflows a long */
     static DataSize parse(String text) {
-        return new DataSize(Math.round(ByteCounts.parse(text)
+        double bytes = ByteCounts.parse(text)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "'" + text + "' is not a size; use a number with a unit, such as 64MiB or 1.5GB"))));
+                        "'" + text + "' is not a size; use a number with a unit, such as 64MiB or 1.5GB"));
+        if (bytes >= 0x1p63) {
+            throw new IllegalArgumentException("'" + text + "' is too large; use a smaller size");
+        }
+        return new DataSize(Math.round(bytes));
     }
 
     /** In the largest unit that fits without a remainder. */

@@ -43,6 +43,8 @@ class ConfigErrorsTest {
             retention.interval: 5 minutes   | m.yaml: retention.interval: '5 minutes' is not a duration; use a number with ms, s, m, h, d or w, such as 7d or 1h30m
             retention.interval: 1ms         | m.yaml: retention.interval: 1ms is not between 100ms and 1h
             memory.tail-cache: 64M          | m.yaml: memory.tail-cache: '64M' is not a size; use a number with a unit, such as 64MiB or 1.5GB
+            kafka.memory: 99999999TB        | m.yaml: kafka.memory: '99999999TB' is too large
+            cluster.replace-after: 99999999999w | m.yaml: cluster.replace-after: '99999999999w' is too long
             limits.profile: aws             | m.yaml: limits.profile: 'aws' is not a valid value; use aws-2026, classic or unlimited
             limits.call-rates: [PutRecord:5] | m.yaml: limits.call-rates: 'PutRecord' has no rate limit; use one of AddTagsToStream
             limits.call-rates: [CreateStream] | m.yaml: limits.call-rates: 'CreateStream' is not a rate; use Operation:callsPerSecond

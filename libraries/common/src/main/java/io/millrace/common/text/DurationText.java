@@ -9,10 +9,11 @@ import java.util.regex.Pattern;
 public final class DurationText {
 
     private static final Pattern PART = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h|d|w)\\s*");
+    private static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
 
     private DurationText() {}
 
-    /** @throws IllegalArgumentException if the text is not a duration */
+    /** @throws IllegalArgumentException if the text is not a duration, or its milliseconds overflow a long */
     public static Duration parse(String text) {
         String parts = text.strip().toLowerCase(Locale.ROOT);
         Matcher part = PART.matcher(parts);
@@ -23,6 +24,9 @@ public final class DurationText {
                         "'" + text + "' is not a duration; use a number with ms, s, m, h, d or w, such as 7d or 1h30m");
             }
             sum = sum.plus(of(Long.parseLong(part.group(1)), part.group(2)));
+            if (sum.compareTo(LONGEST) > 0) {
+                throw new IllegalArgumentException("'" + text + "' is too long; use a shorter duration");
+            }
             part.region(part.end(), parts.length());
         } while (part.regionStart() < parts.length());
         return sum;

@@ -24,4 +24,12 @@ class DurationTextTest {
                 .hasMessageContaining("'" + text + "'")
                 .hasMessageContaining("7d");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"999999999999d", "99999999999w", "9999999999w9999999999w"})
+    void refusesMoreMillisecondsThanALongHolds(String text) {
+        assertThatThrownBy(() -> DurationText.parse(text))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith("'" + text + "' is too long");
+    }
 }
