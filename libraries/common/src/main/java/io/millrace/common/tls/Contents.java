@@ -112,7 +112,8 @@ final class Contents {
 
     /** The advice for a file that is neither PEM nor the expected DER. */
     private static String otherFormats(Path file, String selection) {
-        return " in PEM or DER format. If it is text, save it as UTF-8. If it is a PKCS#12 store, convert it:"
+        return " in PEM or DER format. If it is text, save it as UTF-8. If it is a Java key store, make a PKCS#12"
+                + " store of it with keytool -importkeystore. If it is a PKCS#12 store, convert it:"
                 + " openssl pkcs12 -in %1$s %2$s -out %1$s.pem".formatted(argument(file), selection);
     }
 

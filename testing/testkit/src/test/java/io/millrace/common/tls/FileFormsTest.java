@@ -10,10 +10,12 @@ import io.millrace.testkit.Program;
 import io.millrace.testkit.TestAuthority;
 import io.millrace.testkit.Tool;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -216,6 +218,21 @@ class FileFormsTest {
         assertThat(catchThrowable(() -> open(key)))
                 .hasMessageStartingWith(key + " holds no private key for the certificate in " + certificate
                         + ": none without a password was found in PEM or DER format. If it is text, save it as UTF-8.");
+    }
+
+    /** Users of Kafka have their keys and authorities in such stores, which OpenSSL cannot read. */
+    @Test
+    void namesTheToolForAJavaKeyStore() throws Exception {
+        certify("me", "EC", "cp $in $out", "cp $in $out");
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        store.setCertificateEntry("me", Contents.certificates(certificate).get(0));
+        try (OutputStream out = Files.newOutputStream(key)) {
+            store.store(out, "secret".toCharArray());
+        }
+
+        assertThat(catchThrowable(() -> open(key))).hasMessageContaining("keytool -importkeystore");
+        assertThat(catchThrowable(() -> Contents.certificates(key))).hasMessageContaining("keytool -importkeystore");
     }
 
     /** Otherwise a renewal would drop an authority silently. */
