@@ -285,7 +285,11 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule protocolsKnowNoStoredBlocks = noClasses()
             .that()
-            .resideInAnyPackage("io.millrace.node.read", "io.millrace.node.subscribe", "io.millrace.node.partition")
+            .resideInAnyPackage(
+                    "io.millrace.node.read",
+                    "io.millrace.node.subscribe",
+                    "io.millrace.node.partition",
+                    "io.millrace.node.share")
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(ReplicaMaintenance.class, DataKeys.class);
