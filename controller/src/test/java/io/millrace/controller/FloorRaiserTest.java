@@ -18,7 +18,9 @@ import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.log.MetadataStateMachine;
 import io.millrace.proto.internal.v1.FollowImageRequest;
+import io.millrace.proto.internal.v1.HeartbeatRequest;
 import io.millrace.proto.internal.v1.ImageUpdate;
+import io.millrace.proto.internal.v1.RegisterNodeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +74,36 @@ class FloorRaiserTest {
             cluster.serve(cluster.endpoint("old"), List.of(node.bindService()));
 
             assertWaitsFor(cluster, node);
+        }
+    }
+
+    /** The raise does not wait for a node that has no replicas or is cut off, so such a node can still be registered. */
+    @Test
+    void anOldNodeThatOutlivesTheRaiseIsRejected() throws IOException {
+        try (ControllerCluster cluster = start(atLevel(9))) {
+            cluster.logs.lead(ControllerCluster.controller(1));
+            cluster.env.runFor(A_WHILE);
+            HeartbeatRequest.Builder heartbeat =
+                    HeartbeatRequest.newBuilder().setNodeId("old").setIncarnation(1);
+
+            assertThat(cluster.internal(1)
+                            .heartbeat(heartbeat.setFeatureLevel(9).build())
+                            .getRegisterAgain())
+                    .isTrue();
+            assertThat(cluster.controllers.get(0).nodesAlive()).isZero();
+            assertThatThrownBy(() -> cluster.internal(1)
+                            .registerNode(RegisterNodeRequest.newBuilder()
+                                    .setNodeId("old")
+                                    .setIncarnation(1)
+                                    .setFeatureLevel(9)
+                                    .build()))
+                    .hasMessageContaining("upgrade this server");
+            assertThat(cluster.internal(1)
+                            .heartbeat(heartbeat
+                                    .setFeatureLevel(FeatureLevels.FLOOR)
+                                    .build())
+                            .getRegisterAgain())
+                    .isFalse();
         }
     }
 

@@ -89,6 +89,7 @@ class OperationsTest {
                 .heartbeat(HeartbeatRequest.newBuilder()
                         .setNodeId("n9")
                         .setIncarnation(1)
+                        .setFeatureLevel(FeatureLevels.KNOWN)
                         .setStopping(true)
                         .build());
         assertThat(answer.getRegisterAgain()).isFalse();

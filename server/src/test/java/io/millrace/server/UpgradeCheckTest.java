@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.auth.Callers;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.ClusterStatusRequest;
@@ -22,9 +27,11 @@ import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +47,9 @@ class UpgradeCheckTest {
 
     /** Stands for the version of a server that is down, and for the level of a cluster without a leader. */
     private static final int SILENT = 0;
+
+    /** It ends like a block scalar, or a file that {@code echo} wrote. */
+    private static final String SECRET = "the secret of this test\n";
 
     private final List<io.grpc.Server> others = new ArrayList<>();
 
@@ -106,15 +116,32 @@ class UpgradeCheckTest {
                 "listen.raft-port",
                 String.valueOf(raft),
                 "cluster.secret",
-                "the secret of this test",
+                SECRET,
                 "cluster.controllers",
                 "a@127.0.0.1:" + grpc + ":" + raft + ",b@" + controller(b, level) + ",c@" + controller(c, level)));
+    }
+
+    /** A server of level 4 compares the secret's line end too. */
+    private static ServerInterceptor exactSecret() {
+        Metadata.Key<byte[]> header = Metadata.Key.of(Callers.CLUSTER_SECRET, Metadata.BINARY_BYTE_MARSHALLER);
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                if (Arrays.equals(headers.get(header), SECRET.getBytes(StandardCharsets.UTF_8))) {
+                    return next.startCall(call, headers);
+                }
+                call.close(Status.PERMISSION_DENIED, new Metadata());
+                return new ServerCall.Listener<>() {};
+            }
+        };
     }
 
     private String controller(int version, int level) throws IOException {
         int port = TestPorts.next();
         if (version != SILENT) {
             others.add(NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                    .intercept(exactSecret())
                     .addService(new CheckpointServiceGrpc.CheckpointServiceImplBase() {
                         @Override
                         public void describeReplica(

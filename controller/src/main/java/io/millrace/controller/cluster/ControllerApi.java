@@ -120,7 +120,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                     ErrorCode.INVALID_ARGUMENT,
                     "node " + request.getNodeId() + " must hold replicas of a restored backup, but its data directory"
                             + " is new; fill it with 'millrace cluster restore' first");
-        } else if (request.getFeatureLevel() < backend.image().cluster().featureLevel()) {
+        } else if (isTooOld(request.getFeatureLevel())) {
             fail(
                     caller,
                     ErrorCode.INVALID_ARGUMENT,
@@ -134,6 +134,10 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
                     RegisterNodeResponse.newBuilder().setClusterId(clusterId).build();
             propose(caller, done, request);
         }
+    }
+
+    private boolean isTooOld(int supportedLevel) {
+        return supportedLevel < backend.image().cluster().featureLevel();
     }
 
     private static boolean isOtherCluster(ClusterInfo cluster, String id) {
@@ -209,7 +213,8 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
             return;
         }
         NodeInfo known = backend.image().nodes().get(node);
-        if (known == null || known.incarnation() != request.getIncarnation()) {
+        // A node that was running when the cluster was raised above its level stops when its registration is rejected.
+        if (known == null || known.incarnation() != request.getIncarnation() || isTooOld(request.getFeatureLevel())) {
             answer(caller, HeartbeatResponse.newBuilder().setRegisterAgain(true).build());
             return;
         }

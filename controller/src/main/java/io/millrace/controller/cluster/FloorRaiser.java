@@ -75,7 +75,7 @@ public final class FloorRaiser {
                 });
     }
 
-    /** A node without replicas is left out: it stores nothing, and cannot register after the raise. */
+    /** A node without replicas is left out: it stores nothing, and its first heartbeat after the raise makes it stop. */
     private Map<NodeId, ServerLevels.Replica> servers(MetadataImage image) {
         Map<NodeId, ServerLevels.Replica> servers = new TreeMap<>();
         image.groups()

@@ -32,6 +32,7 @@ public final class ClusterSecret {
     /** Stands in for the secret of a cluster that has none. It proves nothing; it tells servers from applications. */
     private static final String NO_SECRET = "this cluster has no secret";
 
+    private final byte[] written;
     private final byte[] secret;
     private final List<byte[]> accepted;
 
@@ -43,6 +44,8 @@ public final class ClusterSecret {
     public ClusterSecret(List<Secret> secrets) {
         Secret secret = secrets.get(0);
         accepted = secrets.stream().map(ClusterSecret::bytes).toList();
+        // Servers of level 4 compare the line end too, and must respond when they are asked for their level.
+        this.written = secret.written().getBytes(StandardCharsets.UTF_8);
         this.secret = bytes(secret);
     }
 
@@ -106,7 +109,7 @@ public final class ClusterSecret {
                     @Override
                     public void start(Listener<B> listener, Metadata headers) {
                         if (secret.length > 0) {
-                            headers.put(HEADER, secret.clone());
+                            headers.put(HEADER, written.clone());
                         }
                         super.start(listener, headers);
                     }
