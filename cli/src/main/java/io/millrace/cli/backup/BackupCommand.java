@@ -236,8 +236,7 @@ public final class BackupCommand implements Callable<Integer> {
                     .setPlace(made.location())
                     .setPruningFailed(pruningFailed)
                     .build())) {
-                narrator.say(
-                        "warning: the cluster has not recorded this backup as its last one, which needs a finalized upgrade");
+                narrator.say("warning: the cluster has not recorded this backup as its last one");
             }
         } catch (CommandFailure | MillraceException e) {
             narrator.say("warning: the cluster has not recorded this backup as its last one: " + e.getMessage());
