@@ -202,7 +202,7 @@ class ControllerTest {
     void nodesOfAnotherClusterAreRefused() {
         cluster.ready();
         MillraceException refusal = refusal(() -> {
-            var unused = cluster.internal(2)
+            var unused = cluster.internal(1)
                     .registerNode(RegisterNodeRequest.newBuilder()
                             .setNodeId("n4")
                             .setZone("z")

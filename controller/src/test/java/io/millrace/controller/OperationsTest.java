@@ -143,11 +143,12 @@ class OperationsTest {
                             .setNodeId("n1")
                             .setZone("zone-1")
                             .setIncarnation(7)
-                            .setVersion("0.0.9")
+                            .setVersion("0.2.0")
+                            .setFeatureLevel(FeatureLevels.FLOOR)
                             .build());
         }));
         assertThat(refusal.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT);
-        assertThat(refusal).hasMessageContaining("runs version 0.0.9, which supports feature level 3");
+        assertThat(refusal).hasMessageContaining("runs version 0.2.0, which supports feature level 10");
     }
 
     @Test
