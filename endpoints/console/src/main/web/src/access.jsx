@@ -82,7 +82,7 @@ function Users({ data, reload }) {
       text="A user without policies or ACLs has no permissions of its own."
       run="AccessService/PutIdentity"
       fields={userFields({ policies: [], groups: [] }, data.policies)}
-      request={({ name, policies, groups }) => ({ identity: { name: identity(name), policies: split(policies), groups: split(groups) } })}
+      request={({ name, policies, groups }) => ({ identity: { name: identity(name), policies: split(policies), groups: split(groups) }, onlyNew: true })}
       command={({ name, policies, groups }) => `user create ${word(name || 'NAME')}${flags('policy', split(policies))}${flags('group', split(groups))}`}
       submit="Create"
       onDone={reload}
@@ -225,7 +225,7 @@ function Policies({ data, reload }) {
         ...(name ? [] : [{ name: 'name', label: 'Name', required: true }]),
         { name: 'document', label: 'Document, as AWS IAM has it', type: 'textarea', rows: 14, value: document },
       ]}
-      request={(values) => ({ name: name ?? values.name, document: values.document })}
+      request={(values) => ({ name: name ?? values.name, document: values.document, onlyNew: !name })}
       command={(values) => `policy put ${word((name ?? values.name) || 'NAME')} policy.json`}
       submit={name ? 'Change' : 'Create'}
       onDone={() => {

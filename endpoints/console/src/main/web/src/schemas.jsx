@@ -32,11 +32,10 @@ export function Schemas() {
   const { data, error } = usePoll('schemas', { q: prefix });
   const all = data && [...data.schemas.filter(({ name }) => name.startsWith(prefix)), ...data.subjects].sort((a, b) => a.name.localeCompare(b.name));
   const isColumns = ({ format }) => format === 'columns';
-  const request = ({ name, format, columns, text }) => {
-    // The call would change the schema.
-    if ([...data.schemas, ...data.subjects].some((schema) => schema.name === name)) throw new Error(`The schema ${name} already exists. Open it to change it.`);
-    return format === 'columns' ? { name, spec: { columns } } : { subject: name, source: source(format, text) };
-  };
+  const request = ({ name, format, columns, text }) => ({
+    ...(format === 'columns' ? { name, spec: { columns } } : { subject: name, source: source(format, text) }),
+    onlyNew: true,
+  });
   const options = Object.entries(formats).filter(([format]) => (format === 'columns' ? data?.may.create : data?.may.register));
   const create = (
     <Action

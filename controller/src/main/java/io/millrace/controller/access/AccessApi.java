@@ -1,5 +1,6 @@
 package io.millrace.controller.access;
 
+import io.millrace.common.feature.FeatureLevels;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
@@ -19,6 +20,8 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.AccessRules;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.access.command.AccessHandlers;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.MetadataCommands;
@@ -126,7 +129,19 @@ public final class AccessApi implements BindableService {
         if (!identity.getTrustPolicy().isEmpty() && !identity.getTrustPolicy().equals(stored)) {
             throw invalid("PutIdentity does not change a trust policy; use PutRole.");
         }
-        return MetadataCommands.putIdentity(state(identity).build());
+        MetadataEntry put = MetadataCommands.putIdentity(state(identity).build());
+        return request.getOnlyNew() ? onlyNew(put) : put;
+    }
+
+    /** Until the upgrade is finalized, the leader's check is the only one, which two simultaneous calls can both pass. */
+    private MetadataEntry onlyNew(MetadataEntry put) {
+        MetadataImage image = backend.image();
+        AccessHandlers.nameTaken(image, put).ifPresent(refusal -> {
+            throw refusal.exception();
+        });
+        return put.toBuilder()
+                .setOnlyNew(image.cluster().allows(FeatureLevels.NEW_NAMES))
+                .build();
     }
 
     private MetadataEntry role(PutRoleRequest request) {
@@ -154,6 +169,14 @@ public final class AccessApi implements BindableService {
 
     private IdentityState.Builder state(Identity identity) {
         checkName(identity.getName());
+        // Its policies would replace the built-in Administrator, and could lock everybody out.
+        if (identity.getName().equals(Callers.ADMIN)
+                && backend.image().access().identity(Callers.ADMIN).isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.RESOURCE_IN_USE,
+                    Callers.ADMIN + " already exists: it owns the keys without a user, and may do everything. Choose"
+                            + " another name. Kafka's user admin is " + Callers.KAFKA_ADMIN + ".");
+        }
         for (String group : identity.getGroupsList()) {
             if (group.startsWith(Callers.GROUP)
                     || !IDENTITY.matcher(Callers.GROUP + group).matches()) {
@@ -222,7 +245,8 @@ public final class AccessApi implements BindableService {
             throw invalid("Policy " + request.getName() + " is built in and cannot be changed; choose another name.");
         }
         PolicyDocument.checkNew(PolicyType.IDENTITY, request.getDocument());
-        return MetadataCommands.putIdentityPolicy(request.getName(), request.getDocument());
+        MetadataEntry put = MetadataCommands.putIdentityPolicy(request.getName(), request.getDocument());
+        return request.getOnlyNew() ? onlyNew(put) : put;
     }
 
     private ListPoliciesResponse policies() {

@@ -104,6 +104,11 @@ public final class RegistryApi implements BindableService {
 
     private Decision<SchemaVersion> register(RegistryState now, RegisterSchemaRequest request) {
         String subject = request.getSubject();
+        if (request.getOnlyNew() && now.isLive(subject)) {
+            throw new MillraceException(
+                    ErrorCode.RESOURCE_IN_USE,
+                    "The schema " + subject + " already exists. Choose another name, or change it.");
+        }
         if (!now.isLive(subject) && Schemas.find(backend.image(), subject).isPresent()) {
             throw RegistryError.OPERATION_NOT_PERMITTED.exception("The name " + subject
                     + " belongs to a column list. Use another subject, or delete the column list first.");

@@ -72,6 +72,7 @@ public final class SchemaApi implements BindableService {
                 .setKind(Schemas.KIND)
                 .setName(request.getName())
                 .setSeenVersion(Schemas.find(backend.image(), request.getName())
+                        .filter(present -> !request.getOnlyNew())
                         .map(DefinitionState::getVersion)
                         .orElse(0L))
                 .setSpec(SchemaSpec.newBuilder()

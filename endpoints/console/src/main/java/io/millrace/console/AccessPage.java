@@ -69,6 +69,7 @@ final class AccessPage {
             return identity;
         }));
         acls.ifPresent(all -> addAcls(json, all, text, identities));
+        boolean limitsAdmin = identities.stream().anyMatch(it -> it.getName().equals(Callers.ADMIN));
         visible.lookIfAllowed(AccountServiceGrpc.getListAccessKeysMethod(), ListAccessKeysRequest.getDefaultInstance())
                 .ifPresent(keys -> {
                     json.put("allKeys", keys.getKeysCount());
@@ -79,7 +80,7 @@ final class AccessPage {
                                             text,
                                             keys.getKeysList(),
                                             key -> key.getId() + " " + key.getUser() + " " + key.getDescription()),
-                                    key -> key(key).set("may", rights.onKey(key.getId()))));
+                                    key -> key(key, limitsAdmin).set("may", rights.onKey(key.getId()))));
                 });
         visible.lookIfAllowed(AccessServiceGrpc.getListPoliciesMethod(), ListPoliciesRequest.getDefaultInstance())
                 .ifPresent(policies -> {
@@ -172,11 +173,12 @@ final class AccessPage {
         return json;
     }
 
-    private static ObjectNode key(AccessKey key) {
+    /** @param limitsAdmin whether the keys without a user have the policies of a stored user, instead of all permissions */
+    private static ObjectNode key(AccessKey key, boolean limitsAdmin) {
         return Json.object()
                 .put("id", key.getId())
                 .put("description", key.getDescription())
-                .put("user", key.getUser())
+                .put("user", key.getUser().isEmpty() && limitsAdmin ? "admin" : key.getUser())
                 .put("createdMillis", key.getCreatedMillis());
     }
 

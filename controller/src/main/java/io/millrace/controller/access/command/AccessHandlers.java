@@ -11,6 +11,7 @@ import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Stamp;
 import io.millrace.proto.storage.v1.EndedSessionState;
 import io.millrace.proto.storage.v1.IdentityState;
+import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.PolicyState;
 import java.util.ArrayList;
@@ -29,6 +30,20 @@ public final class AccessHandlers {
     static final int MAX_PER_OWNER = 200;
 
     private AccessHandlers() {}
+
+    /** Returns the refusal of a command that would replace an identity or a policy. */
+    public static Optional<Outcome.Refused> nameTaken(MetadataImage image, MetadataEntry put) {
+        String name = put.hasPutIdentity()
+                ? put.getPutIdentity().getName()
+                : put.getPutIdentityPolicy().getName();
+        boolean isTaken = put.hasPutIdentity()
+                ? image.access().identity(name).isPresent()
+                : image.access().policies().containsKey(name);
+        return isTaken
+                ? Optional.of(CommandRefusals.inUse((put.hasPutIdentity() ? name : "Policy " + name)
+                        + " already exists. Choose another name, or change it."))
+                : Optional.empty();
+    }
 
     /** An existing identity gets the new policies and groups, and a trust policy if one is given. It keeps everything else. */
     public static Outcome putIdentity(MetadataImage image, IdentityState identity) {

@@ -36,6 +36,7 @@ import io.millrace.controller.tier.command.TierCommands;
 import io.millrace.controller.topic.command.TopicHandlers;
 import io.millrace.controller.undelete.command.UndeleteCommands;
 import io.millrace.proto.storage.v1.MetadataEntry;
+import java.util.Optional;
 
 /**
  * Decides the commands of the metadata log, with one handler for each command. A decision is a pure function of the
@@ -60,6 +61,11 @@ public final class CommandHandlers {
     private static Outcome handle(MetadataImage image, Stamp stamp, MetadataEntry entry) {
         if (image.cluster().restore().isPending() && !entry.hasFinishRestore()) {
             return ClusterHandlers.NOT_FINISHED;
+        }
+        Optional<Outcome.Refused> taken =
+                entry.getOnlyNew() ? AccessHandlers.nameTaken(image, entry) : Optional.empty();
+        if (taken.isPresent()) {
+            return taken.get();
         }
         return switch (entry.getCommandCase()) {
             case CREATE_CLUSTER -> ClusterHandlers.create(image, entry.getCreateCluster());

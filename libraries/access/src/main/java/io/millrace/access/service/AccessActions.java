@@ -24,6 +24,7 @@ final class AccessActions {
             harmless(AccessServiceGrpc.getGetCallerMethod()).forAnyCaller().routine(),
             call(AccessServiceGrpc.getPutIdentityMethod(), Effect.GRANTS_ACCESS)
                     .needsOnUser("millrace:PutIdentity", it -> it.getIdentity().getName())
+                    .logs("only_new")
                     .logsIn("Identity", "name policies groups trust_policy"),
             call(AccessServiceGrpc.getPutRoleMethod(), Effect.GRANTS_ACCESS)
                     .needsOnUser("millrace:PutIdentity", it -> it.getRole().getName()),
@@ -35,7 +36,7 @@ final class AccessActions {
                     .routine(),
             call(AccessServiceGrpc.getPutPolicyMethod(), Effect.GRANTS_ACCESS)
                     .needsOnCluster("millrace:PutPolicy")
-                    .logs("name document"),
+                    .logs("name document only_new"),
             call(AccessServiceGrpc.getDeletePolicyMethod(), Effect.GRANTS_ACCESS)
                     .needsOnCluster("millrace:DeletePolicy")
                     .logs("name"),

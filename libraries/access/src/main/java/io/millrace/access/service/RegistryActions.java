@@ -26,7 +26,7 @@ final class RegistryActions {
                             it -> it.getId() == 0 ? List.of(REGISTER) : List.of(REGISTER, CONFIGURE),
                             (it, names) -> subject(it.getSubject(), names))
                     .needsComputed(List.of(DESCRIBE), (it, names) -> references(it.getSource(), names))
-                    .logs("subject id version !normalize")
+                    .logs("subject id version only_new !normalize")
                     .logsIn("SchemaSource", "!type !text")
                     .logsIn("SchemaReference", "name subject version"),
             harmless(RegistryServiceGrpc.getFindSchemaVersionMethod())

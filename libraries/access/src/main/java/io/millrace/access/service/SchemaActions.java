@@ -13,7 +13,7 @@ final class SchemaActions {
             Handler.CONTROLLER,
             harmless(SchemaServiceGrpc.getPutSchemaMethod())
                     .needs("millrace:PutSchema", (it, names) -> names.schema(it.getName()))
-                    .logs("name")
+                    .logs("name only_new")
                     .logsIn("SchemaSpec", "columns"),
             harmless(SchemaServiceGrpc.getDescribeSchemaMethod())
                     .needs("millrace:DescribeSchema", (it, names) -> names.schema(it.getName()))

@@ -37,7 +37,7 @@ public final class Callers {
     /** The prefix of the identities that AWS clients assume. */
     public static final String ROLE = "role/";
 
-    /** Whose the access keys are that name no user: it may do everything, unless it is given policies of its own. */
+    /** Whose the access keys are that name no user: it may do everything, unless an older version has stored policies for it. */
     public static final String ADMIN = USER + "admin";
 
     /** The user whose name in Kafka is {@code admin}. Unlike {@link #ADMIN}, it starts without permissions. */

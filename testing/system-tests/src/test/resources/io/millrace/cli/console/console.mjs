@@ -202,7 +202,15 @@ async function givesRights(page) {
     await go(page, '/access');
     await act(page, button(page, 'Create a policy'), { Name: 'looks-only' }, 'Create');
     await act(page, button(page, 'Create a user'), { Name: 'ada', Policies: 'looks-only' }, 'Create');
+    for (const [what, name] of [['user', 'ada'], ['user', 'admin'], ['policy', 'looks-only']]) {
+      await button(page, `Create a ${what}`).click();
+      await dialog(page).getByLabel('Name').fill(name);
+      await button(dialog(page), 'Create').click();
+      await seen(page, `${name} already exists`);
+      await page.keyboard.press('Escape');
+    }
     const named = (name) => page.getByRole('row', { name });
+    await named(/^ada looks-only /).waitFor();
     await act(page, button(named(/^ada /), 'Change'), { Policies: 'looks-only, ReadOnly' }, 'Change');
     await act(page, button(page, 'Create a key'), { 'For the user': 'ada' }, 'Create');
     await seen(page, 'MILLRACE_SECRET_ACCESS_KEY=');
