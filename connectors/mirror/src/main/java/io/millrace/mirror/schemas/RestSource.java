@@ -43,6 +43,13 @@ public record RestSource(RestRegistry registry) implements SourceRegistry {
     @Override
     public SchemaSource schema(String subject, int version) {
         JsonNode json = version(subject, version);
+        // Serializers apply the rules that the registry gives them. Without its rule, an encrypted field is written in plain text.
+        if (json.path("ruleSet").valueStream().anyMatch(rules -> !rules.isEmpty())) {
+            throw new MillraceException(
+                    ErrorCode.UNSUPPORTED,
+                    "Version " + version + " has rules, such as for validating or encrypting fields, which Millrace's"
+                            + " registry cannot store. Leave out --registry, and keep the clients on their registry.");
+        }
         SchemaSource.Builder schema = SchemaSource.newBuilder()
                 .setText(json.path("schema").asText())
                 .setType(constant(
