@@ -1,6 +1,5 @@
 package io.millrace.controller.access;
 
-import io.millrace.common.feature.FeatureLevels;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
@@ -19,6 +18,7 @@ import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.AccessRules;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.access.command.AccessHandlers;

@@ -59,7 +59,6 @@ import io.millrace.proto.internal.v1.ReportTransactionsRequest;
 import io.millrace.proto.internal.v1.ReportTransactionsResponse;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
 import io.millrace.proto.storage.v1.MetadataEntry;
-import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.OrphanShardReport;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -396,7 +395,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
     @Override
     public void followImage(FollowImageRequest request, StreamObserver<ImageUpdate> caller) {
         ServerCallStreamObserver<ImageUpdate> call = (ServerCallStreamObserver<ImageUpdate>) caller;
-        GrpcFollower follower = new GrpcFollower(call, updates, request.getReadsResharded());
+        GrpcFollower follower = new GrpcFollower(call, updates);
         ImagePublisher.Subscription subscription = backend.follow(follower, request.getFromVersion());
         call.setOnReadyHandler(subscription::ready);
         call.setOnCancelHandler(subscription::close);
@@ -404,14 +403,8 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
         subscription.ready();
     }
 
-    private record GrpcFollower(
-            ServerCallStreamObserver<ImageUpdate> call, ImageUpdates updates, boolean readsResharded)
+    private record GrpcFollower(ServerCallStreamObserver<ImageUpdate> call, ImageUpdates updates)
             implements ImageFollower {
-
-        @Override
-        public boolean reads(ImageChange delta) {
-            return readsResharded || delta.records().stream().noneMatch(MetadataRecord::hasResharded);
-        }
 
         @Override
         public boolean isReady() {

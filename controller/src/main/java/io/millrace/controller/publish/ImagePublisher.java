@@ -177,7 +177,7 @@ public final class ImagePublisher {
                     return Optional.empty();
                 }
                 for (ImageChange delta : history) {
-                    if (delta.version() == version + 1 && follower.reads(delta)) {
+                    if (delta.version() == version + 1) {
                         return Optional.of(delta);
                     }
                 }

@@ -63,25 +63,6 @@ class ImagePublisherTest {
     }
 
     @Test
-    void followerOfAnEarlierVersionGetsASnapshotForWhatItCannotRead() {
-        Follower old = new Follower() {
-            @Override
-            public boolean reads(ImageChange delta) {
-                return delta.version() != 3;
-            }
-        };
-        Follower present = new Follower();
-        publisher.follow(old, 0);
-        publisher.follow(present, 0);
-        changes(4);
-        assertThat(old.got)
-                .extracting(ImageChange::kind)
-                .containsExactly(Kind.DELTA, Kind.DELTA, Kind.SNAPSHOT_END, Kind.DELTA);
-        assertThat(present.got).extracting(ImageChange::kind).containsOnly(Kind.DELTA);
-        assertThat(old.image).isEqualTo(image).isEqualTo(present.image);
-    }
-
-    @Test
     void newFollowerGetsTheImageThenDeltas() {
         changes(HISTORY + 3);
         Follower follower = new Follower();

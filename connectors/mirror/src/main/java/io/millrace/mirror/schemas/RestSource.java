@@ -43,7 +43,8 @@ public record RestSource(RestRegistry registry) implements SourceRegistry {
     @Override
     public SchemaSource schema(String subject, int version) {
         JsonNode json = version(subject, version);
-        // Serializers apply the rules that the registry gives them. Without its rule, an encrypted field is written in plain text.
+        // Serializers apply the rules that the registry gives them. Without its rule, an encrypted field is written in
+        // plain text.
         if (json.path("ruleSet").valueStream().anyMatch(rules -> !rules.isEmpty())) {
             throw new MillraceException(
                     ErrorCode.UNSUPPORTED,
