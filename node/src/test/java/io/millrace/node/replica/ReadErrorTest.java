@@ -71,11 +71,9 @@ class ReadErrorTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anErrorThatPassesCostsNoBlock(boolean packs) throws IOException {
+    @Test
+    void anErrorThatPassesCostsNoBlock() throws IOException {
         try (ReplicaRig rig = filled("entries")) {
-            rig.packsAllowed = packs;
             Path file = fileIn("entries");
             disk.spoil(file, Files.size(file) / 2);
             assertThat(corruptOffsets(rig)).isNotEmpty();

@@ -378,12 +378,10 @@ class RetirementTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aBlockThatIsReplacedWhileItIsCopiedKeepsItsReplacement(boolean packs) {
+    @Test
+    void aBlockThatIsReplacedWhileItIsCopiedKeepsItsReplacement() {
         write(Commands.drop(2));
         try (BareStore bare = new BareStore(directory, disk)) {
-            bare.packsAllowed = packs;
             disk.beforeNextCall(() -> bare.store.putBlock(1, 0, block(99)));
 
             bare.round();

@@ -2,17 +2,14 @@ package io.millrace.node.store.index;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
-import io.millrace.node.store.log.RawBlock;
 import io.millrace.node.store.pack.Pack;
 import io.millrace.node.store.pack.PackFiles;
 import io.millrace.node.store.pack.PackTotals;
 import io.millrace.node.store.pack.Run;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -89,18 +86,6 @@ public final class PackEdit {
         }
         for (long baseOffset : baseOffsets) {
             batch.delete(db.records(), Keys.block(shardUid, baseOffset));
-        }
-    }
-
-    /** Stores a block in place of the row that leads to its log file, unless it was deleted or replaced since it was read. */
-    public void storeWhole(long shardUid, RawBlock block) throws RocksDBException {
-        byte[] key = Keys.block(shardUid, block.baseOffset());
-        if (Arrays.equals(
-                db.rocks().get(db.records(), db.verified(), key),
-                Objects.requireNonNull(block.place()).encode())) {
-            batch.put(db.records(), key, block.bytes());
-            db.wholeBlocks()
-                    .add(shardUid, Range.closedOpen(block.baseOffset(), block.baseOffset() + 1), block.length());
         }
     }
 

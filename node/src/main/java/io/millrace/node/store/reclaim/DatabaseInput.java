@@ -43,7 +43,7 @@ final class DatabaseInput implements JobInput {
     }
 
     @Override
-    public long copy(long shardUid, long fromOffset, JobOutput output) throws IOException, RocksDBException {
+    public long copy(long shardUid, long fromOffset, PackWriter output) throws IOException, RocksDBException {
         Range<Long> range = budget > 0 ? waiting.take(shardUid).orElse(null) : null;
         long floor = context.shards().garbageBelow(shardUid);
         if (range == null || floor == Long.MAX_VALUE) {

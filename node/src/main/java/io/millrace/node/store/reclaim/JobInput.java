@@ -24,7 +24,7 @@ interface JobInput {
     }
 
     /** Copies live blocks from an offset on until the output is full, and returns where to continue. */
-    long copy(long shardUid, long fromOffset, JobOutput output) throws IOException, RocksDBException;
+    long copy(long shardUid, long fromOffset, PackWriter output) throws IOException, RocksDBException;
 
     /** Retires the files that are empty now, and returns the others. */
     List<Path> retire() throws IOException, RocksDBException;

@@ -79,7 +79,7 @@ final class LogInput implements JobInput {
     }
 
     @Override
-    public long copy(long shardUid, long fromOffset, JobOutput output) throws IOException, RocksDBException {
+    public long copy(long shardUid, long fromOffset, PackWriter output) throws IOException, RocksDBException {
         long next = fromOffset;
         try (PlacedBlocks placed = new PlacedBlocks(context.db().entries(), null)) {
             for (Piece piece : pieces.getOrDefault(shardUid, List.of())) {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one pack, whose contents are durable once this is closed. */
-final class PackWriter implements JobOutput {
+/** Writes one pack, whose contents are durable once this is closed. Blocks arrive shard by shard, in the order of their offsets. */
+final class PackWriter implements AutoCloseable {
 
     /** Limits the memory of the rows. */
     private static final int MAX_RUNS = 131_072;
@@ -30,13 +30,12 @@ final class PackWriter implements JobOutput {
         this.maxBytes = maxBytes;
     }
 
-    @Override
-    public boolean isFull() {
+    boolean isFull() {
         return bytes >= maxBytes || runs.size() >= MAX_RUNS;
     }
 
-    @Override
-    public void add(long shardUid, RawBlock block) throws IOException {
+    /** Adds a block. A corrupt one is reported instead, and stays where it is until it is repaired. */
+    void add(long shardUid, RawBlock block) throws IOException {
         if (!block.isIntact()) {
             context.shards().corrupt(shardUid, block.baseOffset());
             return;
@@ -63,8 +62,8 @@ final class PackWriter implements JobOutput {
         }
     }
 
-    @Override
-    public Optional<NewPack> finish(long lifetimeMillis, int level) throws IOException {
+    /** Returns the pack to commit after this is closed, if there is one. */
+    Optional<NewPack> finish(long lifetimeMillis, int level) throws IOException {
         endRun();
         return runs.isEmpty()
                 ? Optional.empty()

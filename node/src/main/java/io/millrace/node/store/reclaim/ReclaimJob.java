@@ -30,7 +30,6 @@ final class ReclaimJob {
 
     private final ReclaimContext context;
     private final JobInput input;
-    private final boolean packs;
     private final Deque<PackRules.Company> companies = new ArrayDeque<>();
     private boolean begun;
     private @Nullable NewPack written;
@@ -42,8 +41,6 @@ final class ReclaimJob {
     ReclaimJob(ReclaimContext context, JobInput input) {
         this.context = context;
         this.input = input;
-        // A store that has other inputs than log files has packs already.
-        packs = context.rules().allowed().getAsBoolean() || !(input instanceof LogInput);
     }
 
     JobInput input() {
@@ -77,7 +74,7 @@ final class ReclaimJob {
         long maxBytes = Math.max(
                 rules.runBytes(), Math.min(rules.packBytes(), context.space().available(input.priority()) / 2));
         try (SpaceBudget.Reservation reserved = context.space().reservation();
-                JobOutput output = packs ? new PackWriter(context, maxBytes) : new DatabaseWriter(context, maxBytes)) {
+                PackWriter output = new PackWriter(context, maxBytes)) {
             reserved.add(company.bytes() > 0 ? Math.min(company.bytes(), maxBytes) : maxBytes, input.priority());
             while (shard < company.shardUids().size() && !output.isFull()) {
                 offset = input.copy(company.shardUids().get(shard), offset, output);

@@ -64,7 +64,7 @@ final class RewriteInput implements JobInput {
     }
 
     @Override
-    public long copy(long shardUid, long fromOffset, JobOutput output) throws IOException, RocksDBException {
+    public long copy(long shardUid, long fromOffset, PackWriter output) throws IOException, RocksDBException {
         long floor = context.shards().garbageBelow(shardUid);
         try (PackReader reader = new PackReader(context.db().packFiles(), false)) {
             for (Run run : context.db().packs().runs(Objects.requireNonNull(parts.get(shardUid)), ids)) {
