@@ -5,6 +5,7 @@ import static io.millrace.node.replica.CutScenario.SECOND;
 import static io.millrace.node.replica.CutScenario.SMALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.file.FileTree;
 import io.millrace.node.rig.CrashState;
 import io.millrace.node.rig.Survival;
@@ -154,8 +155,8 @@ class ReclaimPowerCutTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aMostlyDeadLogFileIsEmptied(boolean intoAPack) {
-        replica.allowed = intoAPack;
+    void aMostlyDeadLogFileIsEmptied(boolean hasMetadata) {
+        replica.allowed = hasMetadata;
         scenario.append(FIRST, 10, SMALL);
         scenario.append(SECOND, 1, SMALL);
         scenario.closeAndPurgeTheLog();
@@ -209,8 +210,10 @@ class ReclaimPowerCutTest {
     @Test
     void erasedRecordsDoNotComeBack() {
         replica.allowed = false;
+        replica.rig.storingWhole();
         appendErasable();
         replica.purge(1, entry -> true);
+        replica.rig.atLevel(FeatureLevels.KNOWN);
         assertThat(filesWithErasable()).anyMatch(file -> file.toString().endsWith(".blob"));
         replica.allowed = true;
         appendErasable();
