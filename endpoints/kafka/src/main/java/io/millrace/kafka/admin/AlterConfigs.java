@@ -99,7 +99,7 @@ final class AlterConfigs {
         return request.each(
                 changes.items().values(),
                 change -> (changes.once(change).isOfGroup()
-                                ? ofGroup(context, request, change, template)
+                                ? ofGroup(request, change, template)
                                 : ofTopic(request, change, template))
                         .thenApply(error -> new Result(change, error)),
                 (change, failure) -> new Result(
@@ -116,7 +116,7 @@ final class AlterConfigs {
     }
 
     private static CompletableFuture<ApiError> ofGroup(
-            RequestContext context, AdminRequest request, Change change, ConfigureTopicRequest template) {
+            AdminRequest request, Change change, ConfigureTopicRequest template) {
         ConfigureKafkaGroupRequest.Builder configure = ConfigureKafkaGroupRequest.newBuilder()
                 .setGroupName(DescribeConfigs.groupName(change.name()))
                 .setReplace(template.getReplace())

@@ -77,7 +77,7 @@ final class DescribeConfigs {
                                 .toList());
             }
             case GROUP ->
-                ofGroup(context, request, resource.resourceName())
+                ofGroup(request, resource.resourceName())
                         .thenApply(set -> GroupConfigs.all().stream()
                                 .map(config -> ofGroup(set, config, data))
                                 .toList());
@@ -128,8 +128,7 @@ final class DescribeConfigs {
         return name;
     }
 
-    private static CompletableFuture<DescribeGroupConfigsResponse> ofGroup(
-            RequestContext context, AdminRequest request, String name) {
+    private static CompletableFuture<DescribeGroupConfigsResponse> ofGroup(AdminRequest request, String name) {
         return request.call(
                 KafkaGroupServiceGrpc.getDescribeGroupConfigsMethod(),
                 KafkaGroupRequest.newBuilder().setGroupName(groupName(name)).build());

@@ -65,14 +65,13 @@ public final class QuotaHandlers {
         AdminRequest request = new AdminRequest(context);
         return request.each(
                         data.entries(),
-                        entry -> alter(context, request, entry, data.validateOnly())
+                        entry -> alter(request, entry, data.validateOnly())
                                 .thenApply(done -> result(entry, ApiError.NONE)),
                         (entry, failure) -> result(entry, AdminRequest.error(failure, ERRORS)))
                 .thenApply(results -> new AlterClientQuotasResponseData().setEntries(results));
     }
 
-    private static CompletableFuture<?> alter(
-            RequestContext context, AdminRequest request, EntryData entry, boolean validateOnly) {
+    private static CompletableFuture<?> alter(AdminRequest request, EntryData entry, boolean validateOnly) {
         Map<String, Optional<String>> entity = entity(entry);
         Optional<String> user = entity.getOrDefault(ClientQuotaEntity.USER, Optional.empty());
         Quota.Builder rates = rates(entry);
