@@ -123,7 +123,7 @@ public final class BackupJob {
                 lease.abort();
             }
             lease.check();
-            BackupManifest manifest = copy(draft, lease, before, reusable, options);
+            BackupManifest manifest = copy(draft, lease, before, reusable);
             lease.confirm();
             Backup.finish(draft, manifest);
         }
@@ -154,8 +154,7 @@ public final class BackupJob {
         }
     }
 
-    private BackupManifest copy(
-            BackupDraft draft, BackupLease lease, Optional<Backup> before, Reusable reusable, Options options)
+    private BackupManifest copy(BackupDraft draft, BackupLease lease, Optional<Backup> before, Reusable reusable)
             throws IOException {
         List<StoredFile> files = new ArrayList<>();
         Metadata cut = metadata(draft, CUT);
