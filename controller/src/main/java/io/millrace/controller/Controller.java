@@ -12,7 +12,6 @@ import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
-import io.millrace.common.log.Leadership;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.access.AccessApi;
 import io.millrace.controller.access.AccessKeySealer;
@@ -92,8 +91,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -135,9 +132,7 @@ public final class Controller implements AutoCloseable {
     private record Running(
             ControllerBackend face,
             MetadataProposer proposer,
-            Consumer<Leadership> turn,
-            Supplier<Leadership> leadership,
-            FloorRaiser raiser,
+            LeaderGate gate,
             LeaderDuties duties,
             TimeKeeper time,
             Autoscaler autoscaler,
@@ -306,21 +301,21 @@ public final class Controller implements AutoCloseable {
                 coordination.limitMetrics(),
                 coordination.transactionMetrics(),
                 new QuotaMetrics(stateMachine, coordination::leads));
+        FloorRaiser raiser = new FloorRaiser(
+                config.members(),
+                new ServerLevels(channels),
+                proposer::proposeBelowFloor,
+                duties::finishRestore,
+                env.time());
+        LeaderGate gate = new LeaderGate(proposer, raiser, leadership -> {
+            threads.processes().execute(() -> turns.changed(leadership));
+            tickSoon();
+            coordination.turn(leadership);
+        });
         running = Optional.of(new Running(
                 face,
                 proposer,
-                leadership -> {
-                    threads.processes().execute(() -> turns.changed(leadership));
-                    tickSoon();
-                    coordination.turn(leadership);
-                },
-                log::leadership,
-                new FloorRaiser(
-                        config.members(),
-                        new ServerLevels(channels),
-                        proposer::proposeBelowFloor,
-                        duties::finishRestore,
-                        env.time()),
+                gate,
                 duties,
                 time,
                 autoscaler,
@@ -333,8 +328,8 @@ public final class Controller implements AutoCloseable {
                 ticks,
                 metrics));
         metrics.forEach(registry::register);
-        log.onLeadershipChange(leadership -> turn(() -> leadership));
-        turn(log::leadership);
+        log.onLeadershipChange(gate::logChanged);
+        gate.logChanged(log.leadership());
         LOG.info(
                 "Controller {} of {} has started",
                 config.self(),
@@ -351,11 +346,6 @@ public final class Controller implements AutoCloseable {
 
     private HeardClocks heardClocks() {
         return HeardClocks.of(liveness.view(), env.time().monotonicNanos());
-    }
-
-    /** The lock keeps the turn that follows a raise from overtaking a later loss of leadership. */
-    private synchronized void turn(Supplier<Leadership> ofLog) {
-        running().turn().accept(running().proposer().effective(ofLog.get()));
     }
 
     private Services services(
@@ -538,12 +528,6 @@ public final class Controller implements AutoCloseable {
                         .isPresent());
     }
 
-    long nodesStopped() {
-        return image().nodes().keySet().stream()
-                .filter(liveness.view()::hasStopped)
-                .count();
-    }
-
     StreamPurger purger() {
         return purger;
     }
@@ -569,7 +553,7 @@ public final class Controller implements AutoCloseable {
         publisher.imageChanged(records, image);
         running.ifPresent(parts -> {
             if (isRaise) {
-                turn(parts.leadership());
+                parts.gate().raised();
             }
             parts.runner().imageChanged();
             parts.coordination().lookSoon();
@@ -582,8 +566,7 @@ public final class Controller implements AutoCloseable {
         if (tickQueued.compareAndSet(false, true)) {
             threads.processes().execute(() -> {
                 tickQueued.set(false);
-                running.filter(parts -> parts.proposer().mustRaise())
-                        .ifPresent(parts -> parts.raiser().tick(image()));
+                running.ifPresent(parts -> parts.gate().tick(image()));
                 running.filter(parts -> parts.proposer().leads()).ifPresent(parts -> {
                     parts.time().look();
                     parts.duties().tick(config.settings().maxBackupAge().get());

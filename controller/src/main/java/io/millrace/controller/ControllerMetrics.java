@@ -85,7 +85,7 @@ final class ControllerMetrics extends Collector {
             samples.add(gauge(
                     "millrace_nodes_stopped",
                     "Nodes that announced their shutdown to the leading controller and have not returned.",
-                    controller.nodesStopped()));
+                    nodesStopped()));
         }
         return samples;
     }
@@ -106,5 +106,11 @@ final class ControllerMetrics extends Collector {
 
     private static MetricFamilySamples gauge(String name, String help, double value) {
         return new GaugeMetricFamily(name, help, value);
+    }
+
+    private long nodesStopped() {
+        return controller.image().nodes().keySet().stream()
+                .filter(controller.liveness().view()::hasStopped)
+                .count();
     }
 }
