@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.file.FileTree;
 import io.millrace.common.log.Checkpoint;
@@ -66,6 +67,21 @@ class BlocksInTheLogTest {
             assertThat(rig.replica.records().read(1, 0, ALL, ALL).blocks())
                     .extracting(block -> block.header().arrivalMillis())
                     .containsExactly(500L, 500L);
+        }
+    }
+
+    @Test
+    void onlyTheBlockOfAnOldEntryIsStoredBesideTheLog() throws IOException {
+        try (ReplicaRig rig = new ReplicaRig(directory, 0).atLevel(FeatureLevels.BLOCKS_IN_THE_LOG)) {
+            rig.apply(Commands.open(1));
+            rig.append(1, Commands.block(1, Commands.random(1, 4, 100_000)));
+            rig.replica.flush();
+            assertThat(bytes("db")).isLessThan(200_000);
+
+            rig.atLevel(FeatureLevels.BLOCKS_IN_THE_LOG - 1);
+            rig.append(2, Commands.block(1, Commands.random(2, 4, 100_000)));
+            rig.replica.flush();
+            assertThat(bytes("db")).isGreaterThan(400_000);
         }
     }
 

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.delivery.Deliveries;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.storage.v1.MetadataEntry;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -83,6 +86,25 @@ class KeepTimeTest {
         assertThat(Deliveries.in(world.image()))
                 .map(Delivery::getCreatedMillis)
                 .containsExactly(step - ClockRule.TOLERANCE.toMillis(), right);
+    }
+
+    @Test
+    void anOldEntryLeavesTheStartOfADeliveryAhead() {
+        World old = World.withGroups(FeatureLevels.CORRECTED_STARTS - 1).stream("s", 1);
+        old.wait(AHEAD).deliver("ahead");
+        long ahead = old.nowMillis();
+        long step = old.wait(AHEAD.negated()).nowMillis();
+        MetadataImage before = old.image();
+        MetadataEntry stepBack = MetadataCommands.keepTime(followed(AHEAD.negated(), step));
+
+        old.accept(stepBack);
+        assertThat(Deliveries.in(old.image())).map(Delivery::getCreatedMillis).containsExactly(ahead);
+
+        world.resume(before).accept(MetadataCommands.raiseLevel(FeatureLevels.CORRECTED_STARTS));
+        world.accept(stepBack);
+        assertThat(Deliveries.in(world.image()))
+                .map(Delivery::getCreatedMillis)
+                .containsExactly(step - ClockRule.TOLERANCE.toMillis());
     }
 
     private ClusterTime followed(Duration by, long atMillis) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.collection.NumberedMap;
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.Partitions;
@@ -114,6 +115,31 @@ class MirrorStreamsTest {
             }
             assertThat(shape(layout(copy, name))).as("seed %d", seed).isEqualTo(shape(layout(source, name)));
         }
+    }
+
+    @Test
+    void onlyAnOldEntryOpensShardsAheadOfLowerNumbers() {
+        source.stream("s", 2);
+        for (int number = 0; number < 2; number++) {
+            ShardInfo parent = source.shard("s", number);
+            source.accept(
+                    MetadataCommands.splitShard("s", parent.id(), parent.range().middle()));
+            finish(source, "s");
+        }
+
+        assertThat(openAfterCopyingShardOne(FeatureLevels.ORDERED_COPIES - 1)).containsExactlyInAnyOrder(0, 4, 5);
+        assertThat(openAfterCopyingShardOne(FeatureLevels.ORDERED_COPIES)).containsExactlyInAnyOrder(0, 1);
+    }
+
+    private List<Integer> openAfterCopyingShardOne(int level) {
+        World world = World.withGroups(level);
+        world.accept(entry(request("s", shard -> false)));
+        finish(world, "s");
+        world.accept(entry(request("s", shard -> shard == 1)));
+        finish(world, "s");
+        return world.stream("s").openShards().values().stream()
+                .map(ShardId::number)
+                .toList();
     }
 
     @Test
