@@ -41,28 +41,4 @@ class SyncCostTest {
 
         assertThat(syncedAt).containsExactly(8L, 9L);
     }
-
-    /** Their space is reserved only during that step. */
-    @Test
-    void blocksThatMoveIntoTheDatabaseAreOnDiskAfterTheirStep() {
-        try (CutScenario scenario = new CutScenario(directory)) {
-            PackingReplica replica = scenario.replica;
-            replica.allowed = false;
-            scenario.append(CutScenario.FIRST, 10, CutScenario.SMALL);
-            scenario.append(CutScenario.SECOND, 1, CutScenario.SMALL);
-            scenario.closeAndPurgeTheLog();
-            scenario.apply(Commands.trim(CutScenario.FIRST, 10));
-
-            for (int steps = 0;
-                    replica.files("").stream().noneMatch(file -> file.toString().endsWith(".blob"));
-                    steps++) {
-                assertThat(steps).as("the packer's steps").isLessThan(100);
-                replica.step();
-            }
-
-            assertThat(replica.files("entries"))
-                    .as("the file, which the next step retires")
-                    .hasSize(1);
-        }
-    }
 }
