@@ -108,7 +108,8 @@ class GroupStartsIT {
             grow(topic, 2);
             List<String> sent = send(topic, "new", 2, 100);
 
-            assertThat(read(consumer, 2)).hasSize(100).hasSameElementsAs(sent);
+            // The rebalance repeats what the consumer has read from the old partition, because it commits nothing.
+            assertThat(read(consumer, 2)).hasSameElementsAs(sent);
         }
     }
 
