@@ -99,11 +99,11 @@ class CompactedLineageIT {
         createTopic("aborted", 1);
         client.topics().configure("aborted", Map.of("cleanup.policy", "compact,delete"), List.of());
         Map<String, String> table = new TreeMap<>();
-        produce("aborted", table, 40, "one");
+        produce("aborted", table, 100, "one");
         abort("aborted");
         grow("aborted", 2);
         abort("aborted");
-        produce("aborted", table, 20, "two");
+        produce("aborted", table, 60, "two");
         awaitOnly("aborted", table);
     }
 
@@ -129,20 +129,24 @@ class CompactedLineageIT {
         grow("chosen", 4);
         produceTo("chosen", 3, expected);
         produceTo("chosen", 2, expected);
-        // Java's hash puts "d" in partition 1 of 2, so nothing but the name gives this changelog away.
-        createTopic("app-counts-changelog", 1);
-        send(List.of(new ProducerRecord<>("app-counts-changelog", 0, "d", "task0")));
-        grow("app-counts-changelog", 2);
-        send(List.of(new ProducerRecord<>("app-counts-changelog", 1, "d", "task1")));
+        // Java's hash puts "d" in partition 1 of 2. Among many hashed keys, only the name gives a changelog away.
+        for (String topic : List.of("by-chance", "app-counts-changelog")) {
+            createTopic(topic, 1);
+            send(List.of(new ProducerRecord<>(topic, 0, "d", "task0")));
+            grow(topic, 2);
+            send(List.of(new ProducerRecord<>(topic, 1, "d", "task1")));
+        }
+        produce("app-counts-changelog", new TreeMap<>(), 100, "hashed");
         // By the time that this later topic is swept, the others would be too.
         createTopic("witness", 2);
         Map<String, String> table = new TreeMap<>();
-        produce("witness", table, 20, "two");
+        produce("witness", table, 100, "two");
         grow("witness", 4);
-        produce("witness", table, 20, "four");
+        produce("witness", table, 100, "four");
         awaitOnly("witness", table);
         assertThat(consume("chosen")).containsExactlyInAnyOrderElementsOf(expected);
-        assertThat(consume("app-counts-changelog")).containsExactly("d=task0", "d=task1");
+        assertThat(consume("by-chance")).containsExactly("d=task0", "d=task1");
+        assertThat(consume("app-counts-changelog")).contains("d=task0", "d=task1");
     }
 
     @Test
@@ -231,7 +235,7 @@ class CompactedLineageIT {
         try (var producer = cluster.kafka().producer(Map.of("transactional.id", name))) {
             producer.initTransactions();
             producer.beginTransaction();
-            IntStream.range(0, 40).forEach(key -> producer.send(new ProducerRecord<>(name, "k" + key, "aborted")));
+            IntStream.range(0, 100).forEach(key -> producer.send(new ProducerRecord<>(name, "k" + key, "aborted")));
             producer.flush();
             producer.abortTransaction();
         }

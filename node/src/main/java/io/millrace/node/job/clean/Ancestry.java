@@ -43,8 +43,8 @@ final class Ancestry {
     /**
      * Returns whether a record supersedes those of its key in the ancestors of its shard. It does not where Kafka producers choose
      * partitions in their own way, because the same key may then mean something else in each. Unchecked producers count as such, which
-     * includes those of a topic from before placements until it grows. A changelog of Kafka Streams is also known by its name, because the
-     * few keys of a store can fit a hash by chance.
+     * includes those of a topic from before placements until it grows. A changelog of Kafka Streams is also known by its name, because a
+     * store can have one key of its own among many that follow the hash. {@link HashEvidence} decides whether few keys prove anything.
      */
     static boolean ordersKeys(ClusterInfo cluster, StreamInfo stream) {
         TopicInfo topic = stream.topic();

@@ -56,6 +56,10 @@ final class KeyOffsets {
         return table[find(high, low) + 2] - 1;
     }
 
+    int size() {
+        return keys;
+    }
+
     byte[] salt() {
         return digest.salt();
     }

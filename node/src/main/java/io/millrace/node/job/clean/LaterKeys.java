@@ -26,6 +26,11 @@ final class LaterKeys {
         this.map = map;
     }
 
+    /** Returns the number of distinct keys. */
+    int size() {
+        return map.size();
+    }
+
     byte[] salt() {
         return map.salt();
     }

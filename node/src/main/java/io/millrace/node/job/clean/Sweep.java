@@ -36,6 +36,7 @@ final class Sweep {
     private final StreamInfo stream;
     private final Ancestry ancestry;
     private final LaterKeys later;
+    private final HashEvidence evidence;
     private final Set<Integer> emptied;
     private final ShardRewriter rewriter;
     private final AncestorLeaders leaders;
@@ -56,12 +57,15 @@ final class Sweep {
     /** The offsets of a partition from one up to another. */
     record Range(LedChain chain, long from, long to) {}
 
-    /** What the sweep has achieved for a partition: either its new progress or a failure. */
+    /** What the sweep has achieved for a partition. */
     sealed interface Result {
         LedChain chain();
     }
 
     record Swept(LedChain chain, long from, CleanState.Swept progress) implements Result {}
+
+    /** The next sweep begins at the same offset, so the tombstones stay as long as the records that they supersede. */
+    record TooFewKeys(LedChain chain) implements Result {}
 
     record Failed(LedChain chain, RuntimeException cause) implements Result {}
 
@@ -70,12 +74,14 @@ final class Sweep {
             StreamInfo stream,
             List<Range> ranges,
             LaterKeys later,
+            HashEvidence evidence,
             Set<Integer> emptied,
             ShardRewriter rewriter,
             AncestorLeaders leaders,
             TimeSource time) {
         this.stream = stream;
         this.later = later;
+        this.evidence = evidence;
         this.emptied = emptied;
         this.rewriter = rewriter;
         this.leaders = leaders;
@@ -103,7 +109,7 @@ final class Sweep {
             return Optional.of(learn(unlearned.getFirst()));
         }
         if (unvisited == null) {
-            unvisited = new ArrayDeque<>(ancestry.ancestorsOf(holders));
+            unvisited = new ArrayDeque<>(hasEnoughKeys() ? ancestry.ancestorsOf(holders) : List.of());
             unvisited.removeIf(shard -> emptied.contains(shard.id().number()));
         }
         if (visit == null && !unvisited.isEmpty()) {
@@ -113,6 +119,10 @@ final class Sweep {
             progressNanos = time.monotonicNanos();
         }
         return visit == null ? Optional.of(CleanPass.Step.NOTHING) : advance(visit);
+    }
+
+    private boolean hasEnoughKeys() {
+        return full || evidence.suffices();
     }
 
     private CleanPass.Step learn(Range range) {
@@ -134,6 +144,7 @@ final class Sweep {
     private CleanPass.Step learn(Range range, LedChain.Part part) {
         LedChain.Link link = part.link();
         holders.add(link.number());
+        int known = later.size();
         Optional<Run> run =
                 rewriter.select(range.chain().replica(), link.shardUid(), part.range(), (offset, record) -> {
                     ByteBuffer key = Survivors.keyOf(record);
@@ -148,6 +159,7 @@ final class Sweep {
                     }
                     return true;
                 });
+        evidence.add(range.chain().number(), later.size() - known);
         if (full) {
             learned.add(new Range(range.chain(), range.from(), at));
             unlearned.clear();
@@ -212,6 +224,10 @@ final class Sweep {
         unreadable.forEach((chain, cause) -> results.add(new Failed(chain, cause)));
         for (Range range : learned) {
             LedChain chain = range.chain();
+            if (!hasEnoughKeys()) {
+                results.add(new TooFewKeys(chain));
+                continue;
+            }
             Optional<MillraceException> cause = chain.shardNumbers()
                     .flatMap(shard -> Optional.ofNullable(blocked.get(shard)).stream())
                     .findFirst();

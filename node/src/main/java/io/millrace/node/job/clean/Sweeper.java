@@ -165,7 +165,8 @@ final class Sweeper {
             return;
         }
         List<Sweep.Range> ranges = new ArrayList<>();
-        LedChain.all(view, stream.get()).forEach(chain -> range(chain).ifPresent(ranges::add));
+        List<LedChain> led = LedChain.all(view, stream.get());
+        led.forEach(chain -> range(chain).ifPresent(ranges::add));
         if (!confirmed || !freshness.confirm().join()) {
             ranges.forEach(range -> failed(range.chain(), Cleaner.unconfirmed()));
             return;
@@ -178,8 +179,11 @@ final class Sweeper {
         long offsets =
                 ranges.stream().mapToLong(range -> range.to() - range.from()).sum();
         LaterKeys later = new LaterKeys(new KeyOffsets(offsets, settings.get().mapBytes(), random));
+        HashEvidence evidence = new HashEvidence(
+                stream.get(),
+                led.stream().anyMatch(chain -> chain.state().swept().below() > 0));
         running = new Running(
-                new Sweep(stream.get(), ranges, later, memory.emptied, rewriter, leaders, time),
+                new Sweep(stream.get(), ranges, later, evidence, memory.emptied, rewriter, leaders, time),
                 ranges.get(0).chain(),
                 memory,
                 time.monotonicNanos());
@@ -232,6 +236,8 @@ final class Sweeper {
         LedChain chain = result.chain();
         if (result instanceof Sweep.Failed failed) {
             failed(chain, failed.cause());
+        } else if (result instanceof Sweep.TooFewKeys) {
+            failures.succeeded(PartitionKey.of(chain));
         } else if (result instanceof Sweep.Swept swept
                 && chain.isStillLed()
                 && obstacle(chain).filter(hold -> hold != Hold.BACKUP).isEmpty()) {

@@ -145,6 +145,49 @@ class SweepTest {
     }
 
     @Test
+    void aFewKeysThatFitAHashRemoveNothingAndKeepTheirTombstones() {
+        world.configure(Map.of(), SweptWorld.ONLY_KAFKA.grownFrom(1));
+        split("count=1", "deleted=1", "late=1");
+        world.append(right, "deleted");
+        IntStream.range(0, 30).forEach(i -> world.append(right, "count=2"));
+        world.append(right, IntStream.range(0, 17).mapToObj(i -> i + "=").toArray(String[]::new));
+        world.clean(MINUTE);
+        assertThat(world.texts(parent)).containsExactly("count=1", "deleted=1", "late=1");
+        assertThat(world.texts(right)).hasSize(19).contains("deleted");
+
+        world.append(right, "twentieth=1");
+        world.clean(MINUTE);
+        assertThat(world.texts(parent)).containsExactly("late=1");
+        assertThat(world.texts(right)).doesNotContain("deleted");
+
+        world.restart();
+        world.append(right, "late=2");
+        world.clean(MINUTE);
+        assertThat(world.texts(parent)).isEmpty();
+    }
+
+    @Test
+    void oneKeySufficesIfTheUserHasNamedTheHash() {
+        world.configure(Map.of("key.placement", "java"), SweptWorld.ONLY_KAFKA.grownFrom(1));
+        split("a=1");
+        world.append(right, "a=2");
+        world.clean(MINUTE);
+        assertThat(world.texts(parent)).isEmpty();
+    }
+
+    @Test
+    void tooFewKeysEndAnEarlierFailure() {
+        split("a=1");
+        world.append(right, "a=2");
+        world.unreachable.add(0);
+        world.clean(Duration.ofHours(1));
+        assertThat(world.cleaner.stalls()).isNotEmpty();
+        world.configure(Map.of(), SweptWorld.ONLY_KAFKA.grownFrom(1));
+        world.clean(MINUTE);
+        assertThat(world.cleaner.stalls()).isEmpty();
+    }
+
+    @Test
     void nothingIsSweptBeforeTheUpgradeIsFinalized() {
         world.view.learn(
                 MetadataRecords.cluster(new ClusterInfo("cluster", Samples.TOKEN_KEY, 1000, FeatureLevels.FLOOR)));

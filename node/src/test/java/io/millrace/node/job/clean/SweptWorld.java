@@ -63,7 +63,8 @@ import java.util.function.Supplier;
 /** A compacted topic whose lineage a test builds. Each partition has a group of its own, and one real store stands in for all of them. */
 final class SweptWorld implements AutoCloseable, AncestorLeaders {
 
-    static final PlacementInfo CHECKED = PlacementInfo.unused(KeyHash.JAVA).withCandidates(Set.of(KeyHash.JAVA));
+    static final PlacementInfo ONLY_KAFKA = PlacementInfo.unused(KeyHash.JAVA).withCandidates(Set.of(KeyHash.JAVA));
+    static final PlacementInfo CHECKED = ONLY_KAFKA.withRouted(true);
 
     final ManualEnvironment env = new ManualEnvironment();
     final FakeCluster view = new FakeCluster(new NodeId("leader"));
