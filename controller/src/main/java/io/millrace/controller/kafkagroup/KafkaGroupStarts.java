@@ -21,6 +21,7 @@ import io.millrace.proto.api.v1.FetchOffsetsResponse;
 import io.millrace.proto.api.v1.KafkaOffset;
 import io.millrace.proto.api.v1.KafkaStartPosition;
 import io.millrace.proto.api.v1.ReportOffsetLookupsRequest;
+import io.millrace.proto.api.v1.ReportOffsetLookupsResponse;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetCommit;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
@@ -72,15 +73,31 @@ public final class KafkaGroupStarts {
         searches = backend.kafka().searches();
     }
 
-    void report(ReportOffsetLookupsRequest request) {
+    ReportOffsetLookupsResponse report(ReportOffsetLookupsRequest request) {
         MetadataImage image = backend.image();
+        StartSearches.Client client = client(request.getClientId());
         Map<Long, Set<KafkaStartPosition>> positions = new HashMap<>();
-        request.getLookupsList()
-                .forEach(lookup -> image.stream(lookup.getTopicName())
-                        .ifPresent(stream -> positions
-                                .computeIfAbsent(stream.uid(), uid -> EnumSet.noneOf(KafkaStartPosition.class))
-                                .add(KafkaGroupRequests.known(lookup.getPosition()))));
-        searches.lookedUp(client(request.getClientId()), positions);
+        ReportOffsetLookupsResponse.Builder response = ReportOffsetLookupsResponse.newBuilder();
+        for (ReportOffsetLookupsRequest.Lookup lookup : request.getLookupsList()) {
+            image.stream(lookup.getTopicName()).ifPresent(stream -> {
+                positions
+                        .computeIfAbsent(stream.uid(), uid -> EnumSet.noneOf(KafkaStartPosition.class))
+                        .add(KafkaGroupRequests.known(lookup.getPosition()));
+                for (int partition : lookup.getPartitionsList()) {
+                    OptionalLong start = backend.kafka()
+                            .pendingStarts()
+                            .lookedUp(
+                                    backend.state().kafkaGroups(),
+                                    client,
+                                    new StreamPartition(stream.uid(), partition));
+                    if (start.isPresent() && lookup.getPosition() == KafkaStartPosition.KAFKA_START_LATEST) {
+                        response.addLatest(offset(stream, partition, start.getAsLong()));
+                    }
+                }
+            });
+        }
+        searches.lookedUp(client, positions);
+        return response.build();
     }
 
     /**
@@ -112,8 +129,7 @@ public final class KafkaGroupStarts {
             KafkaGroup group, KafkaOffsetCommit commit, Optional<String> clientId) {
         KafkaMemberState member = group.members().get(commit.getMemberId());
         if (clientId.isEmpty() && member != null) {
-            return client ->
-                    client.host().equals(member.getClientHost()) && client.id().equals(member.getClientId());
+            return client -> client.is(member);
         }
         return client -> client.equals(client(clientId.orElse(client.id())));
     }
@@ -141,7 +157,8 @@ public final class KafkaGroupStarts {
                         .filter(it -> !it.startsAtOldest())
                         .map(it -> it.chain()
                                 .from(new LeasePosition.AtTimestamp(it.start().millis()))));
-        return fromOldest.thenCombine(fromStart, (oldest, later) -> {
+        Map<StreamPartition, Long> undecided = new HashMap<>();
+        var answer = fromOldest.thenCombine(fromStart, (oldest, later) -> {
             FetchOffsetsResponse.Builder response = committed.toBuilder().addAllOffsets(announced);
             for (KafkaOffset.Builder offset : response.getOffsetsBuilderList()) {
                 Optional.ofNullable(idle.get(Map.entry(offset.getTopicName(), offset.getPartition())))
@@ -154,7 +171,12 @@ public final class KafkaGroupStarts {
                 Optional<ShardChain.Mark> first = chain.mark(oldest);
                 Optional<ShardChain.Mark> since = it.startsAtOldest() ? first : chain.mark(later);
                 if (first.isPresent() && since.isPresent()) {
-                    start(it, group, first.get(), since.get()).ifPresent(response::addOffsets);
+                    start(it, group, first.get(), since.get())
+                            .ifPresentOrElse(
+                                    response::addOffsets,
+                                    () -> undecided.put(
+                                            new StreamPartition(chain.stream().uid(), chain.number()),
+                                            since.get().offset()));
                 } else if (it.startsAtOldest()) {
                     // If this record has expired, the client looks up the oldest one itself.
                     response.addOffsets(offset(chain, chain.links().get(0).baseOffset()));
@@ -167,6 +189,12 @@ public final class KafkaGroupStarts {
             }
             return response.build();
         });
+        return answer.thenCompose(response -> undecided.isEmpty()
+                ? answer
+                : backend.ask(() -> {
+                    backend.kafka().pendingStarts().add(group, client(request.getClientId()), undecided);
+                    return response;
+                }));
     }
 
     /** Returns the partitions in which the record at the offset may have expired, and the client would then jump to the end. */
@@ -253,9 +281,13 @@ public final class KafkaGroupStarts {
     }
 
     private static KafkaOffset offset(ShardChain chain, long offset) {
+        return offset(chain.stream(), chain.number(), offset);
+    }
+
+    private static KafkaOffset offset(StreamInfo stream, int partition, long offset) {
         return KafkaOffset.newBuilder()
-                .setTopicName(chain.stream().name())
-                .setPartition(chain.number())
+                .setTopicName(stream.name())
+                .setPartition(partition)
                 .setOffset(offset)
                 .setLeaderEpoch(-1)
                 .build();

@@ -209,6 +209,41 @@ class GroupStartsIT {
         }
     }
 
+    /** A tool that sets an offset does not show whether the group wants older records. Nor do the offsets from before an upgrade. */
+    @ParameterizedTest
+    @CsvSource({"classic,latest,new0 new1", "consumer,latest,new0 new1", "classic,earliest,old1 new0 new1"})
+    void aGroupOfUnknownStartGetsEveryLaterRecord(String protocol, String reset, String expected) throws Exception {
+        String topic = topicWithUnknownStart(protocol + reset);
+        try (var consumer = consumer(topic, protocol, "subscribe", reset);
+                var monitor = consumer(topic, "classic", "assign", LATEST)) {
+            assertThat(read(consumer, 2)).containsExactlyInAnyOrder(expected.split(" ", -1));
+            monitor.committed(monitor.assignment());
+            assertThat(monitor.endOffsets(monitor.assignment()).values()).containsOnly(2L);
+            consumer.commitSync();
+            assertThat(consumer.endOffsets(consumer.assignment()).values()).containsOnly(2L);
+        }
+    }
+
+    @Test
+    @Needs(Tool.KCAT)
+    void librdkafkaGetsEveryLaterRecordOfAnUnknownStart(@TempDir Path directory) throws Exception {
+        String topic = topicWithUnknownStart("kcat");
+        try (Program kcat = kcat(directory.resolve("kcat.log"), topic, "-eq")) {
+            assertThat(kcat.exitCode(Await.LIMIT)).as(kcat::logTail).isZero();
+            assertThat(kcat.output().lines()).containsExactlyInAnyOrder("new0", "new1");
+        }
+    }
+
+    private static String topicWithUnknownStart(String name) throws Exception {
+        String topic = topic("unknown-" + name, 2);
+        send(topic, "old", 2, 2);
+        admin.alterConsumerGroupOffsets(topic, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(1)))
+                .all()
+                .get();
+        send(topic, "new", 2, 2);
+        return topic;
+    }
+
     /** librdkafka commits only the partitions from which it has got a record. */
     @Test
     @Needs(Tool.KCAT)

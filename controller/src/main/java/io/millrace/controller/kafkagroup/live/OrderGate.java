@@ -297,9 +297,7 @@ public final class OrderGate {
                 .or(() -> searches.find(
                         group.name(),
                         streamUid,
-                        client -> group.members().values().stream()
-                                .anyMatch(member -> member.getClientId().equals(client.id())
-                                        && member.getClientHost().equals(client.host()))))
+                        client -> group.members().values().stream().anyMatch(client::is)))
                 .orElse(new TopicStart(group.state().getCreatedMillis(), KafkaStartPosition.KAFKA_START_OTHER));
     }
 

@@ -2,6 +2,7 @@ package io.millrace.controller.kafkagroup.live;
 
 import io.millrace.controller.kafkagroup.state.TopicStart;
 import io.millrace.proto.api.v1.KafkaStartPosition;
+import io.millrace.proto.storage.v1.KafkaMemberState;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -27,7 +28,13 @@ public final class StartSearches {
     private final Map<Key, Search> searches = new LinkedHashMap<>();
 
     /** What tells Kafka clients apart. Several processes can have the same values. */
-    public record Client(String principal, String host, String id) {}
+    public record Client(String principal, String host, String id) {
+
+        /** Returns whether a member has this client's address and ID. */
+        public boolean is(KafkaMemberState member) {
+            return member.getClientId().equals(id) && member.getClientHost().equals(host);
+        }
+    }
 
     private record Key(String group, long streamUid, Client client) {}
 
