@@ -38,6 +38,15 @@ final class MemberAddresses {
                 Stream.concat(configured.stream().map(RaftMember::raftAddress), registered.get()), ofGroups);
     }
 
+    /** Returns whether the settings or any of the groups name another server. */
+    boolean hasPeers(NodeId self, Collection<HostedGroup<?>> groups) {
+        return Stream.concat(configured.stream(), groups.stream().flatMap(hosted -> hosted.members().stream()))
+                        .anyMatch(member -> !member.id().equals(self))
+                || groups.stream()
+                        .flatMap(hosted -> hosted.handle().voters().stream())
+                        .anyMatch(voter -> !voter.getId().toString().equals(self.value()));
+    }
+
     /** Returns a member's gRPC endpoint in the settings. */
     Optional<String> configuredEndpoint(NodeId node) {
         return find(node).map(RaftMember::grpcEndpoint);

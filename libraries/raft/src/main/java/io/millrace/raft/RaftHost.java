@@ -381,7 +381,12 @@ public final class RaftHost implements AutoCloseable {
         fetcher.recover(groups.keySet());
         starter.makeNamesDurable();
         starter.doubtCopiedLogs(groups.values());
-        server.start(deadLeaders::suspect, new PeersOnly(() -> addresses.peers(groups.values())), forks);
+        server.start(
+                deadLeaders::suspect,
+                new PeersOnly(
+                        () -> addresses.peers(groups.values()),
+                        () -> addresses.hasPeers(config.self(), groups.values())),
+                forks);
         started = true;
         server.useAddresses(addresses.configured());
         for (HostedGroup<?> hosted : new TreeMap<>(groups).values()) {
@@ -497,7 +502,8 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /** Returns the underlying Ratis object, for tests that inject faults. */
-    @Nullable Division division(GroupId group) {
+    @Nullable
+    Division division(GroupId group) {
         HostedGroup<?> hosted = groups.get(group);
         return hosted == null ? null : hosted.handle().division();
     }

@@ -36,6 +36,8 @@ import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
@@ -44,6 +46,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.function.CheckedConsumer;
 import org.junit.jupiter.api.AfterEach;
@@ -229,6 +232,25 @@ class RaftHostIT {
                 "all read it again",
                 () -> cluster.nodes().stream()
                         .allMatch(node -> cluster.machine(node).commands().size() == 1));
+    }
+
+    /** A new installation has no TLS, so its port is open to every local account. */
+    @Test
+    void aServerWithoutPeersRefusesRaftCalls() {
+        cluster = new RaftCluster(dir, RaftCluster.TUNING, List.of(RaftCluster.GROUP), null, 1);
+        write(leader(), "one");
+        var channel = NettyChannelBuilder.forAddress(
+                        "127.0.0.1",
+                        RaftCluster.port(cluster.members().getFirst().raftAddress()))
+                .usePlaintext()
+                .build();
+        try {
+            assertThatThrownBy(() -> RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+                            .requestVote(RequestVoteRequestProto.getDefaultInstance()))
+                    .hasMessageContaining("this port is for the cluster's members");
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.millrace.common.tls.CertifiedHosts;
 import java.security.cert.X509Certificate;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * server already has. Requiring the cluster secret instead would break a rolling upgrade, because earlier versions do
  * not send it to this port. A client certificate that names a server's host is admitted, but it could impersonate that
  * server anyway; {@code tls.client-authorities} keeps such an authority away from the port. Without TLS, only the
- * network protects it.
+ * network protects it, so a server without peers admits nobody.
  */
 public final class PeersOnly implements ServerInterceptor {
 
@@ -38,10 +39,12 @@ public final class PeersOnly implements ServerInterceptor {
     private static final int MAX_LOGGED = 100;
 
     private final Supplier<Stream<String>> addresses;
+    private final BooleanSupplier hasPeers;
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
-    /** @param addresses the {@code host:port} of every known server; it must not block */
-    public PeersOnly(Supplier<Stream<String>> addresses) {
+    /** @param addresses the {@code host:port} of every known server; like {@code hasPeers}, it must not block */
+    public PeersOnly(Supplier<Stream<String>> addresses, BooleanSupplier hasPeers) {
+        this.hasPeers = hasPeers;
         this.addresses = addresses;
     }
 
@@ -50,7 +53,7 @@ public final class PeersOnly implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         String service = call.getMethodDescriptor().getServiceName();
         SSLSession tls = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-        if (service != null && ALLOWED.contains(service) && (tls == null || isMember(tls))) {
+        if (service != null && ALLOWED.contains(service) && hasPeers.getAsBoolean() && (tls == null || isMember(tls))) {
             return next.startCall(call, headers);
         }
         call.close(Status.PERMISSION_DENIED.withDescription("this port is for the cluster's members"), new Metadata());
