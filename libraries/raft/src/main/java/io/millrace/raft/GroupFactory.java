@@ -22,10 +22,11 @@ import io.millrace.raft.transport.RatisServer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /** Puts together the parts of one replica. */
 final class GroupFactory {
@@ -69,8 +70,9 @@ final class GroupFactory {
                 fetcher.fetch(id, new Senders(from, membership), minIndex, state.reuse(), progress::copying);
         CommitMark committed = new CommitMark(progress.directory());
         // With relaxed durability, the operator has accepted that a power failure takes committed entries back.
-        Consumer<LogPosition> marking =
-                config.tuning().durability() == RaftTuning.Durability.FSYNC ? committed::advance : position -> {};
+        BiConsumer<LogPosition, ByteString> marking = config.tuning().durability() == RaftTuning.Durability.FSYNC
+                ? committed::advance
+                : (position, proposer) -> {};
         RatisStateMachine<R> machine =
                 new RatisStateMachine<>(group, state, leadership, progress, source, fatal, membership, marking);
         LeadershipCheck check = new LeadershipCheck(

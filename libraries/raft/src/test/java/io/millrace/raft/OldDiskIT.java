@@ -56,6 +56,31 @@ class OldDiskIT {
         }
     }
 
+    /** The complete replica would replace its state with a copy of the leader's. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aForkIsFoundAlthoughTheLeadersLogBeginsAfterIt(boolean anotherElection) throws IOException {
+        try (RaftCluster cluster = RaftCluster.start(dir)) {
+            long term = acknowledgeAfterASnapshot(cluster, cluster::crash);
+            rollBackTheDevice(cluster);
+            electIn(cluster, anotherElection ? term + 1 : term);
+            cluster.await("both logs begin after the fork", () -> {
+                cluster.write(GROUP, "other-".repeat(5000));
+                return PAIR.stream().allMatch(node -> cluster.log(node).status().firstLogIndex() > 10);
+            });
+            PAIR.forEach(cluster::crash);
+            cluster.tune(RaftCluster.TUNING);
+            electUntil(cluster, term);
+
+            cluster.restart(COMPLETE);
+
+            cluster.await("it raises the alarm", OldDiskIT::hasDiverged);
+            assertThat(cluster.machine(COMPLETE).installs()).isZero();
+            cluster.nodes().forEach(cluster::crash);
+            assertThat(log(cluster)).contains(ACKNOWLEDGED);
+        }
+    }
+
     /** A power failure can take the mark back. Two entries of one term and index then still prove the fork. */
     @ParameterizedTest
     @ValueSource(ints = {0, 20})

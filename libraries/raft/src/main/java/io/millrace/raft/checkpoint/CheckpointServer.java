@@ -229,6 +229,9 @@ public final class CheckpointServer extends CheckpointServiceImplBase implements
                 onSender(() -> replicas.addEmptyEntry(group));
             }
             DescribeReplicaResponse.Builder response = replicas.describe(group).toBuilder();
+            if (request.getWantsTerms()) {
+                response.addAllTerms(replicas.terms(group));
+            }
             if (request.getOriginOfIndex() > 0) {
                 replicas.origin(group, request.getOriginOfIndex()).ifPresent(response::setEntryOrigin);
             }

@@ -3,8 +3,10 @@ package io.millrace.raft.checkpoint;
 import com.google.protobuf.ByteString;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Checkpoint;
+import io.millrace.proto.internal.v1.CommittedTerm;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -39,6 +41,11 @@ public interface Replicas {
     /** Identifies the proposal behind an entry, or returns empty if the log does not have it. This may read a file. */
     default Optional<String> origin(GroupId group, long index) {
         return Optional.empty();
+    }
+
+    /** Returns the latest terms of which a replica has applied entries. */
+    default List<CommittedTerm> terms(GroupId group) {
+        return List.of();
     }
 
     /** Returns a replica's latest Raft configuration. */

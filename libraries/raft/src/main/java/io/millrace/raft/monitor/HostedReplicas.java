@@ -9,6 +9,7 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.log.Checkpoint;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogStatus;
+import io.millrace.proto.internal.v1.CommittedTerm;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.raft.RaftMember;
 import io.millrace.raft.checkpoint.Replicas;
@@ -137,5 +138,11 @@ public record HostedReplicas(
         return Optional.ofNullable(groups.get(group))
                 .flatMap(hosted -> hosted.handle().entry(index))
                 .map(ForkGuard::origin);
+    }
+
+    @Override
+    public List<CommittedTerm> terms(GroupId group) {
+        HostedGroup<?> hosted = groups.get(group);
+        return hosted == null ? List.of() : hosted.committed().terms();
     }
 }

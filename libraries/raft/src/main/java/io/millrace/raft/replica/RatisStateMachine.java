@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
@@ -38,6 +38,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,7 +65,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
     private final MemberList membership;
     private final GroupProgress progress;
     private final Installation installation;
-    private final Consumer<LogPosition> committed;
+    private final BiConsumer<LogPosition, ByteString> committed;
 
     /** A checkpoint must not be taken from a new state beside the old log. */
     private final Object installing = new Object();
@@ -77,7 +78,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
     private volatile @Nullable RaftStorage storage;
     private volatile Runnable membersChanged = () -> {};
 
-    /** @param committed hears of each entry before it is applied */
+    /** @param committed hears of each entry and its proposer before it is applied */
     public RatisStateMachine(
             GroupId group,
             ReplicatedStateMachine<R> state,
@@ -86,7 +87,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
             CheckpointSource checkpoints,
             FatalHandler fatal,
             MemberList membership,
-            Consumer<LogPosition> committed) {
+            BiConsumer<LogPosition, ByteString> committed) {
         this.installation = new Installation(progress.directory());
         this.logStart = new LogStart(progress.directory());
         this.keptFiles = new KeptFiles(state, progress.directory());
@@ -240,7 +241,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
         LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
         ByteBuffer command = Commands.of(entry);
         if (position.index() > applied.index()) {
-            committed.accept(position);
+            committed.accept(position, entry.getStateMachineLogEntry().getClientId());
             int size = command.remaining();
             R result = size == 0 ? advanced(position) : apply(position, command);
             applied = position;
@@ -296,7 +297,7 @@ public final class RatisStateMachine<R> extends BaseStateMachine
     public void notifyTermIndexUpdated(long term, long index) {
         LogPosition position = new LogPosition(term, index);
         if (index > applied.index()) {
-            committed.accept(position);
+            committed.accept(position, ByteString.EMPTY);
             advanced(position);
             applied = position;
             progress.applied(position, 0);

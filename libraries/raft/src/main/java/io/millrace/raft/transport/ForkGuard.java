@@ -5,6 +5,7 @@ import io.millrace.common.file.DurableFiles;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.LogPosition;
+import io.millrace.proto.internal.v1.CommittedTerm;
 import io.millrace.proto.internal.v1.DescribeReplicaResponse;
 import io.millrace.raft.FatalHandler;
 import io.millrace.raft.RaftMember;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * term, and then Raft's messages cannot tell them apart. So a replica that has been out of touch first asks the leader
  * who proposed its last committed entry, and its last entry of all, whose commit it may have missed. A leader that does not
  * respond must not stop the group, so the replica follows it and keeps asking. Ratis removes no entry of the leader's own term
- * meanwhile.
+ * meanwhile. The leader also names the terms that it has committed, because its log may no longer reach back to those entries.
  *
  * <p>A replica that sees a contradiction rejects the message, leaves a marker, and ends the process, which does not
  * start again while the marker exists. Thread-safe.
@@ -72,6 +73,7 @@ public final class ForkGuard {
      * Asks whether the leader's log contains the replica's up to a position.
      *
      * @param index the index of the last proposal up to there, or 0 if the log no longer has one
+     * @param origin that of the proposal; without an index, only its term and its proposer, if they are known
      */
     private record Question(LogPosition end, boolean isCommitted, long index, String origin) {
 
@@ -85,6 +87,15 @@ public final class ForkGuard {
                     ? endsEarlier || differs
                     : (endsEarlier && leader.getTerm() == end.term() && leader.getLastLogTerm() == end.term())
                             || (differs && theirs.startsWith(end.term() + "/"));
+        }
+
+        /** A term has one leader, whose process proposes under one ID. */
+        boolean isDeniedBy(CommittedTerm theirs) {
+            return (isCommitted && contradicts(end, theirs.getTerm(), theirs.getIndex()))
+                    || (!theirs.getProposer().isEmpty()
+                            && origin.startsWith(theirs.getTerm() + "/")
+                            && !origin.startsWith(proposer(
+                                    theirs.getTerm(), theirs.getProposer().toByteArray())));
         }
     }
 
@@ -160,13 +171,21 @@ public final class ForkGuard {
         if (committed.index() > 0) {
             questions.add(lastProposal(group, committed.index(), 0)
                     .map(entry -> new Question(committed, true, entry.getIndex(), origin(entry)))
-                    .orElse(new Question(committed, true, 0, "")));
+                    .orElseGet(() -> new Question(committed, true, 0, lastProposer(group))));
         }
         lastProposal(group, group.handle().lastEntry().getIndex(), Math.max(0, committed.index()))
                 .map(entry -> new Question(
                         new LogPosition(entry.getTerm(), entry.getIndex()), false, entry.getIndex(), origin(entry)))
                 .ifPresent(questions::add);
         return questions;
+    }
+
+    private static String lastProposer(HostedGroup<?> group) {
+        return group.committed().terms().reversed().stream()
+                .filter(term -> !term.getProposer().isEmpty())
+                .findFirst()
+                .map(term -> proposer(term.getTerm(), term.getProposer().toByteArray()))
+                .orElse("");
     }
 
     private static Optional<LogEntryProto> lastProposal(HostedGroup<?> group, long upTo, long after) {
@@ -179,7 +198,7 @@ public final class ForkGuard {
                 .findFirst();
     }
 
-    /** Any response of a ready leader settles a question, because one whose log no longer has the entry can never tell. */
+    /** Any response of a ready leader settles a question, because it can never tell more. */
     private CompletableFuture<Void> ask(
             HostedGroup<?> group, RaftRpcRequestProto header, long leaderTerm, List<Question> questions) {
         Optional<String> endpoint =
@@ -189,7 +208,8 @@ public final class ForkGuard {
             settled = probe.askForOrigin(endpoint, group.group(), question.index())
                     .exceptionally(silent -> DescribeReplicaResponse.getDefaultInstance())
                     .thenCombine(settled, (leader, others) -> {
-                        if (question.isDeniedBy(leader)) {
+                        if (question.isDeniedBy(leader)
+                                || leader.getTermsList().stream().anyMatch(question::isDeniedBy)) {
                             raise(group.group(), question.end(), leaderTerm);
                         }
                         return others && leader.getLeads();
@@ -205,8 +225,11 @@ public final class ForkGuard {
     /** Each process proposes under a random ID, so two histories never have the same origin. */
     public static String origin(LogEntryProto entry) {
         var command = entry.getStateMachineLogEntry();
-        return entry.getTerm() + "/"
-                + HexFormat.of().formatHex(command.getClientId().toByteArray()) + "/" + command.getCallId();
+        return proposer(entry.getTerm(), command.getClientId().toByteArray()) + command.getCallId();
+    }
+
+    private static String proposer(long term, byte[] clientId) {
+        return term + "/" + HexFormat.of().formatHex(clientId) + "/";
     }
 
     private static LogPosition committed(HostedGroup<?> group) {

@@ -49,13 +49,14 @@ public final class PeerProbe {
     }
 
     /**
-     * Describes a member's replica together with the origin of one entry. This question is not repeated, and its member has often just
+     * Describes a member's replica together with its terms and the origin of one entry. This question is not repeated, and its member has often just
      * returned, so it waits for a connection.
      */
     CompletableFuture<DescribeReplicaResponse> askForOrigin(Optional<String> endpoint, GroupId group, long index) {
         DescribeReplicaRequest request = DescribeReplicaRequest.newBuilder()
                 .setGroup(group.value())
                 .setOriginOfIndex(index)
+                .setWantsTerms(true)
                 .build();
         return call(endpoint, (stub, reply) -> stub.withWaitForReady().describeReplica(request, reply));
     }
