@@ -25,7 +25,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -139,6 +141,13 @@ public final class RestoreStreamCommand implements Callable<Integer> {
     private boolean withOffsets;
 
     @Option(
+            names = "--keep-positions",
+            paramLabel = "TABLE",
+            split = ",",
+            description = "Restore although these lease tables seem to be ahead of the backup's shards.")
+    private List<String> keptLeases = new ArrayList<>();
+
+    @Option(
             names = "--gap",
             paramLabel = "N",
             converter = GapConverter.class,
@@ -156,7 +165,8 @@ public final class RestoreStreamCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        StreamRestore.Request request = new StreamRestore.Request(name, uid, keyId, tier(), gap, options());
+        StreamRestore.Request request =
+                new StreamRestore.Request(name, uid, keyId, tier(), gap, Set.copyOf(keptLeases), options());
         return connection.run(cluster -> {
             TargetStream target = new TargetStream(
                     ClusterCalls.of(cluster.client()),

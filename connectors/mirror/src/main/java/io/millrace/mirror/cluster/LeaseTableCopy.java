@@ -1,6 +1,7 @@
 package io.millrace.mirror.cluster;
 
-import io.millrace.common.id.ShardId;
+import static io.millrace.mirror.cluster.KclLease.CHECKPOINT;
+
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.proto.api.v1.AttributeTest;
 import io.millrace.proto.api.v1.AttributeValue;
@@ -17,14 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Copies the leases of a KCL application without their owners. An instance serves one pass, on one thread. */
 final class LeaseTableCopy {
-    private static final String CHECKPOINT = "checkpoint";
-    private static final Pattern KEY = Pattern.compile("(?:[^:]+:([^:]+):[^:]+:)?shardId-(\\d{12})");
     private static final List<String> OF_WORKERS = List.of("leaseOwner", "checkpointOwner", "throughputKBps");
     private static final List<String> AHEAD = List.of(
             "pendingCheckpoint", "pendingCheckpointSubSequenceNumber", "pendingCheckpointState", "childShardIds");
@@ -125,20 +122,11 @@ final class LeaseTableCopy {
     /** Returns the leases of mirrored streams. A key names the stream only if the application reads several. */
     private Map<String, LeaseItem> leases(List<Attributes> items) {
         Map<String, LeaseItem> leases = new TreeMap<>();
-        for (Attributes item : items) {
-            Matcher key = KEY.matcher(
-                    item.getValuesOrDefault(table.getKeyAttribute(), ZERO).getS());
-            if (key.matches() && item.containsValues(CHECKPOINT)) {
-                copies.stream()
-                        .filter(copy -> key.group(1) == null || copy.name().equals(key.group(1)))
-                        .findFirst()
-                        .ifPresent(copy -> leases.put(
-                                key.group(),
-                                new LeaseItem(
-                                        copy,
-                                        ShardId.parse("shardId-" + key.group(2)).number(),
-                                        item)));
-            }
+        for (KclLease lease : KclLease.in(table, items)) {
+            copies.stream()
+                    .filter(copy -> lease.mayBelongTo(copy.name()))
+                    .findFirst()
+                    .ifPresent(copy -> leases.put(lease.key(), new LeaseItem(copy, lease.shard(), lease.item())));
         }
         return leases;
     }

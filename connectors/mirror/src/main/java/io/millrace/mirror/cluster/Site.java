@@ -22,6 +22,7 @@ import io.millrace.proto.api.v1.ItemWriteResult;
 import io.millrace.proto.api.v1.ListGroupsRequest;
 import io.millrace.proto.api.v1.ListGroupsResponse;
 import io.millrace.proto.api.v1.ListMirrorsRequest;
+import io.millrace.proto.api.v1.ListTablesRequest;
 import io.millrace.proto.api.v1.MirrorStatus;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.PromoteStreamRequest;
@@ -100,6 +101,12 @@ record Site(ClusterCalls calls) {
             groups.addAll(page.getGroupsList());
         } while (page.getHasMoreGroups());
         return groups;
+    }
+
+    /** A cluster has no more tables than one page. */
+    List<String> tables() {
+        return calls.call(TableServiceGrpc.getListTablesMethod(), ListTablesRequest.getDefaultInstance())
+                .getTableNamesList();
     }
 
     Optional<TableDescription> table(String name) {

@@ -21,10 +21,15 @@ import io.millrace.common.hash.HashKey;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
+import io.millrace.proto.api.v1.AttributeValue;
+import io.millrace.proto.api.v1.CreateTableRequest;
+import io.millrace.proto.api.v1.DeleteTableRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportState;
 import io.millrace.proto.api.v1.PutResourcePolicyRequest;
 import io.millrace.proto.api.v1.Resource;
+import io.millrace.proto.api.v1.TableServiceGrpc;
+import io.millrace.proto.api.v1.WriteItemsRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FakeVault;
 import io.millrace.testkit.FileSearch;
@@ -297,7 +302,7 @@ class StreamRestoreIT {
             }
         });
         StreamRestore restore = new StreamRestore(
-                new StreamRestore.Request(stream, 0, "", Optional.empty(), 0, Set.of()),
+                new StreamRestore.Request(stream, 0, "", Optional.empty(), 0, Set.of(), Set.of()),
                 new TargetStream(
                         observed, name, Await.LIMIT, cluster.environment().time(), notice -> {}),
                 new StreamRestore.Context(
@@ -400,6 +405,70 @@ class StreamRestoreIT {
         client.admin().deleteStream("bills");
         client.admin().awaitDeleted("bills", Await.LIMIT);
         assertThat(restore("bills", place, "--as", "bills-safe")).containsPattern("skip 1[0-9,]{9,} offsets");
+    }
+
+    @Test
+    void aRestoreUnderTheOriginalNameNamesTheLeaseTablesThatAreAheadOfItsShards() throws Exception {
+        String place = backUpOneRecord("leased");
+        String parent =
+                cluster.streams().read("leased").getFirst().sequenceNumber().toString();
+        client.admin().updateShardCount("leased", 2);
+        client.admin().awaitActive("leased", Await.LIMIT);
+        cluster.streams().create("unrelated", 4);
+        putEverywhere("unrelated");
+        Map<String, String> unrelated = new TreeMap<>();
+        cluster.streams()
+                .read("unrelated")
+                .forEach(record -> unrelated.put(
+                        record.shardId().toString(), record.sequenceNumber().toString()));
+        unrelated.remove("shardId-000000000000");
+        Map<String, Map<String, String>> tables = Map.of(
+                "finished", Map.of("shardId-000000000000", "SHARD_END"),
+                "children", Map.of("shardId-000000000001", "TRIM_HORIZON", "shardId-000000000002", "TRIM_HORIZON"),
+                "several", Map.of("1:leased:1:shardId-000000000001", "TRIM_HORIZON"),
+                "behind", Map.of("shardId-000000000000", parent),
+                "foreign", Map.of("1:unrelated:1:shardId-000000000001", "TRIM_HORIZON"),
+                "elsewhere", unrelated);
+        tables.forEach(StreamRestoreIT::storeLeases);
+        try {
+            client.admin().deleteStream("leased");
+            client.admin().awaitDeleted("leased", Await.LIMIT);
+
+            assertThat(restore("leased", place)).startsWith("1: ").contains(": children, finished, several. ");
+            assertThat(exists("leased")).isFalse();
+            assertThat(restore("leased", place, "--as", "leased-back")).startsWith("0: ");
+            assertThat(restore("leased", place, "--keep-positions", "children,several"))
+                    .startsWith("1: ")
+                    .contains(": finished. ");
+            assertThat(restore("leased", place, "--keep-positions", "children,finished,several"))
+                    .startsWith("0: ");
+        } finally {
+            tables.keySet()
+                    .forEach(table -> ClusterCalls.of(client)
+                            .call(
+                                    TableServiceGrpc.getDeleteTableMethod(),
+                                    DeleteTableRequest.newBuilder()
+                                            .setTableName(table)
+                                            .build()));
+        }
+    }
+
+    private static void storeLeases(String table, Map<String, String> checkpoints) {
+        ClusterCalls calls = ClusterCalls.of(client);
+        calls.call(
+                TableServiceGrpc.getCreateTableMethod(),
+                CreateTableRequest.newBuilder()
+                        .setTableName(table)
+                        .setKeyAttribute("leaseKey")
+                        .build());
+        WriteItemsRequest.Builder request = WriteItemsRequest.newBuilder().setTableName(table);
+        checkpoints.forEach((key, checkpoint) -> request.addWritesBuilder()
+                .getPutBuilder()
+                .putValues("leaseKey", AttributeValue.newBuilder().setS(key).build())
+                .putValues(
+                        "checkpoint",
+                        AttributeValue.newBuilder().setS(checkpoint).build()));
+        calls.call(TableServiceGrpc.getWriteItemsMethod(), request.build());
     }
 
     @Test

@@ -57,8 +57,16 @@ public final class StreamRestore {
      * @param keyId the master key of the restored stream, or empty for that of the original
      * @param tier replaces the tier that the backup names
      * @param gap the number of offsets that each open shard skips, or 0 to skip what is needed
+     * @param keptLeases the lease tables that the operator wants left as they are
      */
-    public record Request(String stream, long uid, String keyId, Optional<Place> tier, long gap, Set<Option> options) {}
+    public record Request(
+            String stream,
+            long uid,
+            String keyId,
+            Optional<Place> tier,
+            long gap,
+            Set<String> keptLeases,
+            Set<Option> options) {}
 
     /**
      * What a restore needs from the outside.
@@ -207,6 +215,9 @@ public final class StreamRestore {
         if (begun.isEmpty()) {
             requireRecords(stream, records);
         }
+        if (target.name().equals(stream.name())) {
+            requireNoStaleLeases(stream);
+        }
         records.requireObjects(start);
         RestorePlan plan = new RestorePlan(stream, records.shards(), target.name(), has(Option.WITH_OFFSETS));
         plan.lines().forEach(has(Option.DRY_RUN) ? narrator::result : narrator::say);
@@ -243,6 +254,21 @@ public final class StreamRestore {
         narrator.result(
                 "Stream '" + target.name() + "' is restored and accepts writes. " + cost(records) + " New records skip "
                         + Human.count(finished.layout().getLineage().getGap(), "offset") + ".");
+    }
+
+    private void requireNoStaleLeases(BackedUpStream stream) {
+        List<String> tables = target.staleLeaseTables(stream).stream()
+                .filter(table -> !request.keptLeases().contains(table))
+                .toList();
+        if (!tables.isEmpty()) {
+            throw CommandFailure.refused("These lease tables have followed a reshard that the backup of stream '"
+                    + stream.name()
+                    + "' lacks, so the KCL would take restored shards for finished and skip their records: "
+                    + String.join(", ", tables)
+                    + ". Stop each application, delete its table or its leases of this stream,"
+                    + " and start it at TRIM_HORIZON after the restore. If a table serves another stream, add --keep-positions "
+                    + String.join(",", tables) + ".");
+        }
     }
 
     /** The cluster would explain a name that was taken meanwhile in the terms of mirrors. */

@@ -9,6 +9,7 @@ import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.controller.group.StreamPositions;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
+import io.millrace.mirror.cluster.StaleLeases;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The stream that a restore fills, through the public API. Calls block, and outlast short failures of the cluster. Thread-safe. */
@@ -158,6 +160,17 @@ public final class TargetStream {
             all.addAll(page.getStreamsList());
         } while (page.getHasMoreStreams());
         return all;
+    }
+
+    /** Returns the lease tables that are ahead of the reshards of a backup's stream. */
+    List<String> staleLeaseTables(BackedUpStream stream) {
+        Predicate<StreamLayout> isRelative = other -> other.getLineage()
+                        .getOrigin()
+                        .equals(stream.layout().getLineage().getOrigin())
+                || RestoreMark.of(other)
+                        .filter(mark -> mark.streamUid() == stream.info().uid())
+                        .isPresent();
+        return patiently(() -> Optional.of(new StaleLeases(calls).of(name, stream.layout(), isRelative)));
     }
 
     /** Gives the stream the positions of its consumers. It must not be writable yet. */

@@ -37,6 +37,8 @@ import io.millrace.proto.api.v1.ListDeletedStreamsRequest;
 import io.millrace.proto.api.v1.ListDeletedStreamsResponse;
 import io.millrace.proto.api.v1.ListStreamsRequest;
 import io.millrace.proto.api.v1.ListStreamsResponse;
+import io.millrace.proto.api.v1.ListTablesRequest;
+import io.millrace.proto.api.v1.ListTablesResponse;
 import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
@@ -164,6 +166,8 @@ final class ModelCluster {
                             .setStreamName(stream.name())
                             .setStreamUid(stream.uid()));
             return response.build();
+        } else if (request instanceof ListTablesRequest) {
+            return ListTablesResponse.getDefaultInstance();
         } else if (request instanceof ListDeletedStreamsRequest) {
             ListDeletedStreamsResponse.Builder response = ListDeletedStreamsResponse.newBuilder();
             DeletedStreams.kept(image)

@@ -206,7 +206,7 @@ final class StreamRestoreWorld implements ClusterCalls.Transport, Environment, T
     private void restore(long gap) {
         run.start("restore", () -> {
             StreamRestore command = new StreamRestore(
-                    new StreamRestore.Request(ORIGINAL, 0, "", Optional.empty(), gap, Set.of()),
+                    new StreamRestore.Request(ORIGINAL, 0, "", Optional.empty(), gap, Set.of(), Set.of()),
                     new TargetStream(new ClusterCalls(this), name, Duration.ofMinutes(1), this, run::note),
                     new StreamRestore.Context(
                             new SilentNarrator(this),
