@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -127,12 +128,25 @@ public final class MirrorCommand {
                             converter = GapConverter.class,
                             description = "With --force, skip N offsets in each open shard, instead of 68 billion."
                                     + GapConverter.RISK)
-                    @Nullable Long gap,
+                    @Nullable
+                    Long gap,
             @Option(
                             names = "--leave-behind",
                             description = "Promote although queues, deliveries or functions stay at the source.")
-                    boolean leaveBehind)
+                    boolean leaveBehind,
+            @Option(
+                            names = "--keep-positions",
+                            paramLabel = "GROUP",
+                            split = ",",
+                            description =
+                                    "With --force, let these groups continue from the positions that they got in this cluster.")
+                    @Nullable
+                    Set<String> kept)
             throws IOException {
+        if (kept != null && !force) {
+            throw CommandFailure.usage(
+                    "--keep-positions applies only to --force. For a planned promotion, delete the group at the source.");
+        }
         if (gap != null && !force) {
             throw CommandFailure.usage("--gap applies only to --force, because a planned promotion leaves no gap.");
         }
@@ -156,7 +170,10 @@ public final class MirrorCommand {
             try {
                 return promoted(
                         new ForcedPromotion(ClusterCalls.of(cluster.client()), options.name(), connection::remark)
-                                .run(options.streams(), Objects.requireNonNullElse(gap, MirrorStreams.GAP)),
+                                .run(
+                                        options.streams(),
+                                        Objects.requireNonNullElse(gap, MirrorStreams.GAP),
+                                        Objects.requireNonNullElse(kept, Set.of())),
                         List.of(UNCHECKED),
                         options,
                         output);

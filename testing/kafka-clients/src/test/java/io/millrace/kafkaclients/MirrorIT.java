@@ -466,7 +466,7 @@ class MirrorIT {
     }
 
     @Test
-    void aForcedPromotionForgetsWhatARehearsalOfAShareGroupHasAcknowledged() throws Exception {
+    void aForcedPromotionNamesAShareGroupThatHasBeenRehearsed() throws Exception {
         east.streams().create("errands");
         put(east, "errands", "a");
         put(east, "errands", "b");
@@ -485,7 +485,12 @@ class MirrorIT {
             rehearsal.client.send(ShareRequests.heartbeat("runners", rehearsal.member, -1, "errands"), 1);
         }
 
-        assertThat(toWest("run", "errands", "--once")).startsWith("0:").doesNotContain("while it runs");
+        assertThat(force(west, "errands")).startsWith("1:").contains("--keep-positions runners.");
+        assertThat(toWest("run", "errands", "--once")).startsWith("1:").contains("has run in this cluster");
+        try (Admin copy = west.kafka().admin(Map.of())) {
+            copy.deleteShareGroups(List.of("runners")).all().get();
+        }
+        assertThat(toWest("run", "errands", "--once")).startsWith("0:");
         assertThat(force(west, "errands")).startsWith("0:");
 
         put(west, "errands", "c");
@@ -504,7 +509,7 @@ class MirrorIT {
     }
 
     @Test
-    void aGroupLosesTheOffsetsOfARehearsalInPartitionsWhereItHasNoneAtTheSource() throws Exception {
+    void aGroupThatWasNeverSeenRunningKeepsItsOffsetsAndAForcedPromotionNamesIt() throws Exception {
         TopicPartition read = new TopicPartition("tried", 0);
         TopicPartition unread = new TopicPartition("tried", 1);
         try (Admin source = east.kafka().admin(Map.of());
@@ -521,13 +526,59 @@ class MirrorIT {
             copy.alterConsumerGroupOffsets("trial", Map.of(unread, new OffsetAndMetadata(1)))
                     .all()
                     .get();
+            copy.alterConsumerGroupOffsets("local", Map.of(unread, new OffsetAndMetadata(1)))
+                    .all()
+                    .get();
 
-            assertThat(toWest("promote", "tried")).startsWith("0:");
+            assertThat(force(west, "tried"))
+                    .startsWith("1:")
+                    .contains("Nothing was promoted", "--keep-positions trial.");
+            assertThat(toWest("run", "tried", "--once")).startsWith("1:").contains("has run in this cluster");
+            assertThat(toWest("promote", "tried")).startsWith("1:").contains("trial", "Nothing was promoted");
+            assertThat(millrace(west, "mirror", "promote", "tried", "--force", "--keep-positions", "trial"))
+                    .startsWith("0:");
 
             assertThat(copy.listConsumerGroupOffsets("trial")
                             .partitionsToOffsetAndMetadata()
                             .get())
-                    .containsOnlyKeys(read);
+                    .containsEntry(unread, new OffsetAndMetadata(1));
+        }
+    }
+
+    @Test
+    void aGroupOfTheSdkThatHasReadTheCopyFirstKeepsItsCheckpoints() throws Exception {
+        east.streams().create("early");
+        put(east, "early", "a");
+        assertThat(toWest("run", "early", "--once")).startsWith("0:");
+        assertThat(consumeUpTo(west, "early", "a")).containsExactly("a");
+        put(east, "early", "b");
+        assertThat(consumeUpTo(east, "early", "b")).containsExactly("a", "b");
+
+        assertThat(toWest("run", "early", "--once")).startsWith("1:").contains("has run in this cluster");
+
+        assertThat(consumeUpTo(west, "early", "b")).containsExactly("b");
+    }
+
+    @Test
+    void aForcedFailbackNamesTheLeasesOfAReshardThatTheRejoinHasUndone() {
+        east.streams().create("undone");
+        put(east, "undone", "a");
+        assertThat(toWest("run", "undone", "--once")).startsWith("0:");
+        assertThat(force(west, "undone")).startsWith("0:");
+        scale(east, "undone", 2);
+        put(east, "undone", "b");
+        storeLease(ClusterCalls.of(east.client()), "undone-kcl");
+        try {
+            assertThat(toEast("rejoin", "undone")).startsWith("0:");
+
+            assertThat(force(east, "undone")).startsWith("1:").contains("--keep-positions undone-kcl.");
+        } finally {
+            ClusterCalls.of(east.client())
+                    .call(
+                            TableServiceGrpc.getDeleteTableMethod(),
+                            DeleteTableRequest.newBuilder()
+                                    .setTableName("undone-kcl")
+                                    .build());
         }
     }
 
@@ -535,21 +586,21 @@ class MirrorIT {
     void aFrozenMirrorChangesNoPositionsAfterAForcedPromotion() throws Exception {
         TopicPartition read = new TopicPartition("frozen", 0);
         ClusterCalls copy = ClusterCalls.of(west.client());
-        try (Admin source = east.kafka().admin(Map.of());
-                Admin rehearsal = west.kafka().admin(Map.of())) {
+        TopicPartition deleted = new TopicPartition("frozen", 1);
+        try (Admin source = east.kafka().admin(Map.of())) {
             east.streams().create("frozen");
             scale(east, "frozen", 2);
             put(east, "frozen", "a");
             assertThat(consumeUpTo(east, "frozen", "a")).containsExactly("a");
+            source.alterConsumerGroupOffsets("icy", Map.of(deleted, new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
             assertThat(toWest("run", "frozen", "--once")).startsWith("0:");
             source.alterConsumerGroupOffsets("icy", Map.of(read, new OffsetAndMetadata(0)))
                     .all()
                     .get();
             source.alterShareGroupOffsets("icy-sharers", Map.of(read, 0L)).all().get();
-            rehearsal
-                    .alterConsumerGroupOffsets("icy", Map.of(new TopicPartition("frozen", 1), new OffsetAndMetadata(0)))
-                    .all()
-                    .get();
+            source.deleteConsumerGroupOffsets("icy", Set.of(deleted)).all().get();
         }
         storeLease(ClusterCalls.of(east.client()), "icy-kcl");
         List<Object> requests = new CopyOnWriteArrayList<>();
@@ -568,7 +619,8 @@ class MirrorIT {
                 writes.put(
                         "checkpoints",
                         () -> copy.call(MirrorStreamServiceGrpc.getImportCheckpointsMethod(), checkpoints));
-            } else if (request instanceof WriteItemsRequest items) {
+            } else if (request instanceof WriteItemsRequest items
+                    && items.getTableName().equals("icy-kcl")) {
                 writes.put("leases", () -> {
                     ItemWriteResult result = copy.call(TableServiceGrpc.getWriteItemsMethod(), items)
                             .getResults(0);

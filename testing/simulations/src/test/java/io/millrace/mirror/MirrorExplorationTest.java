@@ -19,6 +19,7 @@ class MirrorExplorationTest extends ExplorationTest {
                 Movers.named("cluster.HeldPositions"),
                 Movers.named("cluster.LeaseTableCopy"),
                 Movers.named("cluster.OwnGroups"),
+                Movers.named("cluster.CopiedPositions"),
                 MirrorRun.class,
                 PlannedPromotion.class,
                 ForcedPromotion.class);
@@ -50,6 +51,9 @@ class MirrorExplorationTest extends ExplorationTest {
                 .finds(PlantedBug.in(
                                 MirrorWorlds.GROUP_PLANNED,
                                 "a mirror overwrites the positions of the standby's own group")
-                        .replacing(POSITIONS, "own.hasRunOn(group.name(), copy)", "false"));
+                        .replacing(POSITIONS, "own.hasRunOn(group.name(), copy.layout())", "false"))
+                .finds(PlantedBug.in(
+                                MirrorWorlds.KAFKA_PLANNED, "a mirror knows only the groups that it has seen running")
+                        .replacing(POSITIONS, "copied.hasOwn(group.name(), copy.layout())", "false"));
     }
 }

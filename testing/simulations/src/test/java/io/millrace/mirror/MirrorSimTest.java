@@ -112,7 +112,7 @@ class MirrorSimTest {
             kill(() -> new Rejoin(mirror(west, east)).run());
             east.settle();
             if (new ForcedPromotion(calls(east), NAME, notice -> {})
-                    .run(any -> true, MirrorStreams.GAP)
+                    .run(any -> true, MirrorStreams.GAP, Set.of())
                     .isEmpty()) {
                 return;
             }
@@ -128,8 +128,8 @@ class MirrorSimTest {
         private void force(SimulatedSite site) {
             linked = random.nextInt(4) == 0;
             live();
-            killAndRepeat(
-                    () -> new ForcedPromotion(calls(site), NAME, notice -> {}).run(any -> true, MirrorStreams.GAP));
+            killAndRepeat(() ->
+                    new ForcedPromotion(calls(site), NAME, notice -> {}).run(any -> true, MirrorStreams.GAP, Set.of()));
             live();
         }
 

@@ -92,6 +92,11 @@ final class MirrorWorld {
         copy(east, west);
         mayReaderStart = false;
         if (hasReader) {
+            // It may have begun while positions were stored, and then shows only by running.
+            run.calmly(() -> copy(east, west));
+            outliveReader();
+        } else if (!isPromoting && run.flips(Event.SECOND_RUN, "a reader comes and goes unseen")) {
+            readUnseen();
             outliveReader();
         }
         produce(east);
@@ -184,9 +189,27 @@ final class MirrorWorld {
         west.consumer.consume(owedToReader::remove);
     }
 
-    /** The mirror knows only of consumers that it has seen, so the reader runs until then. The application then overtakes it. */
+    /** The reader gets ahead of the application between two runs of the mirror. */
+    private void readUnseen() {
+        hasReader = true;
+        run.calmly(() -> {
+            run.resumeAll();
+            produce(east);
+            copy(east, west);
+            while (west.consumer.consume(order -> {})) {
+                run.note("the reader has read an order");
+            }
+            Set<String> known = Set.copyOf(orders.values());
+            produce(east);
+            orders.values().stream().filter(order -> !known.contains(order)).forEach(owedToReader::add);
+            while (process(east)) {
+                run.note("the application has processed an order");
+            }
+        });
+    }
+
+    /** The application overtakes the reader. */
     private void outliveReader() {
-        run.calmly(() -> copy(east, west));
         boolean stays = !isForced && run.flips(Event.SECOND_RUN, "the reader stays");
         west.consumer.group().isRunning = stays;
         process(east);
@@ -213,7 +236,8 @@ final class MirrorWorld {
             isPromoting = true;
             repeat(
                     "forcer",
-                    () -> new ForcedPromotion(west.calls, NAME, run::note).run(any -> true, MirrorStreams.GAP));
+                    () -> new ForcedPromotion(west.calls, NAME, run::note)
+                            .run(any -> true, MirrorStreams.GAP, Set.of()));
         }
     }
 

@@ -118,9 +118,13 @@ final class SimulatedGroups {
             }
             open(it.getTableName(), Kind.TABLE).keyAttribute = it.getKeyAttribute();
         } else if (request instanceof ReadItemsRequest it) {
-            return Optional.of(ReadItemsResponse.newBuilder()
-                    .addAllItems(existing(it.getTableName()).items.values())
-                    .build());
+            ReadItemsResponse.Builder response = ReadItemsResponse.newBuilder();
+            existing(it.getTableName()).items.forEach((key, item) -> {
+                if (!it.hasKey() || it.getKey().getValue().equals(key)) {
+                    response.addItems(item);
+                }
+            });
+            return Optional.of(response.build());
         } else if (request instanceof WriteItemsRequest it) {
             ModelGroup table = existing(it.getTableName());
             WriteItemsResponse.Builder response = WriteItemsResponse.newBuilder();
@@ -151,11 +155,16 @@ final class SimulatedGroups {
     private DescribeGroupResponse describe(ModelGroup group) {
         DescribeGroupResponse.Builder response = DescribeGroupResponse.newBuilder();
         response.addStreamsBuilder().setStreamName(stream);
+        group.offsets.forEach((partition, offset) -> response.addPartitionsBuilder()
+                .setStreamName(stream)
+                .setPartition(partition)
+                .setCommittedOffset(offset));
         site.layout(stream)
                 .getShardsList()
                 .forEach(shard -> response.addLeasesBuilder()
                         .setStreamName(stream)
                         .setShardId(new ShardId(shard.getNumber()).toString())
+                        .setEpoch(1)
                         .setCheckpoint(
                                 group.checkpoints.getOrDefault(shard.getNumber(), LeasePosition.getDefaultInstance())));
         return response.build();

@@ -4,6 +4,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.MirrorName;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.schemas.SchemaIds;
+import io.millrace.proto.api.v1.GroupSummary;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportState;
 import io.millrace.proto.api.v1.StreamLayout;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -39,15 +42,26 @@ public final class ForcedPromotion {
      * Returns the names of the streams that it has promoted.
      *
      * @param uncopied how many records a shard of the source may have that its copy lacks
-     * @throws MirrorException if some streams cannot be promoted, after it has promoted the others
+     * @param kept the groups that are to continue from the positions that they got in this cluster
+     * @throws MirrorException if another group has such positions, or if some streams cannot be promoted, after it has promoted the others
      */
-    public List<String> run(Predicate<String> selected, long uncopied) {
+    public List<String> run(Predicate<String> selected, long uncopied, Set<String> kept) {
+        List<String> streams = site.streamsOf(name, selected);
+        Set<String> doubtful = waits.until("the positions are checked", () -> Optional.of(notAsCopied(streams)));
+        doubtful.removeAll(kept);
+        if (!doubtful.isEmpty()) {
+            throw new MirrorException(
+                    "These groups have run in this cluster, so the source's consumers would skip what they have read here: "
+                            + String.join(", ", doubtful)
+                            + ". Nothing was promoted. If that was a rehearsal, move each group back with"
+                            + " 'millrace group reset', or delete its lease table and start the KCL application at TRIM_HORIZON. Then add"
+                            + " --keep-positions " + String.join(",", doubtful) + ".");
+        }
         List<String> promoted = new ArrayList<>();
         List<String> failures = new ArrayList<>();
-        for (String stream : site.streamsOf(name, selected)) {
+        for (String stream : streams) {
             try {
-                Optional<StreamLayout> copy = site.find(stream)
-                        .filter(it -> MirrorName.ofOwner(it.getOwner()).equals(Optional.of(name)));
+                Optional<StreamLayout> copy = copy(stream);
                 if (copy.isPresent()) {
                     if (promoted.isEmpty()) {
                         skipSchemaIds(copy.get());
@@ -65,6 +79,35 @@ public final class ForcedPromotion {
             throw new MirrorException(String.join(" ", failures) + " All other streams were promoted.");
         }
         return promoted;
+    }
+
+    private Optional<StreamLayout> copy(String stream) {
+        return site.find(stream).filter(it -> MirrorName.ofOwner(it.getOwner()).equals(Optional.of(name)));
+    }
+
+    /** Returns the groups of the source whose positions in the copies may be ahead of those that were copied. */
+    private Set<String> notAsCopied(List<String> streams) {
+        List<StreamLayout> copies =
+                streams.stream().flatMap(stream -> copy(stream).stream()).toList();
+        OwnGroups own = OwnGroups.read(site);
+        CopiedPositions copied = new CopiedPositions(site, own.groups());
+        StaleLeases leases = new StaleLeases(site.calls());
+        Set<String> names = new TreeSet<>();
+        for (StreamLayout copy : copies) {
+            own.groups().stream()
+                    .map(GroupSummary::getGroupName)
+                    .filter(group -> copied.hasNamesake(group, copy)
+                            && (own.hasRunOn(group, copy) || copied.hasOwn(group, copy)))
+                    .forEach(names::add);
+            // A former source keeps the leases of the reshards that a rejoin has undone, until a mirror replaces them.
+            if (copy.getLineage().getPromotions() > 0) {
+                names.addAll(leases.of(
+                        copy.getStreamName(),
+                        copy,
+                        other -> other.getStreamName().equals(Rejoin.savedName(copy))));
+            }
+        }
+        return names;
     }
 
     /** A registry that refuses must not prevent the failover. */

@@ -133,6 +133,7 @@ public final class Mirror {
                 StreamCopy.request(original, settings.name().owner());
         if (copy.isEmpty()) {
             request.getSettingsBuilder().setEncryptionKeyId(keyId(original));
+            CopiedPositions.trackNew(destination, original);
         } else if (!copy.get().getLineage().equals(original.getLineage()) && !Histories.isNewer(copy.get(), original)) {
             Optional<StreamState> state = destination.state(copy.get());
             if (state.isEmpty()) {

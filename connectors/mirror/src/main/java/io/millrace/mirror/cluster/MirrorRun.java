@@ -198,7 +198,7 @@ public final class MirrorRun {
         } else {
             // Positions can wait for hours, during which this cluster's consumers come and go.
             positionProblems = attempt("Positions", copies, () -> {
-                OwnGroups.observe(mirror.destination, mirror.settings.kclStreams(), copies);
+                OwnGroups.observe(mirror.destination, mirror.settings.kclStreams(), StreamState.layouts(copies));
                 return positionProblems;
             });
         }

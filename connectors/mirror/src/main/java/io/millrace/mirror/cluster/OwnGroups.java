@@ -7,6 +7,7 @@ import io.millrace.proto.api.v1.CreateTableRequest;
 import io.millrace.proto.api.v1.GroupSummary;
 import io.millrace.proto.api.v1.ItemKey;
 import io.millrace.proto.api.v1.ItemWrite;
+import io.millrace.proto.api.v1.StreamLayout;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -36,18 +37,26 @@ record OwnGroups(List<GroupSummary> groups, Set<String> marks) {
             .setKeyAttribute(KEY)
             .build();
 
-    /** Lists the groups, marks those that run on one of the copies, and deletes the marks of those that are gone. Blocks. */
-    static OwnGroups observe(Site site, Map<String, String> kclStreams, Collection<StreamState> copies) {
+    /** Lists the groups and their marks. Blocks. */
+    static OwnGroups read(Site site) {
         // The marks are read first, so that none is newer than the list.
         Set<String> stored = site.table(TABLE.getTableName()).stream()
                 .flatMap(any -> site.items(TABLE).stream())
                 .map(item -> item.getValuesOrThrow(KEY).getS())
                 .collect(Collectors.toSet());
-        List<GroupSummary> groups = site.groups();
+        return new OwnGroups(site.groups(), stored);
+    }
+
+    /** Lists the groups, marks those that run on one of the copies, and deletes the marks of those that are gone. Blocks. */
+    static OwnGroups observe(Site site, Map<String, String> kclStreams, Collection<StreamLayout> copies) {
+        OwnGroups known = read(site);
+        Set<String> stored = known.marks();
+        List<GroupSummary> groups = known.groups();
         Set<String> identities = groups.stream().map(OwnGroups::identity).collect(Collectors.toSet());
         Set<String> marks = new TreeSet<>(stored);
         marks.removeIf(mark -> !identities.contains(mark.substring(mark.indexOf(' ') + 1)));
-        Map<String, StreamState> byName = copies.stream().collect(Collectors.toMap(StreamState::name, copy -> copy));
+        Map<String, StreamLayout> byName =
+                copies.stream().collect(Collectors.toMap(StreamLayout::getStreamName, copy -> copy));
         for (GroupSummary group : groups) {
             Positions.streamsOf(group, kclStreams).stream()
                     .flatMap(stream -> Stream.ofNullable(byName.get(stream)))
@@ -73,8 +82,8 @@ record OwnGroups(List<GroupSummary> groups, Set<String> marks) {
     }
 
     /** The consumers of an old source may still run when it becomes a copy, so after a promotion only a new start counts. */
-    private static Optional<String> due(GroupSummary group, StreamState copy, Set<String> stored) {
-        boolean wasPromoted = copy.layout().getLineage().getPromotions() > 0;
+    private static Optional<String> due(GroupSummary group, StreamLayout copy, Set<String> stored) {
+        boolean wasPromoted = copy.getLineage().getPromotions() > 0;
         if (!runs(group)) {
             return wasPromoted ? Optional.of(mark(STOPPED, group, copy)) : Optional.empty();
         }
@@ -87,7 +96,7 @@ record OwnGroups(List<GroupSummary> groups, Set<String> marks) {
         return named(name).anyMatch(OwnGroups::runs);
     }
 
-    boolean hasRunOn(String name, StreamState copy) {
+    boolean hasRunOn(String name, StreamLayout copy) {
         return named(name).anyMatch(group -> marks.contains(mark(OWN, group, copy)));
     }
 
@@ -95,13 +104,12 @@ record OwnGroups(List<GroupSummary> groups, Set<String> marks) {
         return groups.stream().filter(group -> group.getGroupName().equals(name));
     }
 
-    private static boolean runs(GroupSummary group) {
+    static boolean runs(GroupSummary group) {
         return group.getWorkerCount() > 0 || group.getHeldLeaseCount() > 0;
     }
 
-    private static String mark(String kind, GroupSummary group, StreamState copy) {
-        return kind + "/" + copy.layout().getStreamUid() + "/"
-                + copy.layout().getLineage().getPromotions() + " " + identity(group);
+    private static String mark(String kind, GroupSummary group, StreamLayout copy) {
+        return kind + "/" + copy.getStreamUid() + "/" + copy.getLineage().getPromotions() + " " + identity(group);
     }
 
     /** A group has no UID, so only its creation time tells it from a deleted one of its name. */

@@ -28,7 +28,6 @@ import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.ProcessedRecord;
 import io.millrace.proto.api.v1.ShardEnd;
 import io.millrace.proto.api.v1.StreamLayout;
-import io.millrace.proto.api.v1.TableDescription;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -38,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,7 +62,7 @@ final class Positions {
     private final List<String> remarks = new ArrayList<>();
 
     /** @param store stores the group's positions in the copies of its streams */
-    private record Group(String name, List<String> streams, Consumer<List<StreamState>> store) {}
+    private record Group(String name, List<String> streams, BiConsumer<List<StreamState>, CopiedPositions> store) {}
 
     /**
      * Reads the positions in the sources of some copies. A transient failure is thrown.
@@ -100,16 +100,16 @@ final class Positions {
     }
 
     /** A lasting failure is reported only when the positions are stored, because the group may then run at the destination. */
-    private Consumer<List<StreamState>> read(GroupSummary group, List<String> streams) {
+    private BiConsumer<List<StreamState>, CopiedPositions> read(GroupSummary group, List<String> streams) {
         String name = group.getGroupName();
         try {
             if (!group.getKafkaProtocol().isEmpty()) {
                 return readOffsets(name, group.getKafkaProtocol().equals("share"), streams);
             }
-            Optional<CreateTableRequest> table = table(group);
+            Optional<CreateTableRequest> table = new Site(source).table(group);
             if (table.isPresent()) {
                 List<Attributes> items = new Site(source).items(table.get());
-                return copies -> {
+                return (copies, copied) -> {
                     List<StreamState> valid = copies.stream()
                             .filter(copy -> !areObsolete(copy.name()))
                             .toList();
@@ -122,12 +122,12 @@ final class Positions {
             DescribeGroupResponse described = source.call(
                     GroupServiceGrpc.getDescribeGroupMethod(),
                     DescribeGroupRequest.newBuilder().setGroupName(name).build());
-            return copies -> storeCheckpoints(name, described, copies);
+            return (copies, copied) -> storeCheckpoints(name, described, copies, copied);
         } catch (MillraceException e) {
             if (ClusterCalls.isTransient(e)) {
                 throw e;
             }
-            return copies -> {
+            return (copies, copied) -> {
                 throw e;
             };
         }
@@ -142,8 +142,13 @@ final class Positions {
         if (copies.isEmpty()) {
             return Map.of();
         }
-        OwnGroups own = OwnGroups.observe(new Site(destination), kclStreams, copies.values());
+        OwnGroups own = OwnGroups.observe(new Site(destination), kclStreams, StreamState.layouts(copies.values()));
         configs.copy(originals, own.groups(), copies.keySet(), notices);
+        CopiedPositions copied = new CopiedPositions(new Site(destination), own.groups());
+        copied.update(
+                copies.keySet().stream().map(this::copy).toList(),
+                originals.stream().map(GroupSummary::getGroupName).collect(Collectors.toSet()),
+                kclStreams);
         Map<String, String> problems = new TreeMap<>();
         for (Group group : groups) {
             List<StreamState> read = group.streams().stream()
@@ -152,18 +157,17 @@ final class Positions {
             if (read.isEmpty()) {
                 continue;
             }
-            if (own.isRunning(group.name()) && !last) {
-                remarks.add(
-                        "The positions of group " + group.name() + " are not copied while it runs in this cluster.");
-                continue;
-            }
-            Optional<String> conflict = conflict(group, read, own);
-            if (conflict.isPresent()) {
-                read.forEach(copy -> problems.put(copy.name(), conflict.get()));
-                continue;
-            }
             try {
-                group.store().accept(read);
+                read.forEach(copy -> copied.announce(group.name(), copy(copy.name()), List.of()));
+                if (own.isRunning(group.name()) && !last) {
+                    remarks.add("The positions of group " + group.name()
+                            + " are not copied while it runs in this cluster.");
+                    continue;
+                }
+                conflict(group, read, own, copied)
+                        .ifPresentOrElse(
+                                conflict -> read.forEach(copy -> problems.put(copy.name(), conflict)),
+                                () -> group.store().accept(read, copied));
             } catch (MillraceException e) {
                 if (ClusterCalls.isTransient(e)) {
                     throw e;
@@ -185,7 +189,8 @@ final class Positions {
 
     /** Returns why a promotion would lack positions, as far as that is known without storing any. */
     List<String> obstacles(List<StreamState> copies) {
-        OwnGroups own = OwnGroups.observe(new Site(destination), kclStreams, copies);
+        OwnGroups own = OwnGroups.observe(new Site(destination), kclStreams, StreamState.layouts(copies));
+        CopiedPositions copied = new CopiedPositions(new Site(destination), own.groups());
         List<String> obstacles = new ArrayList<>(unplacedApplications());
         for (Group group : groups) {
             conflict(
@@ -193,15 +198,19 @@ final class Positions {
                             copies.stream()
                                     .filter(copy -> group.streams().contains(copy.name()))
                                     .toList(),
-                            own)
+                            own,
+                            copied)
                     .ifPresent(obstacles::add);
         }
         return obstacles;
     }
 
-    private static Optional<String> conflict(Group group, List<StreamState> read, OwnGroups own) {
+    private static Optional<String> conflict(
+            Group group, List<StreamState> read, OwnGroups own, CopiedPositions copied) {
         String because = "The positions of group " + group.name() + " are not copied, because ";
-        if (read.stream().anyMatch(copy -> own.hasRunOn(group.name(), copy))) {
+        if (read.stream()
+                .anyMatch(copy ->
+                        own.hasRunOn(group.name(), copy.layout()) || copied.hasOwn(group.name(), copy.layout()))) {
             return Optional.of(because + "a group of that name has run in this cluster, and could skip records."
                     + " Stop and delete the group, or its lease table, in the cluster whose positions are not needed.");
         }
@@ -218,8 +227,7 @@ final class Positions {
             String given = kclStreams.get(name);
             boolean isUnknown = given == null
                     ? group.getStreamNamesCount() == 0
-                            && group.getKafkaProtocol().isEmpty()
-                            && table(group).isPresent()
+                            && new Site(source).table(group).isPresent()
                     : !layouts.containsKey(given)
                             && new Site(source).find(given).isEmpty();
             if (isUnknown) {
@@ -231,18 +239,8 @@ final class Positions {
         return sentences;
     }
 
-    /** A KCL application is listed as a group with the name and creation time of its table. */
-    private Optional<CreateTableRequest> table(GroupSummary group) {
-        if (group.getGroupName().length() < 3) {
-            return Optional.empty();
-        }
-        return new Site(source)
-                .table(group.getGroupName())
-                .filter(table -> table.getCreatedMillis() == group.getCreatedMillis())
-                .map(TableDescription::getTable);
-    }
-
-    private Consumer<List<StreamState>> readOffsets(String group, boolean share, List<String> streams) {
+    private BiConsumer<List<StreamState>, CopiedPositions> readOffsets(
+            String group, boolean share, List<String> streams) {
         FetchOffsetsRequest fetch = FetchOffsetsRequest.newBuilder()
                 .setGroupName(group)
                 .addAllTopicNames(streams)
@@ -256,18 +254,19 @@ final class Positions {
                     "The leader of " + partition(original.getUnstable(0))
                             + " has not reported the progress of share group " + group + ".");
         }
-        return copies -> {
+        return (copies, copied) -> {
             if (share) {
                 ClusterGroupConfigs.store(destination, group, ClusterGroupConfigs.read(source, group));
                 remarks.add(
                         "Share group " + group
                                 + " is copied with its start offsets. After a promotion, it gets all later records, even those that it has acknowledged.");
             }
-            storeOffsets(fetch, original, copies);
+            storeOffsets(fetch, original, copies, copied);
         };
     }
 
-    private void storeOffsets(FetchOffsetsRequest fetch, FetchOffsetsResponse original, List<StreamState> read) {
+    private void storeOffsets(
+            FetchOffsetsRequest fetch, FetchOffsetsResponse original, List<StreamState> read, CopiedPositions copied) {
         Map<String, Map<Integer, Long>> ends =
                 read.stream().collect(Collectors.toMap(StreamState::name, StreamState::partitionEnds));
         FetchOffsetsResponse own = destination.call(KafkaGroupServiceGrpc.getFetchOffsetsMethod(), fetch);
@@ -309,6 +308,16 @@ final class Positions {
                     .build());
         }
         List<KafkaOffset> committed = forCopies(changes);
+        if (!fetch.getShare()) {
+            committed.stream()
+                    .collect(Collectors.groupingBy(
+                            KafkaOffset::getTopicName,
+                            TreeMap::new,
+                            Collectors.mapping(
+                                    offset -> StoredPositions.offset(offset.getPartition(), offset.getOffset()),
+                                    Collectors.toList())))
+                    .forEach((stream, offsets) -> copied.announce(fetch.getGroupName(), copy(stream), offsets));
+        }
         destination.commit(CommitOffsetsRequest.newBuilder()
                 .setGroupName(fetch.getGroupName())
                 .setGeneration(-1)
@@ -379,7 +388,8 @@ final class Positions {
         return offset.getTopicName() + "/" + offset.getPartition();
     }
 
-    private void storeCheckpoints(String name, DescribeGroupResponse group, List<StreamState> read) {
+    private void storeCheckpoints(
+            String name, DescribeGroupResponse group, List<StreamState> read, CopiedPositions copied) {
         for (StreamState copy : read) {
             Map<Integer, LeaseDescription> leases = group.getLeasesList().stream()
                     .filter(lease -> lease.getStreamName().equals(copy.name()))
@@ -411,6 +421,12 @@ final class Positions {
                                 .setPosition(position)
                                 .setBeforeStart(lease.getEpoch() == 0));
             }
+            copied.announce(
+                    name,
+                    copy(copy.name()),
+                    request.getCheckpointsList().stream()
+                            .map(it -> StoredPositions.checkpoint(it.getShardNumber(), it.getPosition()))
+                            .toList());
             destination.call(MirrorStreamServiceGrpc.getImportCheckpointsMethod(), request.build());
         }
     }

@@ -16,6 +16,7 @@ import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.GroupSummary;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportServiceGrpc;
+import io.millrace.proto.api.v1.ItemKey;
 import io.millrace.proto.api.v1.ItemScan;
 import io.millrace.proto.api.v1.ItemWrite;
 import io.millrace.proto.api.v1.ItemWriteResult;
@@ -115,6 +116,16 @@ record Site(ClusterCalls calls) {
                 DescribeTableRequest.newBuilder().setTableName(name).build());
     }
 
+    /** A KCL application is listed as a group with the name and creation time of its table. */
+    Optional<CreateTableRequest> table(GroupSummary group) {
+        if (group.getGroupName().length() < 3 || !group.getKafkaProtocol().isEmpty()) {
+            return Optional.empty();
+        }
+        return table(group.getGroupName())
+                .filter(table -> table.getCreatedMillis() == group.getCreatedMillis())
+                .map(TableDescription::getTable);
+    }
+
     /** Creates a table unless it exists. */
     void ensure(CreateTableRequest table) {
         try {
@@ -128,6 +139,18 @@ record Site(ClusterCalls calls) {
                 throw e;
             }
         }
+    }
+
+    Optional<Attributes> item(CreateTableRequest table, String key) {
+        return calls.find(
+                        TableServiceGrpc.getReadItemsMethod(),
+                        ReadItemsRequest.newBuilder()
+                                .setTableName(table.getTableName())
+                                .setKey(ItemKey.newBuilder()
+                                        .setAttribute(table.getKeyAttribute())
+                                        .setValue(key))
+                                .build())
+                .flatMap(response -> response.getItemsList().stream().findFirst());
     }
 
     List<Attributes> items(CreateTableRequest table) {

@@ -5,6 +5,7 @@ import io.millrace.mirror.PartitionEnds;
 import io.millrace.proto.api.v1.ImportState;
 import io.millrace.proto.api.v1.LayoutShard;
 import io.millrace.proto.api.v1.StreamLayout;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,10 @@ record StreamState(StreamLayout layout, Map<Integer, LayoutShard> shards, Map<In
             shards.put(shard.getNumber(), shard);
         }
         return Optional.of(new StreamState(layout, shards, states));
+    }
+
+    static List<StreamLayout> layouts(Collection<StreamState> states) {
+        return states.stream().map(StreamState::layout).toList();
     }
 
     String name() {

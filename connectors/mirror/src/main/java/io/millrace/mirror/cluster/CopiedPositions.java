@@ -1,0 +1,326 @@
+package io.millrace.mirror.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.millrace.common.error.MillraceException;
+import io.millrace.mirror.ClusterCalls;
+import io.millrace.proto.api.v1.AttributeTest;
+import io.millrace.proto.api.v1.AttributeValue;
+import io.millrace.proto.api.v1.Attributes;
+import io.millrace.proto.api.v1.Condition;
+import io.millrace.proto.api.v1.CreateTableRequest;
+import io.millrace.proto.api.v1.GroupSummary;
+import io.millrace.proto.api.v1.ItemKey;
+import io.millrace.proto.api.v1.ItemWrite;
+import io.millrace.proto.api.v1.StreamLayout;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The positions that mirrors have stored in the cluster that has the copies. A group that has any other position got it in that cluster,
+ * whether or not a mirror has seen it running.
+ *
+ * <p>A table has an entry for each group and copy, with the hashes of {@link StoredPositions}. A mirror adds them before it stores the
+ * positions, and some earlier ones stay, so neither an interrupted write nor a second copier looks like a consumer.
+ *
+ * <p>A copy is <i>tracked</i> from its creation, which a further item says. One that is not, such as a former source, first adopts the
+ * positions that its groups have when they stop. An instance serves one pass, on one thread. Calls block.
+ */
+final class CopiedPositions {
+    /** The lease tables share a limit on their items with this one. */
+    private static final int MAX_ITEMS = 2500;
+
+    /** Three times as many hashes fit into an item. */
+    private static final int MAX_POSITIONS = 1000;
+
+    private static final int EARLIER_POSITIONS = 8;
+    private static final String KEY = "key";
+    private static final String VERSION = "version";
+    private static final CreateTableRequest TABLE = CreateTableRequest.newBuilder()
+            .setTableName("millrace-mirror-positions")
+            .setKeyAttribute(KEY)
+            .build();
+
+    /**
+     * An item of the table.
+     *
+     * @param era the history of the copy for which it holds
+     * @param acceptsAny whether the group's positions are not known, so that all count as copied
+     * @param hasNamesake whether the source has a group of this name
+     * @param hashes the newest first
+     */
+    private record Entry(String era, boolean acceptsAny, boolean hasNamesake, Set<Integer> hashes) {
+
+        static Entry none(StreamLayout copy) {
+            return new Entry(eraOf(copy), false, false, Set.of());
+        }
+
+        static Entry of(Attributes item) {
+            Set<Integer> hashes = new LinkedHashSet<>();
+            ByteBuffer bytes = item.getValuesOrThrow("hashes").getB().asReadOnlyByteBuffer();
+            while (bytes.hasRemaining()) {
+                hashes.add(bytes.getInt());
+            }
+            return new Entry(
+                    item.getValuesOrThrow("era").getS(),
+                    item.getValuesOrThrow("acceptsAny").getTruth(),
+                    item.getValuesOrThrow("hasNamesake").getTruth(),
+                    hashes);
+        }
+
+        Attributes.Builder item() {
+            ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES * hashes.size());
+            hashes.forEach(bytes::putInt);
+            return Attributes.newBuilder()
+                    .putValues("era", AttributeValue.newBuilder().setS(era).build())
+                    .putValues(
+                            "acceptsAny",
+                            AttributeValue.newBuilder().setTruth(acceptsAny).build())
+                    .putValues(
+                            "hasNamesake",
+                            AttributeValue.newBuilder().setTruth(hasNamesake).build())
+                    .putValues(
+                            "hashes",
+                            AttributeValue.newBuilder()
+                                    .setB(ByteString.copyFrom(bytes.array()))
+                                    .build());
+        }
+
+        boolean covers(Collection<String> positions) {
+            return acceptsAny || positions.stream().allMatch(position -> hashes.contains(hash(position)));
+        }
+
+        Entry with(Collection<String> present, Collection<String> next) {
+            int count = Math.max(present.size(), next.size());
+            if (count > MAX_POSITIONS) {
+                return new Entry(era, true, hasNamesake, Set.of());
+            }
+            if (!acceptsAny && covers(present) && covers(next)) {
+                return this;
+            }
+            Set<Integer> newest = Stream.concat(
+                            Stream.concat(next.stream(), present.stream()).map(Entry::hash), hashes.stream())
+                    .distinct()
+                    .limit(3L * count + EARLIER_POSITIONS)
+                    .collect(Collectors.toCollection(LinkedHashSet::new));
+            return new Entry(era, false, hasNamesake, newest);
+        }
+
+        Entry withNamesake(boolean has) {
+            return new Entry(era, acceptsAny, has, hashes);
+        }
+
+        private static int hash(String position) {
+            return Hashing.murmur3_32_fixed().hashString(position, UTF_8).asInt();
+        }
+    }
+
+    private final Site site;
+    private final StoredPositions stored;
+    private final Map<String, GroupSummary> groups;
+    private final Map<String, Attributes> items = new HashMap<>();
+    private boolean hasTable;
+
+    /** @param groups those of the cluster that has the copies */
+    CopiedPositions(Site site, List<GroupSummary> groups) {
+        this.site = site;
+        this.groups = groups.stream().collect(Collectors.toMap(GroupSummary::getGroupName, group -> group));
+        stored = new StoredPositions(site);
+        hasTable = site.table(TABLE.getTableName()).isPresent();
+        if (hasTable) {
+            site.items(TABLE)
+                    .forEach(item -> items.put(item.getValuesOrThrow(KEY).getS(), item));
+        }
+    }
+
+    /** Tracks a copy that is about to be created. After a promotion, the cluster may still have the leases of the former source. */
+    static void trackNew(Site site, StreamLayout original) {
+        if (original.getLineage().getPromotions() > 0) {
+            return;
+        }
+        try {
+            site.ensure(TABLE);
+            site.write(
+                    TABLE,
+                    List.of(ItemWrite.newBuilder()
+                            .setPut(item(original.getStreamName(), Entry.none(original), 0))
+                            .build()));
+        } catch (MillraceException e) {
+            // The records must not wait for this. The same failure is reported when positions are copied.
+            if (ClusterCalls.isTransient(e)) {
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Tracks the copies, and forgets the groups that are gone.
+     *
+     * @param originals the names of the source's groups
+     */
+    void update(Collection<StreamLayout> copies, Set<String> originals, Map<String, String> kclStreams) {
+        Map<String, StreamLayout> byName =
+                copies.stream().collect(Collectors.toMap(StreamLayout::getStreamName, copy -> copy));
+        copies.stream().filter(copy -> !isTracked(copy)).forEach(copy -> adopt(copy, kclStreams));
+        for (String key : List.copyOf(items.keySet())) {
+            String[] parts = key.split(" ", 2);
+            if (parts.length < 2) {
+                continue;
+            }
+            GroupSummary group = groups.get(parts[1]);
+            StreamLayout copy = byName.get(parts[0]);
+            if (group == null && !originals.contains(parts[1])) {
+                delete(key);
+            } else if (copy != null) {
+                entry(key, copy).ifPresent(entry -> {
+                    Entry now = entry.acceptsAny() && group != null && !OwnGroups.runs(group)
+                            ? entry.with(stored.of(group, copy), List.of())
+                            : entry;
+                    put(key, copy, now.withNamesake(now.hasNamesake() && originals.contains(parts[1])));
+                });
+            }
+        }
+    }
+
+    private void adopt(StreamLayout copy, Map<String, String> kclStreams) {
+        List<String> keys = groups.values().stream()
+                .filter(group -> {
+                    List<String> streams = Positions.streamsOf(group, kclStreams);
+                    // Leases may fit the stream in which a rejoin has saved records, or several streams.
+                    return streams.contains(copy.getStreamName())
+                            || (group.getKafkaProtocol().isEmpty()
+                                    && site.table(group).isPresent()
+                                    && (streams.isEmpty() || streams.contains(Rejoin.savedName(copy))));
+                })
+                .map(group -> key(group.getGroupName(), copy))
+                .filter(key -> entry(key, copy).isEmpty())
+                .toList();
+        if (items.size() + keys.size() < MAX_ITEMS) {
+            keys.forEach(key -> put(key, copy, new Entry(eraOf(copy), true, false, Set.of())));
+            put(copy.getStreamName(), copy, Entry.none(copy));
+        }
+    }
+
+    /** Returns whether a group has a position in a copy that no mirror has stored. */
+    boolean hasOwn(String name, StreamLayout copy) {
+        List<String> present = present(name, copy);
+        String key = key(name, copy);
+        if (covers(key, copy, present)) {
+            return false;
+        }
+        // Another copier may have stored them since the table was read.
+        for (String reread : List.of(key, copy.getStreamName())) {
+            items.compute(reread, (any, old) -> site.item(TABLE, reread).orElse(null));
+        }
+        return !covers(key, copy, present);
+    }
+
+    private boolean covers(String key, StreamLayout copy, List<String> present) {
+        return entry(key, copy)
+                .map(entry -> entry.covers(present))
+                .orElseGet(() -> present.isEmpty() || !isTracked(copy));
+    }
+
+    /** Notes that the source has a group of this name, and the positions that are about to be stored for it. */
+    void announce(String name, StreamLayout copy, List<String> next) {
+        String key = key(name, copy);
+        if (!items.containsKey(key) && items.size() >= MAX_ITEMS) {
+            if (isTracked(copy)) {
+                delete(copy.getStreamName());
+            }
+            return;
+        }
+        Entry entry = entry(key, copy)
+                .orElseGet(() -> new Entry(eraOf(copy), !isTracked(copy), true, Set.of()))
+                .withNamesake(true);
+        put(key, copy, next.isEmpty() ? entry : entry.with(present(name, copy), next));
+    }
+
+    boolean hasNamesake(String name, StreamLayout copy) {
+        return entry(key(name, copy), copy).filter(Entry::hasNamesake).isPresent();
+    }
+
+    private List<String> present(String name, StreamLayout copy) {
+        GroupSummary group = groups.get(name);
+        return group == null ? List.of() : stored.of(group, copy);
+    }
+
+    private boolean isTracked(StreamLayout copy) {
+        return entry(copy.getStreamName(), copy).isPresent();
+    }
+
+    private Optional<Entry> entry(String key, StreamLayout copy) {
+        return Optional.ofNullable(items.get(key))
+                .map(Entry::of)
+                .filter(entry -> entry.era().equals(eraOf(copy)));
+    }
+
+    private void put(String key, StreamLayout copy, Entry entry) {
+        if (entry(key, copy).equals(Optional.of(entry))) {
+            return;
+        }
+        if (!hasTable) {
+            site.ensure(TABLE);
+            hasTable = true;
+        }
+        long version = Optional.ofNullable(items.get(key))
+                .map(item -> Long.parseLong(item.getValuesOrThrow(VERSION).getN()))
+                .orElse(0L);
+        Attributes item = item(key, entry, version + 1);
+        site.write(
+                TABLE,
+                List.of(ifUnchanged(key)
+                        .addCopies(ClusterCalls.fence(copy))
+                        .setPut(item)
+                        .build()));
+        items.put(key, item);
+    }
+
+    private void delete(String key) {
+        site.write(
+                TABLE,
+                List.of(ifUnchanged(key)
+                        .setDelete(ItemKey.newBuilder().setAttribute(KEY).setValue(key))
+                        .build()));
+        items.remove(key);
+    }
+
+    private ItemWrite.Builder ifUnchanged(String key) {
+        Attributes known = items.get(key);
+        AttributeTest.Builder test = AttributeTest.newBuilder().setAttribute(VERSION);
+        return ItemWrite.newBuilder()
+                .setCondition(Condition.newBuilder()
+                        .setTest(
+                                known == null
+                                        ? test.setExists(false)
+                                        : test.setEquals(known.getValuesOrThrow(VERSION))));
+    }
+
+    private static Attributes item(String key, Entry entry, long version) {
+        return entry.item()
+                .putValues(KEY, AttributeValue.newBuilder().setS(key).build())
+                .putValues(
+                        VERSION,
+                        AttributeValue.newBuilder().setN(Long.toString(version)).build())
+                .build();
+    }
+
+    /** Leases outlast a copy that is replaced, so neither the key nor the era has its UID. */
+    private static String key(String group, StreamLayout copy) {
+        return copy.getStreamName() + " " + group;
+    }
+
+    private static String eraOf(StreamLayout copy) {
+        return copy.getLineage().getPromotions() + " " + copy.getLineage().getOrigin();
+    }
+}
