@@ -1051,7 +1051,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, queue: mail}
             exp_annotations:
-              summary: "queue mail has 3 dead letters, which will expire"
+              summary: "queue mail has 3 dead letters"
               runbook: docs/operate/alerts.md#millracequeuehasdeadletters
   - name: MillraceQueueStalled
     interval: 15s

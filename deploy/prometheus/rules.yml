@@ -280,7 +280,7 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "queue {{ $labels.queue }} has {{ $value }} dead letters, which will expire"
+          summary: "queue {{ $labels.queue }} has {{ $value }} dead letters"
           runbook: docs/operate/alerts.md#millracequeuehasdeadletters
       - alert: MillraceQueueStalled
         expr: max by (queue) (millrace_queue_stalled) > 0

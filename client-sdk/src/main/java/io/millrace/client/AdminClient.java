@@ -202,8 +202,8 @@ public interface AdminClient {
      * Gives up or restores the hold with which a delivery or function keeps the records that it has not read from expiring. Once
      * it is given up, those beyond the stream's limits are deleted within seconds.
      *
-     * @param stream the name of the stream
-     * @param holder {@code delivery.NAME} or {@code function.NAME}
+     * @param stream the name of the stream, or {@code queue.NAME} for a standalone queue
+     * @param holder {@code delivery.NAME}, {@code function.NAME} or {@code dead-letters.QUEUE}
      * @param enabled {@code false} to give the hold up
      */
     void setRetentionHold(String stream, String holder, boolean enabled);

@@ -22,15 +22,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "hold",
         description =
-                "Show the deliveries and functions that keep unread records from expiring, or give up such a hold.",
+                "Show the deliveries, functions and dead letters that keep records from expiring, or give up such a hold.",
         footer = {
             "",
-            "Once a hold is off, the records beyond the stream's limits are deleted, whether its holder has read them or not. It stays off until you turn it on.",
+            "Once a hold is off, the records beyond the stream's limits are deleted, whether its holder has read them or not. It stays off until you turn it on. The stream of a standalone queue is queue.NAME.",
             "",
             "Examples:",
             "  millrace stream hold orders",
             "  millrace stream hold orders delivery.archive off",
-            "  millrace stream hold orders function.billing on"
+            "  millrace stream hold queue.mail dead-letters.mail on"
         })
 final class StreamHoldCommand implements Callable<Integer> {
     @Mixin
@@ -49,7 +49,7 @@ final class StreamHoldCommand implements Callable<Integer> {
             index = "1",
             arity = "0..1",
             paramLabel = "HOLDER",
-            description = "delivery.NAME or function.NAME. Omit it to show all holds.")
+            description = "delivery.NAME, function.NAME or dead-letters.QUEUE. Omit it to show all holds.")
     private @Nullable String holder;
 
     @Parameters(index = "2", arity = "0..1", paramLabel = "on|off", description = "New state of its hold.")
@@ -72,8 +72,7 @@ final class StreamHoldCommand implements Callable<Integer> {
                 if (!on) {
                     confirmation.ask(
                             connection.terminal(),
-                            "Delete the expired records of stream '" + stream.name() + "' that " + name
-                                    + " has not read?",
+                            "Delete the expired records of stream '" + stream.name() + "' that " + name + " holds?",
                             "nothing was changed");
                 }
                 cluster.admin().setRetentionHold(stream.name(), name, on);
@@ -87,6 +86,6 @@ final class StreamHoldCommand implements Callable<Integer> {
     private static List<String> lines(List<RetentionDescription.Hold> holds) {
         Table table = Table.of("HOLDER", "HOLD", ">EXPIRED RECORDS");
         holds.forEach(hold -> table.row(hold.holder(), hold.enabled() ? "on" : "off", Human.count(hold.heldRecords())));
-        return holds.isEmpty() ? List.of("no delivery or function reads the stream") : table.lines();
+        return holds.isEmpty() ? List.of("no delivery, function or queue reads the stream") : table.lines();
     }
 }

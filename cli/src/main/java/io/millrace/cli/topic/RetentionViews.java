@@ -34,7 +34,7 @@ public final class RetentionViews {
         }
         for (RetentionDescription.Hold hold : retention.holds()) {
             if (!hold.enabled()) {
-                lines.add("The hold of " + hold.holder() + " is off, so records can expire before it has read them.");
+                lines.add("The hold of " + hold.holder() + " is off, so records can expire before they are processed.");
             } else if (hold.heldRecords() > 0) {
                 lines.add(hold.holder() + " holds " + Human.count(hold.heldRecords(), "expired record") + ". "
                         + RetentionHolders.remedy(stream, List.of(hold.holder())));

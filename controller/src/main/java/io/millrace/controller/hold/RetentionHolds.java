@@ -3,9 +3,11 @@ package io.millrace.controller.hold;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.QueueHolders;
 import io.millrace.common.metadata.RetentionHolders;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.queue.Queues;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.status.Finding;
 import io.millrace.proto.api.v1.StreamSummary;
@@ -13,6 +15,7 @@ import io.millrace.proto.internal.v1.ExchangeHoldsRequest;
 import io.millrace.proto.internal.v1.ExchangeHoldsResponse;
 import io.millrace.proto.internal.v1.HeldRecords;
 import io.millrace.proto.internal.v1.HolderPositions;
+import io.millrace.proto.internal.v1.QueueStanding;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tells nodes where deliveries and functions stand, and shows which expired records the nodes keep for them. The nodes' reports are
+ * Tells nodes where deliveries, functions and queues stand, and shows which expired records the nodes keep for them. The nodes' reports are
  * not stored: a new leader has them again after one run of their retention. Thread-safe.
  */
 public final class RetentionHolds {
@@ -63,12 +66,27 @@ public final class RetentionHolds {
                             response.addHoldersBuilder().setHolder(RetentionHolders.name(holder));
                     positions(image, holder).forEach(held -> positions.addShards(held.hold()));
                 });
+        addQueues(image, wanted, response);
         return response.build();
+    }
+
+    /** A former leader's report may still be there. Its positions are never too far ahead, but it may lack new dead letters. */
+    private void addQueues(MetadataImage image, Set<Long> wanted, ExchangeHoldsResponse.Builder response) {
+        Map<String, QueueStanding> standings = liveReports()
+                .flatMap(report -> report.getQueuesList().stream())
+                .collect(Collectors.toMap(
+                        QueueStanding::getQueueId, it -> it, (one, other) -> one.getHasDeadLetters() ? one : other));
+        QueueHolders holders = new QueueHolders(image);
+        Queues.all(image.definitions())
+                .forEach(queue -> image.stream(queue.getStreamName())
+                        .filter(stream -> wanted.contains(stream.uid()))
+                        .ifPresent(stream -> response.addAllHolders(
+                                QueuePositions.of(holders.holds(queue), stream, standings.get(queue.getId())))));
     }
 
     /** Returns when the oldest closed shard was closed that a holder has not finished. */
     public OptionalLong oldestClosedMillis(MetadataImage image, StreamInfo stream) {
-        return RetentionHolders.of(image, stream.name())
+        return RetentionHolders.reading(image, stream.name())
                 .flatMap(holder -> positions(image, holder).stream())
                 .map(HoldPositions.Held::shard)
                 .filter(shard -> !shard.isOpen())

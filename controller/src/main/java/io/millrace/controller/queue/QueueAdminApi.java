@@ -68,8 +68,10 @@ public final class QueueAdminApi implements BindableService {
                 .later(QueueAdminServiceGrpc.getCreateQueueMethod(), this::create)
                 .readLater(
                         QueueAdminServiceGrpc.getUpdateQueueMethod(),
-                        request -> propose(
-                                QueueRequests.update(request, Queues.spec(find(request.getName(), request.getId())))))
+                        request -> propose(QueueRequests.update(
+                                request,
+                                Queues.spec(find(request.getName(), request.getId())),
+                                backend.image().cluster())))
                 .later(QueueAdminServiceGrpc.getDeleteQueueMethod(), this::deleteQueue)
                 .readLater(QueueAdminServiceGrpc.getTagQueueMethod(), this::tagQueue)
                 .read(QueueAdminServiceGrpc.getDescribeQueueMethod(), this::describe)
@@ -82,7 +84,10 @@ public final class QueueAdminApi implements BindableService {
         byte[] id = new byte[ID_BYTES];
         random.nextBytes(id);
         MetadataEntry command = Creators.named(
-                QueueRequests.create(request, HexFormat.of().formatHex(id)), Callers.current(), backend.image());
+                QueueRequests.create(
+                        request, HexFormat.of().formatHex(id), backend.image().cluster()),
+                Callers.current(),
+                backend.image());
         // Of several callers that create the same queue at once, those who find it there must be able to use it too.
         return untilDeleted(name)
                 .thenCompose(gone -> propose(command))

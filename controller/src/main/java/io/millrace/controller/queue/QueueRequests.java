@@ -5,6 +5,8 @@ import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.policy.PolicyType;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.queue.Queues;
 import io.millrace.proto.api.v1.CreateQueueRequest;
 import io.millrace.proto.api.v1.DeadLetterSources;
@@ -45,7 +47,7 @@ final class QueueRequests {
 
     private QueueRequests() {}
 
-    static MetadataEntry create(CreateQueueRequest request, String id) {
+    static MetadataEntry create(CreateQueueRequest request, String id, ClusterInfo cluster) {
         QueueSpec given = withDefaultLimit(request.getSpec(), QueueSpec.getDefaultInstance());
         check(given, given);
         boolean standalone = given.getStreamName().isEmpty();
@@ -70,11 +72,12 @@ final class QueueRequests {
         return entry(QueueCommand.newBuilder()
                 .setName(request.getName())
                 .setId(id)
+                .setReleaseHold(request.getExpireDeadLetters() && cluster.allows(FeatureLevels.HELD_QUEUES))
                 .putAllTags(request.getTagsMap())
                 .setCreate(spec.mergeFrom(given).build().toByteString()));
     }
 
-    static MetadataEntry update(UpdateQueueRequest request, QueueSpec present) {
+    static MetadataEntry update(UpdateQueueRequest request, QueueSpec present, ClusterInfo cluster) {
         QueueSpec given = withDefaultLimit(request.getSpec(), present);
         fixed(
                 "stream_name",
@@ -83,7 +86,10 @@ final class QueueRequests {
         fixed("start", given.getStartValue() == 0 || given.getStartValue() == present.getStartValue());
         fixed("start_millis", given.getStartMillis() == 0 || given.getStartMillis() == present.getStartMillis());
         check(given, present);
-        return entry(QueueCommand.newBuilder().setName(request.getName()).setUpdate(given.toByteString()));
+        return entry(QueueCommand.newBuilder()
+                .setName(request.getName())
+                .setReleaseHold(request.getExpireDeadLetters() && cluster.allows(FeatureLevels.HELD_QUEUES))
+                .setUpdate(given.toByteString()));
     }
 
     /** An outage can exhaust any receive limit, so a queue gets one without asking only when it gets a dead-letter queue. */

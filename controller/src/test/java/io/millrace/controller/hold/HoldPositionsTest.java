@@ -3,19 +3,25 @@ package io.millrace.controller.hold;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.QueueHolders;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.proto.api.v1.FunctionSpec;
 import io.millrace.proto.api.v1.StartType;
+import io.millrace.proto.internal.v1.HolderPositions;
+import io.millrace.proto.internal.v1.QueueStanding;
+import io.millrace.proto.internal.v1.ShardHold;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.StartOffsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The holds of a function that no worker has started yet. */
+/** The holds of a function that no worker has started yet, and of a queue. */
 class HoldPositionsTest {
     private final World world = World.withGroups().stream("s", 1);
     private final FunctionSpec.Builder spec = FunctionSpec.newBuilder();
@@ -52,6 +58,27 @@ class HoldPositionsTest {
 
         function.setHoldReleased(true);
         assertThat(holds()).isEmpty();
+    }
+
+    @Test
+    void aQueueHoldsTheShardsThatItsLeaderHasNotReportedOn() {
+        QueueHolders.Holds holds = new QueueHolders.Holds(List.of(), Optional.of("dead-letters.q"));
+        StreamInfo stream = world.image().stream("s").orElseThrow();
+        assertThat(QueuePositions.of(holds, stream, null))
+                .singleElement()
+                .returns(true, HolderPositions::getPresumed)
+                .returns(3, HolderPositions::getShardsCount);
+
+        QueueStanding.Builder standing = QueueStanding.newBuilder();
+        assertThat(QueuePositions.of(holds, stream, standing.build())).isEmpty();
+
+        standing.setHasDeadLetters(true)
+                .addShardsBuilder()
+                .setShardUid(world.shard("s", 0).uid())
+                .setFromOffset(7);
+        assertThat(QueuePositions.of(holds, stream, standing.build()).getFirst().getShardsList())
+                .extracting(ShardHold::getFromOffset)
+                .containsExactly(7L, 0L, 0L);
     }
 
     private List<String> holds() {

@@ -9,8 +9,10 @@ import io.millrace.common.metadata.Definitions;
 import io.millrace.common.queue.Queues;
 import io.millrace.proto.api.v1.CreateQueueRequest;
 import io.millrace.proto.api.v1.DescribeQueueRequest;
+import io.millrace.proto.api.v1.DescribeStreamSummaryRequest;
 import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.api.v1.ReceiveMessagesRequest;
+import io.millrace.proto.api.v1.SetRetentionHoldRequest;
 import io.millrace.proto.api.v1.StartMoveTaskRequest;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.lang.reflect.Proxy;
@@ -66,6 +68,22 @@ class QueuePermissionsTest {
                 .containsExactly(
                         "kinesis:ReceiveDeadLetterQueueRecords queue/id-reader",
                         "no Deny of kinesis:GetRecords stream/s");
+    }
+
+    @Test
+    void theActionsOfAStandaloneQueueProtectItsHolds() {
+        assertThat(needs(
+                        "AdminService/SetRetentionHold",
+                        SetRetentionHoldRequest.newBuilder()
+                                .setStreamName("queue.jobs")
+                                .setReleased(true)))
+                .containsExactly("sqs:SetQueueAttributes jobs");
+        DescribeStreamSummaryRequest.Builder summary =
+                DescribeStreamSummaryRequest.newBuilder().setStreamName("queue.jobs");
+        assertThat(needs("AdminService/DescribeStreamSummary", summary))
+                .containsExactly("kinesis:DescribeStreamSummary stream/queue.jobs");
+        assertThat(needs("AdminService/DescribeStreamSummary", summary.setForHolds(true)))
+                .containsExactly("sqs:GetQueueAttributes jobs");
     }
 
     @Test

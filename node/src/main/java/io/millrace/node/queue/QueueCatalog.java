@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.QueueHolders;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
@@ -22,6 +23,8 @@ final class QueueCatalog {
 
     private final ClusterView view;
     private final Map<String, Parsed> parsed = new ConcurrentHashMap<>();
+
+    private volatile QueueHolders lastHolders = new QueueHolders(MetadataImage.EMPTY);
 
     QueueCatalog(ClusterView view) {
         this.view = view;
@@ -75,13 +78,16 @@ final class QueueCatalog {
                 || stream.shards().isEmpty()) {
             return Optional.empty();
         }
+        QueueHolders holders = lastHolders.in(image);
         Parsed known = parsed.get(definition.getName());
-        if (known == null || known.source() != definition || known.queue().stream() != stream) {
-            known = new Parsed(definition, QueueDefinition.of(definition, stream));
+        if (known == null || known.holders() != holders || known.queue().stream() != stream) {
+            lastHolders = holders;
+            known = new Parsed(holders, QueueDefinition.of(definition, stream, holders.holds(definition)));
             parsed.put(definition.getName(), known);
         }
         return Optional.of(known.queue());
     }
 
-    private record Parsed(DefinitionState source, QueueDefinition queue) {}
+    /** @param holders are replaced whenever any definition changes */
+    private record Parsed(QueueHolders holders, QueueDefinition queue) {}
 }

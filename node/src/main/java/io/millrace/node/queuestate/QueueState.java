@@ -91,14 +91,15 @@ final class QueueState {
      * Applies any step except a send or a drop.
      *
      * @param probationMillis how far the time has recently jumped ahead
+     * @param marks whether the queue remembers its last restored dead letter
      */
-    StepResult apply(QueueStep step, long now, long probationMillis) {
+    StepResult apply(QueueStep step, long now, long probationMillis, boolean marks) {
         return flushed(
                 switch (step.getStepCase()) {
                     case ADMIT -> admit(step.getAdmit());
                     case TAKE -> take(step.getTake(), now);
-                    case SETTLE -> settle(step.getSettle(), now);
-                    case RESTORE -> restore(step.getRestore());
+                    case SETTLE -> settle(step.getSettle(), now, marks);
+                    case RESTORE -> restore(step.getRestore(), marks);
                     case PURGE -> purge(step.getPurge());
                     case SWEEP -> sweep(step.getSweep(), now, now - probationMillis);
                     case TASK ->
@@ -112,7 +113,7 @@ final class QueueState {
     }
 
     /** Adds the records of a stored block. The record of a duplicate gets no message, and is trimmed with its neighbors. */
-    StepResult send(SendStep step, QueueStates.SentBlock block, long now) {
+    StepResult send(SendStep step, QueueStates.SentBlock block, long now, boolean marks) {
         memos.deleteExpired(now, 2 * step.getMessagesCount());
         if (step.getKeyedIds()) {
             counters.setKeyedIdsUntilMillis(
@@ -132,6 +133,8 @@ final class QueueState {
                 long sequence =
                         flow.add(row(arrival, block.shardUid(), offset, block.arrivalMillis()), delayedUntil).sequence;
                 entries.add(new StepResult.Sent.Entry(sequence, offset, block.arrivalMillis(), false));
+                // Only a dead letter that moves here has been received before.
+                markDeadLetter(sequence, marks && arrival.getReceiveCount() > 0);
                 if (!arrival.getDeduplication().isEmpty()) {
                     memos.put(
                             arrival.getDeduplication(),
@@ -281,10 +284,10 @@ final class QueueState {
                 new StepResult.Taken(same.stream().map(Message::snapshot).toList(), 0, true));
     }
 
-    private StepResult settle(SettleStep step, long now) {
+    private StepResult settle(SettleStep step, long now, boolean marks) {
         List<Outcome> outcomes = new ArrayList<>(step.getSettlementsCount());
         for (Settlement settlement : step.getSettlementsList()) {
-            outcomes.add(settle(settlement, now));
+            outcomes.add(settle(settlement, now, marks));
         }
         long done = outcomes.stream().filter(Outcome.DONE::equals).count();
         tasks.edit(
@@ -292,7 +295,7 @@ final class QueueState {
         return new StepResult.Settled(outcomes);
     }
 
-    private Outcome settle(Settlement settlement, long now) {
+    private Outcome settle(Settlement settlement, long now, boolean marks) {
         Message message = messages.find(settlement.getSequence());
         if (message == null || !isValid(settlement, message, now)) {
             return Outcome.STALE;
@@ -319,6 +322,7 @@ final class QueueState {
                     yield Outcome.STALE;
                 }
                 flow.restore(message);
+                markDeadLetter(message.sequence, marks);
                 yield Outcome.DONE;
             }
             case UNRECOGNIZED -> Outcome.STALE;
@@ -372,11 +376,18 @@ final class QueueState {
                 && message.row.getRank() > now;
     }
 
-    private StepResult restore(int limit) {
+    private StepResult restore(int limit, boolean marks) {
         List<Long> dead = new ArrayList<>(messages.first(MESSAGE_DEAD_HIDDEN, Long.MAX_VALUE, limit));
         dead.addAll(messages.first(MESSAGE_DEAD, Long.MAX_VALUE, limit - dead.size()));
         dead.stream().sorted().map(messages::get).forEach(flow::restore);
+        dead.forEach(sequence -> markDeadLetter(sequence, marks));
         return new StepResult.Done(dead.size());
+    }
+
+    private void markDeadLetter(long sequence, boolean marks) {
+        if (marks) {
+            counters.setLastDeadLetter(Math.max(counters.getLastDeadLetter(), sequence));
+        }
     }
 
     private StepResult purge(PurgeStep step) {

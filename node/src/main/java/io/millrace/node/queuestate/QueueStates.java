@@ -38,7 +38,8 @@ public final class QueueStates {
     /** Applies a step of an entry. From {@link FeatureLevels#TIME_JUMPS}, memos last equally long whether or not the time jumps. */
     public StepResult apply(QueueStep step, Append entry, int featureLevel, IntFunction<@Nullable SentBlock> blocks) {
         long probationMillis = featureLevel >= FeatureLevels.LASTING_MOVES ? entry.getProbationMillis() : 0;
-        return apply(step, entry.getArrivalMillis(), probationMillis, blocks, queue -> {
+        boolean marksDeadLetters = featureLevel >= FeatureLevels.HELD_QUEUES;
+        return apply(step, entry.getArrivalMillis(), probationMillis, marksDeadLetters, blocks, queue -> {
             if (featureLevel >= FeatureLevels.TIME_JUMPS) {
                 queue.noteTime(entry);
             }
@@ -52,13 +53,14 @@ public final class QueueStates {
      * @param blocks returns where the entry's block at a position was stored, or null if it was not
      */
     public StepResult apply(QueueStep step, long now, IntFunction<@Nullable SentBlock> blocks) {
-        return apply(step, now, 0, blocks, queue -> {});
+        return apply(step, now, 0, true, blocks, queue -> {});
     }
 
     private StepResult apply(
             QueueStep step,
             long now,
             long probationMillis,
+            boolean marksDeadLetters,
             IntFunction<@Nullable SentBlock> blocks,
             Consumer<QueueState> prepare) {
         if (step.hasDrop()) {
@@ -75,7 +77,9 @@ public final class QueueStates {
         }
         QueueState queue = queue(step.getQueueUid());
         prepare.accept(queue);
-        return block == null ? queue.apply(step, now, probationMillis) : queue.send(step.getSend(), block, now);
+        return block == null
+                ? queue.apply(step, now, probationMillis, marksDeadLetters)
+                : queue.send(step.getSend(), block, now, marksDeadLetters);
     }
 
     /** Hands over the changes of the steps since the last call. They must be stored before any other method is called. */

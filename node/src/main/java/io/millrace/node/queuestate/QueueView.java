@@ -139,6 +139,21 @@ public final class QueueView {
         return messages.count(MESSAGE_DEAD) + messages.count(MESSAGE_DEAD_HIDDEN);
     }
 
+    /**
+     * Returns whether the queue has dead letters, or any message up to the last one that was restored or has moved here. A restored
+     * one is as old as before, so it would otherwise expire before a worker gets it.
+     */
+    public boolean keepsDeadLetters() {
+        long last = counters.getLastDeadLetter();
+        return deadLetters() > 0
+                || (last > 0 && oldest().filter(it -> it.sequence() <= last).isPresent());
+    }
+
+    /** Returns messages in any state, in the order of their sequences. */
+    public List<StoredMessage> page(long fromSequence, int limit) {
+        return messages.page(fromSequence, limit);
+    }
+
     /** Returns whether a dead letter is hidden. */
     public boolean hidesDeadLetters(long now) {
         return !messages.from(MESSAGE_DEAD_HIDDEN, now + 1, 1).isEmpty();

@@ -99,7 +99,13 @@ final class LeaderWriter {
         Optional<LedGroups.Led> leading = led.find(group);
         Optional<MillraceException> refusal = leading.isEmpty()
                 ? Optional.of(Refusals.notLeader(view, group))
-                : write.block() == null ? Optional.empty() : disks.refusal(group);
+                : Optional.ofNullable(write.block())
+                        .flatMap(block -> leading.get()
+                                .replica()
+                                .shard(block.shardUid())
+                                .flatMap(shard -> view.image().stream(shard.streamUid()))
+                                .flatMap(stream -> disks.holdRefusal(stream, group))
+                                .or(() -> disks.refusal(group)));
         if (refusal.isPresent()) {
             step.callback().done(AppendOutcome.Refused.of(refusal.get()));
         } else {

@@ -8,6 +8,7 @@ import io.millrace.common.clock.JumpAhead;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.Arrival;
+import io.millrace.proto.storage.v1.PurgeStep;
 import io.millrace.proto.storage.v1.QueueStep;
 import io.millrace.proto.storage.v1.Settlement;
 import io.millrace.proto.storage.v1.SweepStep;
@@ -96,6 +97,33 @@ class QueueStatesTest {
                 block -> new QueueStates.SentBlock(SHARD, now, now));
         queues.drainTo(rows);
         return ((StepResult.Sent) result).entries().get(0).duplicate();
+    }
+
+    @Test
+    void aRestoredDeadLetterIsKeptFromTheLevelThatHoldsQueues() {
+        admit(0, 2, 0);
+        assertThat(offsets(take(2))).hasSize(2);
+        now += 1000;
+        assertThat(offsets(take(2).setMaxReceiveCount(1))).isEmpty();
+        assertThat(queues.view(QUEUE).keepsDeadLetters()).isTrue();
+
+        assertThat(keepsAfterRestoring(FeatureLevels.HELD_QUEUES - 1)).isFalse();
+        assertThat(offsets(take(2))).hasSize(2);
+        now += 1000;
+        assertThat(offsets(take(2).setMaxReceiveCount(1))).isEmpty();
+        assertThat(keepsAfterRestoring(FeatureLevels.HELD_QUEUES)).isTrue();
+
+        apply(QueueStep.newBuilder().setPurge(PurgeStep.getDefaultInstance()));
+        admit(2, 1, 0);
+        assertThat(queues.view(QUEUE).keepsDeadLetters()).isFalse();
+    }
+
+    private boolean keepsAfterRestoring(int featureLevel) {
+        QueueStep step = QueueStep.newBuilder().setQueueUid(QUEUE).setRestore(2).build();
+        assertThat(queues.apply(step, Append.newBuilder().setArrivalMillis(now).build(), featureLevel, block -> null))
+                .isEqualTo(new StepResult.Done(2));
+        queues.drainTo(rows);
+        return queues.view(QUEUE).keepsDeadLetters();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.millrace.common.metadata.AccessKeyInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
+import io.millrace.common.metadata.QueueHolders;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
@@ -313,7 +314,7 @@ public final class RestoreJob {
         Queues.all(image.definitions())
                 .forEach(definition -> image.stream(definition.getStreamName())
                         .filter(stream -> !stream.shards().isEmpty())
-                        .map(stream -> QueueDefinition.of(definition, stream))
+                        .map(stream -> QueueDefinition.of(definition, stream, QueueHolders.Holds.NONE))
                         .filter(queue -> queue.group().equals(group))
                         .ifPresent(queue -> queues.add(queue.uid())));
         return new PendingGaps(

@@ -284,7 +284,12 @@ public final class GrpcAdminClient extends ServiceCalls<AdminServiceGrpc.AdminSe
 
     @Override
     public RetentionDescription describeRetention(String stream) {
-        return Descriptions.retention(summary(stream));
+        return Descriptions.retention(call(
+                DescribeStreamSummaryRequest.newBuilder()
+                        .setStreamName(stream)
+                        .setForHolds(true)
+                        .build(),
+                AdminServiceGrpc.AdminServiceStub::describeStreamSummary));
     }
 
     @Override

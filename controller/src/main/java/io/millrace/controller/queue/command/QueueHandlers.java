@@ -44,7 +44,7 @@ public final class QueueHandlers {
 
     private static final int MAX_STANDALONE_NAME = 128 - Queues.OWN_STREAM_PREFIX.length();
 
-    /** Longer than any queue keeps messages; nodes remove them by the queue's own setting. */
+    /** Longer than any retention period of a queue; nodes remove them by the queue's own setting. */
     private static final Duration OWN_STREAM_RETENTION = Duration.ofDays(15);
 
     /** The largest message fits with its envelope. */
@@ -58,7 +58,7 @@ public final class QueueHandlers {
             case CREATE -> create(image, stamp, command, parse(command.getCreate()));
             case UPDATE ->
                 present.isPresent()
-                        ? update(image, stamp, present.get(), parse(command.getUpdate()))
+                        ? update(image, stamp, present.get(), parse(command.getUpdate()), command.getReleaseHold())
                         : notFound(command.getName());
             case DELETE -> present.isPresent() ? delete(image, stamp, present.get()) : notFound(command.getName());
             case CHANGE_NOT_SET ->
@@ -107,6 +107,7 @@ public final class QueueHandlers {
                 .setStage(DefinitionStage.DEFINITION_STAGE_ACTIVE)
                 .setStreamName(standalone ? Queues.ownStream(name) : given.getStreamName())
                 .setOwnsStream(standalone)
+                .setHoldReleased(command.getReleaseHold())
                 .build();
         return standalone ? createWithStream(image, stamp, queue, given) : defined(List.of(), queue);
     }
@@ -232,7 +233,8 @@ public final class QueueHandlers {
                 .toList();
     }
 
-    private static Outcome update(MetadataImage image, Stamp stamp, DefinitionState present, QueueSpec changes) {
+    private static Outcome update(
+            MetadataImage image, Stamp stamp, DefinitionState present, QueueSpec changes, boolean releaseHold) {
         QueueSpec before = Queues.spec(present);
         QueueSpec.Builder merged = before.toBuilder();
         if (changes.hasDeadLetterSources()) {
@@ -246,7 +248,8 @@ public final class QueueHandlers {
                 .setReplicaGroup(before.getReplicaGroup())
                 .setStartMillis(before.getStartMillis());
         QueueSpec spec = withoutRemovedAttributes(merged).build();
-        if (spec.equals(before)) {
+        boolean released = releaseHold || present.getHoldReleased();
+        if (spec.equals(before) && released == present.getHoldReleased()) {
             return new Outcome.Accepted(List.of(), new Response.Defined(present));
         }
         Optional<Refused> refusal = spec.getDeadLetterQueue().equals(before.getDeadLetterQueue())
@@ -259,6 +262,7 @@ public final class QueueHandlers {
                 .setVersion(present.getVersion() + 1)
                 .setUpdatedMillis(stamp.nowMillis())
                 .setSpec(spec.toByteString())
+                .setHoldReleased(released)
                 .build();
         return defined(streamOptions(image, queue, spec, before.getEncryptionKeyId()), queue);
     }

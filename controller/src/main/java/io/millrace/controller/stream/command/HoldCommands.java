@@ -43,7 +43,7 @@ public final class HoldCommands {
                 ErrorCode.INVALID_ARGUMENT,
                 "Stream " + stream + " has no holder '" + command.getHolder() + "'. "
                         + (holders.isEmpty()
-                                ? "No delivery or function reads it."
+                                ? "No delivery, function or queue reads it."
                                 : "Choose one of "
                                         + String.join(
                                                 ", ",

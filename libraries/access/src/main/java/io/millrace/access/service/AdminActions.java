@@ -20,6 +20,7 @@ final class AdminActions {
 
     private static final String INCREASE = "kinesis:IncreaseStreamRetentionPeriod";
 
+    private static final String SUMMARY = "kinesis:DescribeStreamSummary";
     private static final String DECREASE = "kinesis:DecreaseStreamRetentionPeriod";
 
     private static final List<String> RETENTION = List.of(INCREASE, DECREASE);
@@ -55,8 +56,13 @@ final class AdminActions {
                     .logs("stream_name limit exclusive_start_shard_id")
                     .routine(),
             harmless(AdminServiceGrpc.getDescribeStreamSummaryMethod())
-                    .needsOnStream("kinesis:DescribeStreamSummary", it -> it.getStreamName())
-                    .logs("stream_name")
+                    .needsComputed(
+                            QueueRules.concat(List.of(SUMMARY), QueueAdminActions.DESCRIBE.standalone()),
+                            (it, names) -> it.getForHolds()
+                                    ? QueueRules.onStreamOrOwner(
+                                            it.getStreamName(), SUMMARY, QueueAdminActions.DESCRIBE, names)
+                                    : QueueRules.each(List.of(SUMMARY), names.stream(it.getStreamName())))
+                    .logs("stream_name !for_holds")
                     .routine(),
             harmless(AdminServiceGrpc.getListStreamsMethod())
                     .needs("kinesis:ListStreams", (it, names) -> "*")
@@ -99,10 +105,13 @@ final class AdminActions {
                     .logs("stream_name"),
             call(AdminServiceGrpc.getSetRetentionHoldMethod(), Effect.DESTROYS)
                     .affectingOnlyIf(it -> it.getReleased())
-                    .needsSome(
-                            RETENTION,
-                            it -> List.of(it.getReleased() ? DECREASE : INCREASE),
-                            (it, names) -> names.stream(it.getStreamName()))
+                    .needsComputed(
+                            QueueRules.concat(RETENTION, QueueAdminActions.UPDATE.standalone()),
+                            (it, names) -> QueueRules.onStreamOrOwner(
+                                    it.getStreamName(),
+                                    it.getReleased() ? DECREASE : INCREASE,
+                                    QueueAdminActions.UPDATE,
+                                    names))
                     .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
                     .since(FeatureLevels.RELEASED_HOLDS, "changes of holds")
                     .logs("stream_name holder released"),

@@ -24,7 +24,7 @@ import java.util.List;
 final class QueueAdminActions {
 
     private static final Actions CREATE = new Actions("sqs:CreateQueue", "kinesis:CreateQueue");
-    private static final Actions UPDATE = new Actions("sqs:SetQueueAttributes", "kinesis:UpdateQueue");
+    static final Actions UPDATE = new Actions("sqs:SetQueueAttributes", "kinesis:UpdateQueue");
     private static final Actions DELETE = new Actions("sqs:DeleteQueue", "kinesis:DeleteQueue");
     static final Actions DESCRIBE = new Actions("sqs:GetQueueAttributes", "kinesis:DescribeQueue");
     private static final Actions FIND = new Actions("sqs:GetQueueUrl", "kinesis:DescribeQueue");
@@ -48,7 +48,7 @@ final class QueueAdminActions {
                             QueueRules.concat(CREATE.all(), QueueRules.concat(ON_SOURCE, SEND)),
                             QueueAdminActions::create)
                     .settingTags(it -> it.getTagsMap())
-                    .logs("name tags")
+                    .logs("name tags expire_dead_letters")
                     .logsIn("QueueSpec", "stream_name ordered visibility_timeout_seconds max_receive_count")
                     .logsIn("QueueSpec", "dead_letter_queue receive_wait_seconds start start_millis delay_seconds")
                     .logsIn("QueueSpec", "retention_seconds max_message_bytes content_based_deduplication")
@@ -57,7 +57,7 @@ final class QueueAdminActions {
                     .logsIn("DeadLetterSources", "restricted queue_names"),
             call(QueueAdminServiceGrpc.getUpdateQueueMethod(), Effect.OWNED_RECORDS)
                     .needsComputed(QueueRules.concat(UPDATE.all(), SEND), QueueAdminActions::update)
-                    .logs("name id"),
+                    .logs("name id expire_dead_letters"),
             harmless(QueueAdminServiceGrpc.getDescribeQueueMethod())
                     .needsComputed(DESCRIBE.and(FIND).and(LIST_TAGS).all(), QueueAdminActions::describe)
                     .logs("name id view")

@@ -50,6 +50,13 @@ final class QueueRules {
                 : each(actions.overStream(), arns.overStream(queue.get().getId()));
     }
 
+    /** Returns the permissions for an action on a stream or, if it stores a standalone queue, for others on that queue. */
+    static List<Permission> onStreamOrOwner(String stream, String action, Actions onOwner, ResourceNames names) {
+        return Queues.owner(names.lookup().definitions(), stream)
+                .map(queue -> on(queue.getName(), onOwner, names))
+                .orElseGet(() -> each(List.of(action), names.stream(stream)));
+    }
+
     /** Returns the permission to send to a standalone queue. */
     static Permission send(String queue, ResourceNames names) {
         return new Permission(SEND, QueueResources.arns(names).standalone(queue));

@@ -141,6 +141,9 @@ public final class FeatureLevels {
     /** A standard queue deletes a message with the receipt handle of any of its receives. */
     public static final int EARLIER_RECEIPTS = 11;
 
+    /** The messages of a queue do not expire while a function reads it, or while it has dead letters. */
+    public static final int HELD_QUEUES = 11;
+
     /** The command that stores an identity or a policy can demand that its name is free. */
     public static final int NEW_NAMES = 11;
 

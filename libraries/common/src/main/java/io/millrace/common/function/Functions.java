@@ -113,6 +113,11 @@ public final class Functions {
                         + (handler.isEmpty() ? function.getName() : handler.replaceFirst(".*:function:", ""));
     }
 
+    /** Returns the queue that a function reads, or the empty string. */
+    public static String queueName(DefinitionState function) {
+        return spec(function).getQueueName();
+    }
+
     /** Returns the age beyond which a function skips records, or 0 if it has none or the definition is of another kind. */
     public static long maxAgeMillis(DefinitionState definition) {
         return definition.getKind().equals(KIND) ? spec(definition).getMaxAgeSeconds() * 1000L : 0;

@@ -2,15 +2,19 @@ package io.millrace.common.metadata;
 
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.function.Functions;
+import io.millrace.common.queue.Queues;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.Collection;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** The deliveries and functions, which keep the records that they have not read from expiring unless that hold is released. Pure. */
+/** The deliveries and functions, which keep the records that they have not read from expiring unless that hold is released, and the {@link QueueHolders}. Pure. */
 public final class RetentionHolders {
+    private static final String DEAD_LETTERS = "dead-letters.";
+
     private RetentionHolders() {}
 
-    /** Returns those that read any stream, including those whose hold is released. */
+    /** Returns those that read any stream directly, including those whose hold is released. */
     public static Stream<DefinitionState> all(MetadataImage image) {
         return image.definitions().byKey().values().stream().filter(RetentionHolders::isHolder);
     }
@@ -21,14 +25,26 @@ public final class RetentionHolders {
                 && !definition.getStreamName().isEmpty();
     }
 
-    /** Returns those that read a stream, including those whose hold is released. */
-    public static Stream<DefinitionState> of(MetadataImage image, String stream) {
+    /** Returns those that read a stream directly, including those whose hold is released. */
+    public static Stream<DefinitionState> reading(MetadataImage image, String stream) {
         return all(image).filter(it -> it.getStreamName().equals(stream));
     }
 
-    /** Returns the name by which users know a holder, which is that of its consumer group. */
+    /** Returns those of a stream and of its queues, including those whose hold is released. */
+    public static Stream<DefinitionState> of(MetadataImage image, String stream) {
+        List<DefinitionState> queues = Queues.all(image.definitions())
+                .filter(it -> it.getStreamName().equals(stream))
+                .toList();
+        return Stream.concat(
+                reading(image, stream),
+                queues.isEmpty() ? Stream.empty() : queues.stream().flatMap(new QueueHolders(image)::all));
+    }
+
+    /** Returns the name by which users know a holder, which is that of its consumer group if it has one. */
     public static String name(DefinitionState holder) {
-        return Definitions.group(holder.getKind(), holder.getName());
+        return holder.getKind().equals(Queues.KIND)
+                ? DEAD_LETTERS + holder.getName()
+                : Definitions.group(holder.getKind(), holder.getName());
     }
 
     /** Returns whether a consumer group is that of a holder which loses no record to the retention or to its own maximum age. */
@@ -44,7 +60,12 @@ public final class RetentionHolders {
     /** Returns the sentence that tells users how to end some holds on a stream. */
     public static String remedy(String stream, Collection<String> holders) {
         boolean one = holders.size() == 1;
-        return "Resume, repair or delete " + (one ? "it" : "them")
+        long queues = holders.stream().filter(it -> it.startsWith(DEAD_LETTERS)).count();
+        String repair = queues == 0
+                ? "Resume, repair or delete " + (one ? "it" : "them")
+                : "Redrive or delete the dead letters"
+                        + (queues < holders.size() ? ", resume or repair the others" : "");
+        return repair
                 + ", or give up the unread records with `millrace stream hold " + stream + " "
                 + (one ? holders.iterator().next() : "HOLDER") + " off`.";
     }

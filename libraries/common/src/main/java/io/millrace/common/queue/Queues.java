@@ -52,8 +52,13 @@ public final class Queues {
 
     /** Returns the standalone queue whose messages a stream holds. */
     public static Optional<DefinitionState> owner(MetadataImage image, String stream) {
+        return owner(image.definitions(), stream);
+    }
+
+    /** Returns the standalone queue whose messages a stream holds. */
+    public static Optional<DefinitionState> owner(Definitions definitions, String stream) {
         return stream.startsWith(OWN_STREAM_PREFIX)
-                ? image.definitions()
+                ? definitions
                         .find(KIND, stream.substring(OWN_STREAM_PREFIX.length()))
                         .filter(DefinitionState::getOwnsStream)
                 : Optional.empty();

@@ -21,6 +21,7 @@ import io.millrace.proto.internal.v1.ShardPosition;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Gauge;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,7 +35,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Stops the trims of {@link RetentionTask} at the positions of deliveries and functions. It reports the expired records that stay,
+ * Stops the trims of {@link RetentionTask} at the positions of deliveries, functions and held queues. It reports the expired records that stay,
  * and has the {@link DiskGuard} keep them from filling a disk. Only {@link #lastKnown} may be called concurrently.
  */
 public final class ReaderHolds {
@@ -69,7 +70,8 @@ public final class ReaderHolds {
 
     private record Holder(long streamUid, String name) {}
 
-    private record Position(String holder, ShardHold hold) {}
+    /** @param mostRecords limits how many records count as held */
+    private record Position(String holder, ShardHold hold, boolean throughQueue, long mostRecords) {}
 
     public ReaderHolds(
             NodeId self, HoldSource source, ShardPositions positions, DiskGuard disks, CollectorRegistry registry) {
@@ -79,7 +81,7 @@ public final class ReaderHolds {
         this.disks = disks;
         gauge = Gauge.build(
                         "millrace_held_records",
-                        "Records beyond a stream's retention limits that stay for a delivery or function, in the shards that this node leads.")
+                        "Records beyond a stream's retention limits that stay for a delivery, a function or dead letters, in the shards that this node leads.")
                 .labelNames("stream", "holder")
                 .register(registry);
     }
@@ -94,15 +96,17 @@ public final class ReaderHolds {
                 .flatMap(name -> image.stream(name).stream())
                 .map(StreamInfo::uid)
                 .collect(Collectors.toSet());
+        QueueHolds queues = new QueueHolds(image, led);
         Set<Long> streams = led.stream()
                 .flatMap(replica -> replica.shards().stream())
                 .map(ShardView::streamUid)
-                .filter(withHolders::contains)
+                .filter(uid -> withHolders.contains(uid) || queues.mayHold(uid))
                 .collect(Collectors.toSet());
-        Run run = new Run(image, holders, led, streams);
+        Run run = new Run(image, holders, queues, led, streams);
         var response = source.exchange(report.toBuilder()
                 .setNodeId(self.value())
                 .addAllStreamUids(streams)
+                .addAllQueues(queues.standings())
                 .build());
         if (!streams.isEmpty()) {
             try {
@@ -148,6 +152,7 @@ public final class ReaderHolds {
     final class Run {
         private final MetadataImage image;
         private final HolderIndex holders;
+        private final QueueHolds queues;
         private final List<GroupReplica> led;
         private final Set<Long> streams;
         private final Map<Long, List<Position>> byShard = new HashMap<>();
@@ -155,7 +160,13 @@ public final class ReaderHolds {
         private List<HeldRecords> elsewhere = List.of();
         private Optional<CompletionException> failure = Optional.empty();
 
-        private Run(MetadataImage image, HolderIndex holders, List<GroupReplica> led, Set<Long> streams) {
+        private Run(
+                MetadataImage image,
+                HolderIndex holders,
+                QueueHolds queues,
+                List<GroupReplica> led,
+                Set<Long> streams) {
+            this.queues = queues;
             this.image = image;
             this.holders = holders;
             this.led = led;
@@ -167,7 +178,11 @@ public final class ReaderHolds {
             response.getHoldersList()
                     .forEach(holder -> holder.getShardsList()
                             .forEach(hold -> byShard.computeIfAbsent(hold.getShardUid(), uid -> new ArrayList<>())
-                                    .add(new Position(holder.getHolder(), hold))));
+                                    .add(new Position(
+                                            holder.getHolder(),
+                                            hold,
+                                            holder.getThroughQueue(),
+                                            holder.getPresumed() ? 0 : Long.MAX_VALUE))));
         }
 
         private boolean covers(StreamInfo stream, ShardView shard) {
@@ -176,7 +191,22 @@ public final class ReaderHolds {
 
         /** Returns whether a holder may still need a shard, even an empty one, to find its children and keep their order. */
         boolean needs(ShardView shard) {
-            return isUnknown(shard) || byShard.containsKey(shard.uid());
+            return isUnknown(shard) || positions(shard).stream().anyMatch(position -> !position.throughQueue());
+        }
+
+        /** Returns the age at which a stream's records expire unless they are held. */
+        Duration retention(StreamInfo stream) {
+            return queues.owner(stream.uid())
+                    .map(QueueHolds.Standalone::retention)
+                    .orElse(stream.retention());
+        }
+
+        private List<Position> positions(ShardView shard) {
+            return queues.owner(shard.streamUid())
+                    .map(queue -> queue.holders().stream()
+                            .map(holder -> new Position(holder, queue.shards().getFirst(), true, queue.messages()))
+                            .toList())
+                    .orElseGet(() -> byShard.getOrDefault(shard.uid(), List.of()));
         }
 
         /** A child takes records before the metadata lists it. */
@@ -193,20 +223,24 @@ public final class ReaderHolds {
             if (isUnknown(shard) || expired <= shard.offsets().first()) {
                 return shard.offsets().first();
             }
-            long limit = expired;
-            for (Position position : byShard.getOrDefault(shard.uid(), List.of())) {
+            // A standalone queue trims its own shard.
+            long limit = queues.owner(shard.streamUid()).isPresent()
+                    ? shard.offsets().first()
+                    : expired;
+            for (Position position : positions(shard)) {
                 long needed = position.hold().getFromOffset() >= expired
                         ? expired
                         : firstNeeded(replica, shard, position.hold());
-                if (needed < expired) {
-                    limit = Math.min(limit, needed);
+                limit = Math.min(limit, needed);
+                if (needed < expired && position.mostRecords() > 0) {
                     HeldRecords.Builder records = held.computeIfAbsent(
                             new Holder(shard.streamUid(), position.holder()),
                             holder -> HeldRecords.newBuilder()
                                     .setStreamUid(holder.streamUid())
                                     .setHolder(holder.name()));
                     long hidden = ShardPositions.hiddenOffsets(replica, shard, needed, expired);
-                    records.setRecords(records.getRecords() + expired - needed - hidden)
+                    records.setRecords(
+                                    records.getRecords() + Math.min(position.mostRecords(), expired - needed - hidden))
                             .setOnDisk(records.getOnDisk()
                                     || expired > shard.offsets().local());
                 }
@@ -247,7 +281,7 @@ public final class ReaderHolds {
             if (failure.isPresent()) {
                 throw new MillraceException(
                         ErrorCode.UNAVAILABLE,
-                        "No controller has told the positions of deliveries and functions, so their streams keep all records.",
+                        "No controller has told the positions of deliveries, functions and queues, so their streams keep all records.",
                         failure.get());
             }
             List<HeldRecords> found =
@@ -273,7 +307,6 @@ public final class ReaderHolds {
             return replica.shards().stream()
                     .filter(shard -> !shard.sealed())
                     .map(ShardView::streamUid)
-                    .filter(streams::contains)
                     .distinct()
                     .filter(uid -> image.stream(uid)
                             .flatMap(stream -> disks.holdRefusal(stream, replica.group()))

@@ -22,6 +22,7 @@ import io.millrace.node.serving.ServingContext;
 import io.millrace.proto.storage.v1.CorrectTimes;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.TrimShards;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -199,7 +200,7 @@ public final class RetentionTask {
             TrimShards.Builder trims) {
         long expired = excess;
         try {
-            expired = Math.max(excess, expiredByAge(replica, shard, stream));
+            expired = Math.max(excess, expiredByAge(replica, shard, stream, held.retention(stream)));
         } finally {
             long first = held.limit(replica, shard, expired);
             if (first > shard.offsets().first()) {
@@ -208,8 +209,10 @@ public final class RetentionTask {
         }
     }
 
-    private long expiredByAge(GroupReplica replica, ShardView shard, StreamInfo stream) {
-        long retention = retentionMillis(stream);
+    private long expiredByAge(GroupReplica replica, ShardView shard, StreamInfo stream, Duration configured) {
+        long retention = RetentionGrace.period(
+                        configured, stream, time().clusterTime().millis())
+                .toMillis();
         long now = time().clusterTime().expiryMillis();
         if (shard.offsets().retained() == 0
                 || retention == TopicInfo.FOREVER.toMillis()

@@ -341,7 +341,7 @@ public final class LedQueue {
 
     /** Sweeps until nothing is left that was due at the start, so that a steady trickle of expiries costs one entry per call. */
     private CompletableFuture<?> sweep() {
-        long expiredBefore = host.definition().expiredBefore(env.time().clusterTime());
+        long expiredBefore = host.expiredBefore(env.time().clusterTime());
         long now = now();
         return host.ask(view -> view.isAheadOf(now))
                 ? thenServe(sweep(SweepStep.newBuilder().setExpiredBeforeMillis(expiredBefore)))

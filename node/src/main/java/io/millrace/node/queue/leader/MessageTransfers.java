@@ -287,8 +287,7 @@ final class MessageTransfers {
                 .setMaxBytes(BATCH_BYTES)
                 .setHideMillis(HIDE_MILLIS)
                 .setMaxInFlight(Integer.MAX_VALUE)
-                .setExpiredBeforeMillis(
-                        host.definition().expiredBefore(env.time().clusterTime()));
+                .setExpiredBeforeMillis(host.expiredBefore(env.time().clusterTime()));
         return steps.commit(QueueStep.newBuilder().setTake(take), StepResult.Taken.class)
                 .thenComposeAsync(taken -> bodies.load(taken.messages()), serial);
     }

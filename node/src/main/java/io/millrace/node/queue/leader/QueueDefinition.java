@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.QueueHolders;
 import io.millrace.common.metadata.RetentionGrace;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
@@ -30,19 +31,21 @@ public record QueueDefinition(
         QueueSpec spec,
         boolean standalone,
         StreamInfo stream,
-        Optional<StartOffsets> startOffsets) {
+        Optional<StartOffsets> startOffsets,
+        QueueHolders.Holds holds) {
 
     private static final int HASH_BYTES = 16;
 
     /** Describes a stored queue. */
-    public static QueueDefinition of(DefinitionState definition, StreamInfo stream) {
+    public static QueueDefinition of(DefinitionState definition, StreamInfo stream, QueueHolders.Holds holds) {
         return new QueueDefinition(
                 definition.getName(),
                 uidOf(definition.getId()),
                 Queues.spec(definition),
                 definition.getOwnsStream(),
                 stream,
-                Optional.of(definition).filter(DefinitionState::hasStartOffsets).map(DefinitionState::getStartOffsets));
+                Optional.of(definition).filter(DefinitionState::hasStartOffsets).map(DefinitionState::getStartOffsets),
+                holds);
     }
 
     /** Derives a queue's number from the ID of its definition. */

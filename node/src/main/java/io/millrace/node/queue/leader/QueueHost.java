@@ -1,5 +1,6 @@
 package io.millrace.node.queue.leader;
 
+import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.node.queuestate.QueueView;
@@ -38,6 +39,12 @@ public interface QueueHost {
 
     /** Asks a short question about the applied state of the queue. */
     <T> T ask(Function<QueueView, T> question);
+
+    /** Returns the arrival time before which messages have expired. None expires while the queue is held. */
+    default long expiredBefore(ClusterTime now) {
+        QueueDefinition queue = definition();
+        return queue.holds().inForce(ask(QueueView::keepsDeadLetters)).isEmpty() ? queue.expiredBefore(now) : 0;
+    }
 
     /** Completes when this server has applied everything that any leader has acknowledged. */
     CompletableFuture<Void> confirmLeadership();

@@ -191,8 +191,7 @@ final class Receivers {
     private void take(Receiver receiver) {
         promised += receiver.take.getMaxMessages();
         Handover handover = handovers.begin(receiver.take);
-        long expiredBefore =
-                parts.host().definition().expiredBefore(parts.env().time().clusterTime());
+        long expiredBefore = parts.host().expiredBefore(parts.env().time().clusterTime());
         QueueStep.Builder step = QueueStep.newBuilder()
                 .setTake(receiver.take.toBuilder()
                         .setExpiredBeforeMillis(expiredBefore)

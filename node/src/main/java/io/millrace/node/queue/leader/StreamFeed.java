@@ -123,8 +123,29 @@ final class StreamFeed {
     /** Measures the records that have not become messages. */
     CompletableFuture<Backlog> backlog(Map<Long, Long> cursors, boolean exact) {
         QueueDefinition queue = host.definition();
+        Map<ShardInfo, ShardPosition> positions = unread(queue, cursors, finished);
+        return host.measure(positions, exact).thenApply(found -> {
+            positions.keySet().stream()
+                    .filter(shard -> !found.containsKey(shard.uid()))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            shard -> problems.report(
+                                    Problems.Work.FINDING_RECORDS,
+                                    "No server responds for " + shard.id() + " of stream "
+                                            + queue.stream().name() + "."),
+                            () -> problems.clear(Problems.Work.FINDING_RECORDS));
+            return new Backlog(found, found.size() == positions.size());
+        });
+    }
+
+    /**
+     * Returns where the records begin that have not become messages.
+     *
+     * @param finished the shards that have none, to which this adds
+     */
+    static Map<ShardInfo, ShardPosition> unread(QueueDefinition queue, Map<Long, Long> cursors, Set<Long> finished) {
         Map<ShardInfo, ShardPosition> positions = new LinkedHashMap<>();
-        finishAncestors(queue.stream(), cursors);
+        finishAncestors(queue.stream(), cursors, finished);
         StartOffsets offsets = queue.startOffsets().orElse(StartOffsets.getDefaultInstance());
         finished.addAll(offsets.getClosedShardsList());
         long start = queue.startOffsets().isPresent() ? 0 : queue.spec().getStartMillis();
@@ -146,25 +167,14 @@ final class StreamFeed {
                                 .build());
             }
         }
-        return host.measure(positions, exact).thenApply(found -> {
-            positions.keySet().stream()
-                    .filter(shard -> !found.containsKey(shard.uid()))
-                    .findFirst()
-                    .ifPresentOrElse(
-                            shard -> problems.report(
-                                    Problems.Work.FINDING_RECORDS,
-                                    "No server responds for " + shard.id() + " of stream "
-                                            + queue.stream().name() + "."),
-                            () -> problems.clear(Problems.Work.FINDING_RECORDS));
-            return new Backlog(found, found.size() == positions.size());
-        });
+        return positions;
     }
 
     /**
      * An ancestor without a cursor had nothing to admit when its descendant got one. If the start has moved back since, its
      * records would follow newer ones of their keys.
      */
-    private void finishAncestors(StreamInfo stream, Map<Long, Long> cursors) {
+    private static void finishAncestors(StreamInfo stream, Map<Long, Long> cursors, Set<Long> finished) {
         List<ShardInfo> childrenFirst = new ArrayList<>(stream.allShards());
         Collections.reverse(childrenFirst);
         Set<ShardId> passed = new HashSet<>();

@@ -8,11 +8,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.collection.NumberedMap;
 import io.millrace.common.env.ClusterEnvironment;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.limits.ShardCapacity;
 import io.millrace.common.log.Leadership;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.Partitioning;
 import io.millrace.common.metadata.RetentionGrace;
@@ -370,6 +372,47 @@ class RetentionTest {
                         .build()));
         assertThat(readers.lastKnown(cluster.image(), stream(), view(LOW)))
                 .containsExactly(ShardHold.getDefaultInstance());
+    }
+
+    @Test
+    void onlyAStandaloneQueueItselfTrimsItsShard() {
+        cluster.learn(MetadataRecords.definition(DefinitionState.newBuilder()
+                .setKind("queue")
+                .setName("q")
+                .setStreamName(Samples.STREAM)
+                .setOwnsStream(true)
+                .build()));
+        append(LOW);
+        env.advance(DAY.plusMillis(1));
+        task.run();
+        assertThat(view(LOW).offsets().first()).isZero();
+
+        cluster.learn(MetadataRecords.cluster(
+                new ClusterInfo("cluster", "00".repeat(32), 1000, FeatureLevels.HELD_QUEUES - 1)));
+        task.run();
+        assertThat(view(LOW).offsets().first()).isEqualTo(1);
+    }
+
+    @Test
+    void aQueueThatHasNotReportedKeepsAllRecordsWithoutRejectingWrites() {
+        cluster.learn(MetadataRecords.definition(DefinitionState.newBuilder()
+                .setKind("queue")
+                .setName("q")
+                .setStreamName(Samples.STREAM)
+                .build()));
+        holds = request -> CompletableFuture.completedFuture(ExchangeHoldsResponse.newBuilder()
+                .addHolders(HolderPositions.newBuilder()
+                        .setHolder("dead-letters.q")
+                        .setPresumed(true)
+                        .addShards(at(LOW)))
+                .build());
+        append(LOW);
+        env.advance(DAY.plusMillis(1));
+
+        task.run();
+
+        assertThat(view(LOW).offsets().first()).isZero();
+        assertThat(disks.refusal(stream(), Samples.GROUP)).isEmpty();
     }
 
     private void hold(ShardHold.Builder... shards) {

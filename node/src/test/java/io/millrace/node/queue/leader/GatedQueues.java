@@ -5,6 +5,7 @@ import io.millrace.common.collection.NumberedMap;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.QueueHolders;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamCapacity;
 import io.millrace.common.metadata.StreamInfo;
@@ -90,14 +91,16 @@ final class GatedQueues {
                 TreePMap.empty(),
                 StreamCapacity.in(StreamMode.PROVISIONED),
                 StreamOptions.NONE);
-        QueueDefinition definition = new QueueDefinition(name, uid, spec, true, stream, Optional.empty());
+        QueueDefinition definition =
+                new QueueDefinition(name, uid, spec, true, stream, Optional.empty(), QueueHolders.Holds.NONE);
         Optional.ofNullable(queues.put(name, new GatedQueue(run, this, definition, new MemoryRows())))
                 .ifPresent(GatedQueue::delete);
     }
 
     void update(String name, QueueSpec spec) {
         QueueDefinition old = get(name).definition;
-        get(name).definition = new QueueDefinition(name, old.uid(), spec, true, old.stream(), Optional.empty());
+        get(name).definition =
+                new QueueDefinition(name, old.uid(), spec, true, old.stream(), Optional.empty(), old.holds());
     }
 
     /** Begins a backup with one queue. */

@@ -6,6 +6,7 @@ import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
+import io.millrace.common.metadata.QueueHolders;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.node.fake.Samples;
@@ -29,7 +30,13 @@ class QueueDefinitionTest {
                 .stream(Samples.STREAM_UID)
                 .orElseThrow();
         QueueDefinition queue = new QueueDefinition(
-                "q", 1, QueueSpec.newBuilder().setRetentionSeconds(60).build(), true, stream, Optional.empty());
+                "q",
+                1,
+                QueueSpec.newBuilder().setRetentionSeconds(60).build(),
+                true,
+                stream,
+                Optional.empty(),
+                QueueHolders.Holds.NONE);
 
         assertThat(queue.expiredBefore(ClusterTime.of(end - 1))).isEqualTo(end - 1 - 3_600_000);
         assertThat(queue.expiredBefore(ClusterTime.of(end))).isEqualTo(end - 60_000);

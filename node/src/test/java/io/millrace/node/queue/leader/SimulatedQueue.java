@@ -13,6 +13,7 @@ import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.hash.HmacSha256;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.QueueHolders;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamCapacity;
 import io.millrace.common.metadata.StreamInfo;
@@ -372,7 +373,13 @@ final class SimulatedQueue {
                 StreamCapacity.in(StreamMode.PROVISIONED),
                 options);
         return new QueueDefinition(
-                name, QueueDefinition.uidOf(name), spec, spec.getStreamName().isEmpty(), stream, startOffsets);
+                name,
+                QueueDefinition.uidOf(name),
+                spec,
+                spec.getStreamName().isEmpty(),
+                stream,
+                startOffsets,
+                QueueHolders.Holds.NONE);
     }
 
     /** Makes the queue start at the present ends of its shards. */

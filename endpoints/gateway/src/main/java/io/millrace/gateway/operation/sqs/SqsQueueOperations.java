@@ -91,6 +91,7 @@ final class SqsQueueOperations {
         CreateQueueRequest request = CreateQueueRequest.newBuilder()
                 .setName(name)
                 .setSpec(spec)
+                .setExpireDeadLetters(spec.hasRetentionSeconds())
                 .putAllTags(input.map("tags"))
                 .build();
         return backend.call(context, QueueAdminServiceGrpc.getCreateQueueMethod(), request)
@@ -144,6 +145,8 @@ final class SqsQueueOperations {
                                 QueueAdminServiceGrpc.getUpdateQueueMethod(),
                                 UpdateQueueRequest.newBuilder()
                                         .setName(name)
+                                        .setExpireDeadLetters(
+                                                input.map("Attributes").containsKey("MessageRetentionPeriod"))
                                         .setSpec(
                                                 QueueAttributes.read(input.map("Attributes"), queue.getSpec(), context))
                                         .build()))
