@@ -445,6 +445,9 @@ class ArchitectureTest {
     static final ArchRule onlyServersKnowArmeriaAndNetty = noClasses()
             .that()
             .resideOutsideOfPackages("io.millrace.web..", "io.millrace.gateway.http..", "io.millrace.kafka.net..")
+            .and()
+            .doNotHaveFullyQualifiedName(
+                    "io.millrace.agent.mqtt.PacketLimit") // It is part of the MQTT client's pipeline.
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("com.linecorp.armeria..", "io.netty..");

@@ -35,6 +35,9 @@ public interface Broker {
          */
         void received(String topic, ByteBuffer payload, Runnable acknowledge);
 
+        /** No further message can be received on this connection, although acknowledgments are still sent. */
+        void stalled(String reason);
+
         /** The connection has failed or ended. This is the last event. */
         void ended(String reason);
     }

@@ -43,6 +43,9 @@ public final class NetworkBroker implements Broker {
     private static final int CLOSE_TIMEOUT_SECONDS = 3;
     private static final int MAX_IN_FLIGHT = 65_535;
 
+    /** A message is in memory twice, and so may be the one before it. */
+    private final long maxMessageMebibytes = Math.max(16, (Runtime.getRuntime().maxMemory() / 8) >> 20);
+
     private final MqttConfig config;
     private final TimeSource time;
     private final ThreadFactory threads = DaemonThreads.named("millrace-agent-mqtt");
@@ -74,6 +77,7 @@ public final class NetworkBroker implements Broker {
         private final Listener listener;
         private final Protocol protocol;
         private final CompositeDisposable pending = new CompositeDisposable();
+        private final PacketLimit limit = new PacketLimit(maxMessageMebibytes << 20, this::tooLarge);
         private final CountDownLatch ended = new CountDownLatch(1);
         private volatile boolean isConnected;
         /** Why the agent is ending the connection. */
@@ -96,6 +100,7 @@ public final class NetworkBroker implements Broker {
                     .nettyThreads(1)
                     .applicationScheduler(Schedulers.from(Runnable::run))
                     .applyExecutorConfig()
+                    .addConnectedListener(event -> limit.guard(event.getClientConfig()))
                     .addDisconnectedListener(event -> disconnected(event.getCause()));
             protocol = isFallback || config.version() == Version.V3
                     ? new Protocol.V3(config, builder)
@@ -138,6 +143,7 @@ public final class NetworkBroker implements Broker {
 
         /** Must not throw: that would cancel the consumer, and the library acknowledges messages that have none. */
         private void received(Protocol.Publish message) {
+            limit.reset();
             if (ownReason != null) {
                 return;
             }
@@ -149,6 +155,13 @@ public final class NetworkBroker implements Broker {
             } catch (RuntimeException | Error e) {
                 disconnect("a message could not be processed: " + e);
             }
+        }
+
+        private void tooLarge() {
+            String reason = "the broker's next message has more than " + maxMessageMebibytes
+                    + " MiB; give the agent a heap of ten times its size with -Xmx in MILLRACE_JAVA_OPTS";
+            ownReason = reason;
+            listener.stalled(reason);
         }
 
         private void acknowledge(Protocol.Publish message) {

@@ -44,9 +44,6 @@ interface Protocol {
     /** MQTT 5. */
     final class V5 implements Protocol {
 
-        /** The broker discards larger messages, which could exhaust the agent's memory at every redelivery. */
-        private static final int MAX_PACKET_BYTES = 16 * 1024 * 1024;
-
         private final MqttConfig config;
         private final int maxInFlight;
         private final Mqtt5RxClient client;
@@ -76,7 +73,6 @@ interface Protocol {
                     .simpleAuth(auth.orElse(null))
                     .restrictions()
                     .receiveMaximum(maxInFlight)
-                    .maximumPacketSize(MAX_PACKET_BYTES)
                     .applyRestrictions()
                     .build();
             return client.connect(connect).map(Mqtt5ConnAck::isSessionPresent);

@@ -83,6 +83,8 @@ final class Subscriber {
             failure = Optional.of(reason);
             pause = config.backoff().next(pause);
             retryNanos = now + pause.toNanos();
+        } else if (current.stallReason != null) {
+            failure = Optional.ofNullable(current.stallReason);
         } else if (current.isWorking && now - current.workingNanos >= STABLE_NANOS) {
             failure = Optional.empty();
             pause = Duration.ZERO;
@@ -91,6 +93,9 @@ final class Subscriber {
 
     /** Describes the connection for {@code agent status}. */
     String describe() {
+        if (attempt != null && attempt.stallReason != null) {
+            return "stalled (" + attempt.stallReason + ")";
+        }
         if (attempt != null && attempt.isRecorded) {
             return "subscribed as " + config.clientId();
         }
@@ -114,6 +119,7 @@ final class Subscriber {
 
         private volatile long workingNanos;
         private volatile boolean isSubscribed;
+        private volatile @Nullable String stallReason;
         private volatile @Nullable String endReason;
         private Broker.@Nullable Connection connection;
         private boolean isRecorded;
@@ -157,6 +163,12 @@ final class Subscriber {
                 workingNanos = time.monotonicNanos();
                 isWorking = true;
             }
+        }
+
+        @Override
+        public void stalled(String reason) {
+            stallReason = reason;
+            wake.run();
         }
 
         @Override

@@ -181,7 +181,6 @@ class AgentMqttIT {
                 device.publish("küche/\uD83D\uDE00", "emoji");
                 device.publish("x".repeat(300), "long topic");
                 device.publish("large", "y".repeat(2 << 20));
-                device.publish("huge", "z".repeat(17 << 20));
                 device.publish("after", "after");
             }
             readUntil("odd", "after");
@@ -213,6 +212,30 @@ class AgentMqttIT {
                 "no connection has left a thread behind",
                 () -> Thread.getAllStackTraces().keySet().stream()
                         .noneMatch(thread -> thread.getName().startsWith("millrace-agent-mqtt")));
+    }
+
+    /** The first message fits into the default heap of 256 MiB, and the second only into that of this JVM. */
+    @Test
+    void aHugeMessageIsStoredOrElseStallsTheFlowUntilTheHeapIsLarger() throws IOException {
+        cluster.streams().create("huge", 1);
+        try (Mosquitto broker = new Mosquitto(directory, "")) {
+            String flow = flow(broker, "#", "huge", "");
+            try (AgentProcess agent = new AgentProcess(directory, config(flow))) {
+                agent.start();
+                awaitStatus("subscribed as huge");
+                try (MqttDevice device = new MqttDevice(broker.port())) {
+                    device.publish("first", "y".repeat(17 << 20));
+                    device.publish("second", "z".repeat(33 << 20));
+                    device.publish("after", "after");
+                }
+                awaitStatus("next message has more than 3\\d MiB.*-Xmx.*; 1 messages received and 18 stored");
+                agent.stop();
+            }
+            try (Agent agent = start(flow)) {
+                awaitStatus("2 messages received and 35 stored");
+                assertThat(agent.ended()).isNotDone();
+            }
+        }
     }
 
     @Test
