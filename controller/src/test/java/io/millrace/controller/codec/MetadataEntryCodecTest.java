@@ -192,6 +192,7 @@ class MetadataEntryCodecTest {
                 CommandCase.EXPECT_BACKUPS,
                 CommandCase.END_RETENTION_GRACE,
                 CommandCase.SET_RETENTION_HOLD,
+                CommandCase.FENCE_STREAM,
                 CommandCase.TOPIC,
                 CommandCase.REGISTRY,
                 CommandCase.FOLLOW_SOURCE,

@@ -14,9 +14,7 @@ import io.millrace.node.cluster.ClusterView;
 import io.millrace.proto.api.v1.PutRecordsEntry;
 import io.millrace.proto.api.v1.PutRecordsRequest;
 import io.millrace.proto.api.v1.PutToDeliveryRequest;
-import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Makes puts into a delivery puts into its own stream. Records have no keys, and a shard's records are an object: so they all go to one shard
@@ -64,22 +62,6 @@ final class DeliveryPuts {
         return puts.build();
     }
 
-    /**
-     * Fails a put if the deletion of its delivery began while it was being stored. A put can wait for seconds, and the deletion may
-     * have found the stream drained meanwhile.
-     */
-    <T> CompletableFuture<T> confirmed(PutToDeliveryRequest request, CompletableFuture<T> put) {
-        return put.thenApply(outcome -> {
-            try {
-                var unused = stream(request.getDeliveryName());
-            } catch (MillraceException e) {
-                throw new MillraceException(
-                        ErrorCode.OUTCOME_UNKNOWN, "The records may or may not be delivered. " + e.getMessage(), e);
-            }
-            return outcome;
-        });
-    }
-
     private String stream(String delivery) {
         MetadataImage image = view.image();
         DefinitionState found = image.definitions()
@@ -92,11 +74,7 @@ final class DeliveryPuts {
             throw Refusals.invalid("This operation is not permitted on KinesisStreamAsSource delivery stream type: put"
                     + " the records into stream " + found.getStreamName() + ".");
         }
-        if (found.getStage() == DefinitionStage.DEFINITION_STAGE_DELETING || Deliveries.isDraining(found)) {
-            throw new MillraceException(
-                    ErrorCode.RESOURCE_NOT_FOUND,
-                    "Firehose " + delivery + " is being deleted, and accepts no more records.");
-        }
+        Deliveries.checkAcceptsRecords(image, found.getStreamName());
         boolean opens = image.stream(found.getStreamName())
                 .map(StreamInfo::status)
                 .filter(StreamStatus.CREATING::equals)

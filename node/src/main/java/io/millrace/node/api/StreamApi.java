@@ -153,8 +153,7 @@ public final class StreamApi extends StreamServiceGrpc.StreamServiceImplBase {
         Duration timeout = CallTimeout.ofPut();
         Replies.send(observer, timed(Deliveries.ownStream(request.getDeliveryName()), () -> {
             WriteRequests.Put<PlainRecord> put = writes.read(deliveries.read(request), origin);
-            return deliveries
-                    .confirmed(request, router.put(put.stream(), put.appends(), origin, timeout))
+            return router.put(put.stream(), put.appends(), origin, timeout)
                     .thenApply(outcomes -> WriteMessages.ofRecords(outcomes).toBuilder()
                             .setEncryption(Encryptions.of(put.stream()))
                             .build());

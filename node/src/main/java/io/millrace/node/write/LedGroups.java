@@ -1,5 +1,6 @@
 package io.millrace.node.write;
 
+import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.Environment;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.DeletedStreams;
@@ -120,6 +121,7 @@ final class LedGroups implements AutoCloseable {
         if (stream.isPresent() && stream.get().isDeleted()) {
             throw Refusals.streamNotFound(DeletedStreams.publicName(stream.get()));
         }
+        stream.ifPresent(it -> Deliveries.checkAcceptsRecords(image, it.name()));
         return stream;
     }
 

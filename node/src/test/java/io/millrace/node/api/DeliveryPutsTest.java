@@ -22,7 +22,6 @@ import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -112,24 +111,11 @@ class DeliveryPutsTest {
 
     @Test
     void aDeliveryThatIsBeingDeletedAcceptsNoRecords() {
-        PutToDeliveryRequest request =
-                PutToDeliveryRequest.newBuilder().setDeliveryName("logs").build();
-        assertThat(puts.confirmed(request, CompletableFuture.completedFuture("early")))
-                .isCompletedWithValue("early");
-        CompletableFuture<String> slow = new CompletableFuture<>();
-        CompletableFuture<String> response = puts.confirmed(request, slow);
-
         define(
                 "logs",
                 "firehose.logs",
                 DeliverySpec.newBuilder()
                         .setDeliveryStream(DeliveryStreamOptions.newBuilder().setDraining(true)));
         assertThatThrownBy(() -> shards(1, 1)).hasMessageContaining("is being deleted");
-        slow.complete("late");
-        assertThatThrownBy(response::join)
-                .hasMessageContaining("is being deleted")
-                .cause()
-                .isInstanceOfSatisfying(
-                        MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN));
     }
 }

@@ -20,6 +20,7 @@ import io.millrace.common.record.BatchBlocks;
 import io.millrace.node.DataPlaneSettings;
 import io.millrace.node.fake.Samples;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
+import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.api.v1.ErasureServiceGrpc;
 import io.millrace.proto.api.v1.GetShardIteratorRequest;
@@ -29,6 +30,7 @@ import io.millrace.proto.api.v1.PutRecordRequest;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
 import io.millrace.proto.internal.v1.JoinTransactionResponse;
+import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.testkit.Await;
 import java.io.IOException;
@@ -193,6 +195,47 @@ class LateMetadataTest {
         assertThat(rig.response().getResults(0).getError()).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
         learn(NEXT_UID + 2);
         assertThat(rig.offset(-1).getOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void aPutThatTheFenceOfADrainingDeliveryOvertakesIsNotStored() {
+        learn(NEXT_UID + 1);
+        rig.log.hold();
+        rig.send(to(0, batch(1, 1)));
+        Await.until("the entry", () -> rig.log.heldCount() == 1);
+
+        GroupCommand.Builder fence = deletion().toBuilder();
+        fence.getReshardBuilder().getFenceBuilder().setDeleted(false);
+        rig.apply(fence.build());
+        rig.log.releaseAll();
+
+        assertThat(rig.response().getResults(0).getError()).isEqualTo(PARTITION_ERROR_NOT_LEADER_OR_FOLLOWER);
+        learn(NEXT_UID + 2);
+        assertThat(rig.offset(-1).getOffset()).isOne();
+    }
+
+    @Test
+    void aLeaderThatKnowsOfTheDrainRejectsWhatOtherNodesHaveAccepted() {
+        learn(NEXT_UID + 1);
+        StreamInfo stream = rig.node.cluster.image().stream(Samples.STREAM).orElseThrow();
+        DeliverySpec.Builder spec = DeliverySpec.newBuilder();
+        spec.getDeliveryStreamBuilder().setDraining(true);
+        rig.node.cluster.learn(
+                MetadataRecords.stream(MetadataRecords.state(stream).setName("firehose.d")),
+                MetadataRecords.definition(DefinitionState.newBuilder()
+                        .setKind("delivery")
+                        .setName("d")
+                        .setStreamName("firehose.d")
+                        .setOwnsStream(true)
+                        .setSpec(spec.build().toByteString())
+                        .build()));
+
+        PutRecordRequest forwarded = PutRecordRequest.newBuilder()
+                .setStreamName("firehose.d")
+                .setPartitionKey("-")
+                .build();
+        assertThat(catchThrowable(() -> rig.node.calls().putRecord(forwarded)))
+                .hasMessageContaining("Firehose d is being deleted");
     }
 
     private static GroupCommand deletion() {

@@ -70,6 +70,7 @@ import io.millrace.proto.api.v1.TagDeliveryRequest;
 import io.millrace.proto.api.v1.UpdateDeliveryRequest;
 import io.millrace.proto.api.v1.WorkerMessage;
 import io.millrace.proto.internal.v1.HeartbeatRequest;
+import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.PutDefinitionCommand;
 import java.io.IOException;
@@ -935,6 +936,23 @@ class DeliveryApiTest {
 
         cluster.nodes.unreadSinceMillis = 0;
         cluster.env.runFor(Duration.ofSeconds(5));
+        refused(ErrorCode.RESOURCE_NOT_FOUND, "There is no delivery d", () -> describe("d"));
+    }
+
+    @Test
+    void theRecordsAreCountedOnlyAfterEveryShardHasAFence() {
+        createWithWaitingRecords();
+        cluster.nodes.unreadSinceMillis = 0;
+        cluster.nodes.refuse(ErrorCode.UNAVAILABLE);
+        var unused = delete("d");
+        cluster.env.runFor(Duration.ofMinutes(1));
+        assertThat(cluster.nodes.commands)
+                .anyMatch(command -> command.getReshard().getFenceShardUidsCount() > 0);
+        assertThat(image().definitions().of("delivery").get(0).getStage())
+                .isNotEqualTo(DefinitionStage.DEFINITION_STAGE_DELETING);
+
+        cluster.nodes.work();
+        cluster.env.runFor(Duration.ofMinutes(1));
         refused(ErrorCode.RESOURCE_NOT_FOUND, "There is no delivery d", () -> describe("d"));
     }
 

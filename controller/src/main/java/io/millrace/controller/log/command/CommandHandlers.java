@@ -95,6 +95,7 @@ public final class CommandHandlers {
             case UPDATE_RETENTION -> UpdateRetentionHandler.handle(image, stamp, entry.getUpdateRetention());
             case END_RETENTION_GRACE -> GraceCommands.handleEnd(image, entry.getEndRetentionGrace());
             case SET_RETENTION_HOLD -> HoldCommands.handle(image, entry.getSetRetentionHold());
+            case FENCE_STREAM -> StreamFences.handle(image, stamp, entry.getFenceStream());
             case UPDATE_STREAM_OPTION ->
                 StreamFences.ifEncrypted(
                         image,

@@ -22,6 +22,19 @@ public final class StreamFences {
 
     private StreamFences() {}
 
+    /** Returns the command that fences a stream. It changes nothing unless the stream is ACTIVE. */
+    public static MetadataEntry command(long streamUid) {
+        return MetadataEntry.newBuilder().setFenceStream(streamUid).build();
+    }
+
+    public static Outcome handle(MetadataImage image, Stamp stamp, long streamUid) {
+        return image.stream(streamUid)
+                .filter(stream -> stream.status() == StreamStatus.ACTIVE)
+                .<Outcome>map(stream -> Outcome.done(
+                        begin(image, stamp, stream, stream.mirror().toBuilder(), stream.nextShardNumber())))
+                .orElse(Outcome.UNCHANGED);
+    }
+
     /** Returns the changes that begin this for an ACTIVE stream. */
     public static List<MetadataRecord> begin(
             MetadataImage image, Stamp stamp, StreamInfo stream, MirrorStreamState.Builder state, int nextShardNumber) {

@@ -2,6 +2,8 @@ package io.millrace.common.delivery;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
@@ -10,6 +12,7 @@ import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.IcebergTable;
 import io.millrace.proto.api.v1.RecordFormat;
+import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.List;
 import java.util.Optional;
@@ -57,11 +60,26 @@ public final class Deliveries {
 
     /** Whether a stream holds the direct puts of a delivery; a user's stream can have such a name, too. */
     public static boolean isOwnStream(MetadataImage image, String stream) {
+        return owner(image, stream).isPresent();
+    }
+
+    /** Throws RESOURCE_NOT_FOUND if a stream holds the direct puts of a delivery that is being deleted. */
+    public static void checkAcceptsRecords(MetadataImage image, String stream) {
+        Optional<DefinitionState> ending = owner(image, stream)
+                .filter(it -> it.getStage() == DefinitionStage.DEFINITION_STAGE_DELETING || isDraining(it));
+        if (ending.isPresent()) {
+            throw new MillraceException(
+                    ErrorCode.RESOURCE_NOT_FOUND,
+                    "Firehose " + ending.get().getName() + " is being deleted, and accepts no more records.");
+        }
+    }
+
+    private static Optional<DefinitionState> owner(MetadataImage image, String stream) {
         return stream.startsWith(OWN_STREAM_PREFIX)
-                && image.definitions()
+                ? image.definitions()
                         .find(KIND, stream.substring(OWN_STREAM_PREFIX.length()))
                         .filter(DefinitionState::getOwnsStream)
-                        .isPresent();
+                : Optional.empty();
     }
 
     /** True for a delivery stream of the Firehose API, false for a channel of the Kinesis API. */

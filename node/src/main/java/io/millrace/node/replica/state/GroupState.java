@@ -224,6 +224,13 @@ public final class GroupState {
             // The fence has overtaken this batch, which the shard would no longer recognize as a repeated one.
             return new AppendOutcome.Refused(ErrorCode.UNAVAILABLE, "The stream was deleted meanwhile. Try again.");
         }
+        if (featureLevel >= FeatureLevels.DRAINED_DELIVERIES
+                && entry.getNextUid() > 0
+                && entry.getNextUid() <= shard.mirror().fenceEpoch()
+                && !shard.mirror().importsOnly()) {
+            // The leader has checked this block with metadata from before the fence.
+            return new AppendOutcome.Refused(ErrorCode.UNAVAILABLE, "The stream has changed meanwhile. Try again.");
+        }
         AppendOutcome outcome = isKafka
                 ? shard.appendKafka(offer, featureLevel, entry.getArrivalMillis(), logIndex, changed)
                 : shard.append(offer, entry.getArrivalMillis(), logIndex, changed);
