@@ -55,7 +55,10 @@ public final class QueueCommand {
                         "With --stream: TRIM_HORIZON (oldest), LATEST, a time such as 2026-05-17T10:05:00Z, or an age such as 15m (default: LATEST).")
         private Optional<Start> start = Optional.empty();
 
-        @Option(names = "--ordered", description = "Keep the order within each message group or partition key.")
+        @Option(
+                names = "--ordered",
+                description =
+                        "Keep the order within each message group or partition key, as a standalone queue whose name ends in .fifo always does.")
         private boolean ordered;
 
         @Option(
@@ -98,7 +101,8 @@ public final class QueueCommand {
         }
         QueueSettings settings = kind.sqs
                 ? SqsDefaults.settings(queue.name(), kind.ordered, options)
-                : options.settings().withOrdered(kind.ordered);
+                : options.settings()
+                        .withOrdered(kind.ordered || (kind.stream.isEmpty() && SqsDefaults.isFifo(queue.name())));
         return connection.run(cluster -> {
             IfNotExists.Outcome<QueueDescription> outcome = ifNotExists.create(
                     () -> kind.stream.isEmpty()
@@ -110,10 +114,6 @@ public final class QueueCommand {
                 compare(ifNotExists.differences(), kind, settings, created)
                         .report(connection, "Queue '" + queue.name() + "'", "queue update");
                 return output.print(QueueViews.json(created), List::of);
-            }
-            if (!kind.sqs && kind.stream.isEmpty()) {
-                SqsDefaults.difference(queue.name(), kind.ordered)
-                        .ifPresent(connection.terminal().err()::println);
             }
             return output.print(QueueViews.json(created), () -> List.of("queue '" + queue.name() + "' is created"));
         });

@@ -2,7 +2,6 @@ package io.millrace.cli.queue;
 
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.QueueSettings;
-import java.util.Optional;
 
 /** How a queue that SQS creates differs from a standalone queue with Millrace's defaults. */
 final class SqsDefaults {
@@ -13,7 +12,7 @@ final class SqsDefaults {
 
     /** Returns the settings that SQS would give a queue, and rejects those that it cannot express. */
     static QueueSettings settings(String name, boolean ordered, QueueOptions options) {
-        if (ordered && !name.endsWith(FIFO)) {
+        if (ordered && !isFifo(name)) {
             throw CommandFailure.usage(
                     "with --sqs, the name of an ordered queue must end in .fifo; use " + name + FIFO);
         }
@@ -21,15 +20,12 @@ final class SqsDefaults {
             throw CommandFailure.usage(
                     "with --sqs, give both --max-receives and --dead-letter-queue, as in a redrive policy, or neither");
         }
-        QueueSettings settings = options.settings().withOrdered(name.endsWith(FIFO));
+        QueueSettings settings = options.settings().withOrdered(isFifo(name));
         return options.hasMaxReceives() ? settings : settings.withMaxReceiveCount(0);
     }
 
-    /** Returns a note if a default would surprise a client of SQS. */
-    static Optional<String> difference(String name, boolean ordered) {
-        return name.endsWith(FIFO) && !ordered
-                ? Optional.of("note: queue '" + name
-                        + "' is not ordered despite its name; create it with --sqs or --ordered for that")
-                : Optional.empty();
+    /** Clients of SQS expect a queue with such a name to be ordered. */
+    static boolean isFifo(String name) {
+        return name.endsWith(FIFO);
     }
 }

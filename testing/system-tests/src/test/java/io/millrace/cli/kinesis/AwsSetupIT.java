@@ -186,11 +186,11 @@ class AwsSetupIT {
     @Test
     void theCommandLineCreatesQueuesAsSqsDoesOrSaysWhatDiffers() {
         assertThat(create("amazon.fifo", "--sqs")).isEmpty();
-        assertThat(create("own.fifo")).contains("is not ordered");
+        assertThat(create("own.fifo")).isEmpty();
         assertThat(create("limited", "--sqs", "--max-receives", "3")).contains("--dead-letter-queue");
 
         assertThat(attribute("amazon.fifo", "FifoQueue")).isEqualTo("true");
-        assertThat(attribute("own.fifo", "FifoQueue")).isEmpty();
+        assertThat(attribute("own.fifo", "FifoQueue")).isEqualTo("true");
         sqs.sendMessage(send -> send.queueUrl("amazon.fifo")
                 .messageBody("a")
                 .messageGroupId("a")
