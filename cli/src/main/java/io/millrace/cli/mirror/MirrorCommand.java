@@ -132,7 +132,8 @@ public final class MirrorCommand {
                     Long gap,
             @Option(
                             names = "--leave-behind",
-                            description = "Promote although queues, deliveries or functions stay at the source.")
+                            description =
+                                    "Promote although queues, deliveries, functions or checkpoints stay at the source.")
                     boolean leaveBehind,
             @Option(
                             names = "--keep-positions",

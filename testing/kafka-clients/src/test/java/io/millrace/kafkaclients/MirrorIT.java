@@ -698,15 +698,19 @@ class MirrorIT {
     }
 
     private static void storeLease(ClusterCalls cluster, String table) {
+        storeItem(cluster, table, "leaseKey", "shardId-000000000001");
+    }
+
+    private static void storeItem(ClusterCalls cluster, String table, String keyAttribute, String key) {
         cluster.call(
                 TableServiceGrpc.getCreateTableMethod(),
                 CreateTableRequest.newBuilder()
                         .setTableName(table)
-                        .setKeyAttribute("leaseKey")
+                        .setKeyAttribute(keyAttribute)
                         .build());
         WriteItemsRequest.Builder request = WriteItemsRequest.newBuilder().setTableName(table);
         Attributes.Builder lease = request.addWritesBuilder().getPutBuilder();
-        Map.of("leaseKey", "shardId-000000000001", "checkpoint", "TRIM_HORIZON")
+        Map.of(keyAttribute, key, "checkpoint", "TRIM_HORIZON")
                 .forEach((name, text) -> lease.putValues(
                         name, AttributeValue.newBuilder().setS(text).build()));
         lease.putValues("leaseCounter", AttributeValue.newBuilder().setN("1").build());
@@ -1126,7 +1130,11 @@ class MirrorIT {
         Stream.of("queue create mall-mail", "queue create in-both --stream mall")
                 .forEach(command ->
                         assertThat(millrace(west, command.split(" ", -1))).startsWith("0:"));
-        String[] left = {"queue mall-mail", "queue billing", "delivery archive", "function notify", "function send"};
+        storeItem(ClusterCalls.of(east.client()), "binder", "metadataKey", "web:mall");
+        storeItem(ClusterCalls.of(east.client()), "unselected-binder", "metadataKey", "web:small");
+        String[] left = {
+            "queue mall-mail", "queue billing", "delivery archive", "function notify", "function send", "table binder"
+        };
 
         assertThat(mirror.apply("promote"))
                 .startsWith("1:")

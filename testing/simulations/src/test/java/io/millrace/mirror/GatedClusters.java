@@ -23,6 +23,7 @@ final class GatedClusters implements TimeSource {
     private static final Set<String> UNGATED = Set.of(
             "ReportMirror",
             "ListQueues",
+            "ListTables",
             "ListDeliveries",
             "ListFunctions",
             "ListKafkaGroups",

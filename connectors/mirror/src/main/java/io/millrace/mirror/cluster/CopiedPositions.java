@@ -46,7 +46,7 @@ final class CopiedPositions {
     private static final int EARLIER_POSITIONS = 8;
     private static final String KEY = "key";
     private static final String VERSION = "version";
-    private static final CreateTableRequest TABLE = CreateTableRequest.newBuilder()
+    static final CreateTableRequest TABLE = CreateTableRequest.newBuilder()
             .setTableName("millrace-mirror-positions")
             .setKeyAttribute(KEY)
             .build();

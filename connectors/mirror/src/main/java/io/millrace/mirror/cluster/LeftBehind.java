@@ -12,14 +12,17 @@ import io.millrace.proto.api.v1.ListFunctionsResponse;
 import io.millrace.proto.api.v1.ListQueuesRequest;
 import io.millrace.proto.api.v1.ListQueuesResponse;
 import io.millrace.proto.api.v1.QueueAdminServiceGrpc;
+import io.millrace.proto.api.v1.TableDescription;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Finds the queues, deliveries and functions that a promotion leaves at the source, because a mirror does not copy them. */
+/** Finds the queues, deliveries, functions and tables that a promotion leaves at the source, because a mirror does not copy them. */
 final class LeftBehind {
     /** A queue, delivery or function, with the stream or the queue that it reads. A standalone queue has neither. */
     private record Reader(String name, String stream, String queue) {
@@ -54,13 +57,34 @@ final class LeftBehind {
                 "function",
                 LeftBehind::functions,
                 function -> streams.contains(function.stream()) || queues.contains(function.queue()));
+        left.check("table", () -> left.addTables(streams));
         return left.found;
+    }
+
+    /** Readers other than the KCL, such as Spring's binder, store checkpoints in their own way. Their items name the stream. */
+    private void addTables(Set<String> streams) {
+        Set<String> names = new TreeSet<>(mirror.source.tables());
+        names.remove(CopiedPositions.TABLE.getTableName());
+        if (!names.isEmpty()) {
+            mirror.source
+                    .groups()
+                    .forEach(group ->
+                            names.removeAll(List.of(group.getGroupName(), group.getGroupName() + "-CoordinatorState")));
+        }
+        names.stream()
+                .flatMap(name -> mirror.source.table(name).stream())
+                .map(TableDescription::getTable)
+                .filter(table -> mirror.source.items(table).stream()
+                        .flatMap(item -> item.getValuesMap().values().stream())
+                        .flatMap(value -> Stream.of(value.getS().split(":", -1)))
+                        .anyMatch(streams::contains))
+                .forEach(table -> found.add("the checkpoints in table " + table.getTableName()));
     }
 
     /** Returns the names of the affected ones, whether or not this cluster has them. */
     private Set<String> add(String kind, BiFunction<ClusterCalls, String, Page> pages, Predicate<Reader> isAffected) {
         Set<String> names = new HashSet<>();
-        try {
+        check(kind, () -> {
             List<Reader> affected =
                     all(mirror.source, pages).stream().filter(isAffected).toList();
             Set<Reader> here = affected.isEmpty() ? Set.of() : Set.copyOf(all(mirror.destination, pages));
@@ -70,13 +94,19 @@ final class LeftBehind {
                     found.add(kind + " " + reader.name());
                 }
             }
+        });
+        return names;
+    }
+
+    private void check(String kind, Runnable search) {
+        try {
+            search.run();
         } catch (MillraceException e) {
             if (e.code() != ErrorCode.ACCESS_DENIED) {
                 throw e;
             }
             found.add("any " + kind + " (not checked: " + e.getMessage() + ")");
         }
-        return names;
     }
 
     private static List<Reader> all(Site site, BiFunction<ClusterCalls, String, Page> pages) {

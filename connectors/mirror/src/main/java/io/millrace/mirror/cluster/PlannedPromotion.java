@@ -90,7 +90,7 @@ public final class PlannedPromotion {
         if (!left.isEmpty() && !leavesBehind) {
             throw new MirrorException("A mirror does not copy these, so they stay at the source: "
                     + String.join(", ", left) + ". " + outcome
-                    + " Create the readers of the streams in this cluster, and drain and delete the standalone queues,"
+                    + " Create the readers of the streams in this cluster, and drain and delete the standalone queues and the tables,"
                     + " or accept this with --leave-behind.");
         }
         return left;
