@@ -393,6 +393,24 @@ class SqlIT {
     }
 
     @Test
+    void aDebeziumUpdateIsAnotherRowOnlyOnRequest() {
+        server.streams().create("balances", 1, "id integer, amount integer");
+        server.streams()
+                .put(
+                        "balances",
+                        "{\"id\":1}",
+                        event("c", "null", "{'id':1,'amount':10}"),
+                        event("u", "null", "{'id':1,'amount':15}"));
+        String sum = "SELECT SUM(amount) AS n FROM balances";
+
+        assertThat(error(sum)).contains("'format' = 'debezium-json'", "'scan.envelope'");
+        assertThat(error(SKIP + sum)).contains("'format' = 'debezium-json'");
+        assertThat(ok(sum + " /*+ OPTIONS('scan.envelope' = 'debezium') */", "-o", "json")
+                        .out())
+                .containsExactly("{\"n\":25}");
+    }
+
+    @Test
     void debeziumEventsGiveTheRightSumWithTheDefaultReplicaIdentity() {
         putEventsOfTheDefaultReplicaIdentity("accounts", "{\"id\":1}", "{\"id\":2}");
         putEventsOfTheDefaultReplicaIdentity("rekeyed", "same", "same");

@@ -1,6 +1,8 @@
 package io.millrace.flink.table;
 
+import io.millrace.client.RecordEnvelope;
 import io.millrace.common.schema.RecordMetadata;
+import io.millrace.flink.Failures;
 import io.millrace.flink.json.JsonRowReader;
 import io.millrace.flink.json.RowChange;
 import io.millrace.flink.source.RecordDecoder;
@@ -16,20 +18,16 @@ import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.utils.JoinedRowData;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Converts records to rows: the columns of the payload, followed by the metadata that the query uses. */
 final class RowDecoder implements RecordDecoder<RowData> {
     private static final long serialVersionUID = 3L;
-    private static final Logger LOG = LoggerFactory.getLogger(RowDecoder.class);
 
     private final Payload payload;
     private final @Nullable DeserializationSchema<RowData> format;
     private final Metadata metadata;
     private final TypeInformation<RowData> type;
     private transient @Nullable JsonRowReader json;
-    private transient boolean hasSeenUpdate;
 
     /** @param format one of Flink's formats, or null for a built-in one */
     RowDecoder(
@@ -96,11 +94,12 @@ final class RowDecoder implements RecordDecoder<RowData> {
             throw new IOException("it deletes a row, and this table only adds rows; to apply deletes, set 'format' to '"
                     + Format.DEBEZIUM.key + "' for Debezium events, or to '" + Format.UPSERT.key + "' for keyed rows");
         }
-        if (change.kind() == RowChange.Kind.UPDATE && !hasSeenUpdate) {
-            hasSeenUpdate = true;
-            LOG.warn(
-                    "The stream has Debezium updates, each of which counts as another row. To replace the earlier row instead, set 'format' to '{}'.",
-                    Format.DEBEZIUM.key);
+        // This is no bad record: the result would be just as wrong if it were skipped.
+        if (change.kind() == RowChange.Kind.UPDATE && payload.envelope() == RecordEnvelope.AUTO) {
+            throw Failures.permanent(
+                    "a stream has Debezium updates, and its table only adds rows, so each would count as another row. To replace the earlier row, set 'format' to '"
+                            + Format.DEBEZIUM.key + "', as in FROM name /*+ OPTIONS('format' = '" + Format.DEBEZIUM.key
+                            + "') */. To read every version of a row, set 'scan.envelope' to 'debezium'.");
         }
         return row;
     }
