@@ -133,6 +133,17 @@ final class JobOperators {
                 .anyMatch(source -> source.getBoundedness() != Boundedness.BOUNDED);
     }
 
+    /** Returns whether the job appends to a stream as it reads, so that a second run would repeat the output of an unfinished one. */
+    boolean appendsAsItReads() {
+        // Flink does not plan VALUES as such a source.
+        return nodes.stream()
+                .filter(node -> node.getOperatorFactory() instanceof SinkWriterOperatorFactory<?, ?> factory
+                        && factory.getSink() instanceof MillraceSink<?> sink
+                        && !sink.replacesRows())
+                .flatMap(this::upstream)
+                .anyMatch(node -> transformations.get(node.getId()) instanceof SourceTransformation);
+    }
+
     /** Returns whether the operator with this UID reads a stream without an end. */
     boolean isUnboundedSource(String uid) {
         return nodes.stream()

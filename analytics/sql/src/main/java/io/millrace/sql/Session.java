@@ -53,8 +53,11 @@ final class Session implements AutoCloseable {
     /** Is present while an INSERT with a state directory is being planned. */
     private @Nullable Resumption resumption;
 
-    /** Whether an INSERT is being planned that must end by itself, because no later run could continue it. */
-    private boolean mustEnd;
+    /** Whether an INSERT is being planned that no later run could continue, and the user has not accepted that. */
+    private boolean lacksState;
+
+    /** Whether the job appends to a stream, and has no state directory. */
+    private boolean repeatsOutput;
 
     private volatile @Nullable JobClient running;
     private volatile boolean isCanceled;
@@ -65,7 +68,7 @@ final class Session implements AutoCloseable {
      * @param flink where and how Flink runs
      * @param settings the user's initial settings
      * @param mayDiscardState whether a changed query may drop the state that no longer fits
-     * @param mayForget whether a continuous INSERT may run in this process without a state directory
+     * @param mayForget whether an INSERT may run in this process without a state directory
      * @param lateRows counts the dropped rows that fail a statement when it ends
      * @param detach whether to leave jobs running on a cluster
      */
@@ -92,10 +95,16 @@ final class Session implements AutoCloseable {
     }
 
     private void planned(JobOperators job) {
-        if (mustEnd && job.isContinuous()) {
+        if (lacksState && job.isContinuous()) {
             throw new SqlFailure(
                     SqlFailure.USAGE,
-                    "this INSERT runs until it is stopped, and its next run would repeat or skip records. Add --state DIR so that it can resume, --once to end it at the present end of its streams, or --no-state to run it anyway.");
+                    "this INSERT runs until it is stopped, and its next run would repeat or skip records. Add --state DIR so that it can resume, or --no-state to run it anyway.");
+        }
+        repeatsOutput = setup.state.isEmpty() && job.appendsAsItReads();
+        if (lacksState && repeatsOutput) {
+            throw new SqlFailure(
+                    SqlFailure.USAGE,
+                    "this INSERT stores its output as it runs, so if it fails or is stopped, its next run would repeat that output. Add --state DIR so that it can resume, or --no-state to run it anyway.");
         }
         job.guardExpressions();
         if (resumption != null) {
@@ -123,17 +132,26 @@ final class Session implements AutoCloseable {
             }
             return 0;
         } catch (InterruptedException e) {
-            return notices.failure(new SqlFailure(SqlFailure.INTERRUPTED, "canceled"), statement.text());
+            return fail(new SqlFailure(SqlFailure.INTERRUPTED, "canceled"), statement);
         } catch (Exception | StackOverflowError | AssertionError e) {
             // The planner reports some statements that it cannot handle with errors.
-            return notices.failure(
-                    isCanceled ? new SqlFailure(SqlFailure.INTERRUPTED, "canceled") : e, statement.text());
+            return fail(isCanceled ? new SqlFailure(SqlFailure.INTERRUPTED, "canceled") : e, statement);
         } finally {
             notices.reportTasks(false);
             running = null;
             resumption = null;
-            mustEnd = false;
+            lacksState = false;
+            repeatsOutput = false;
         }
+    }
+
+    private int fail(Throwable failure, Statement statement) {
+        int exitCode = notices.failure(failure, statement.text());
+        if (repeatsOutput && running != null) {
+            notices.warning(
+                    "The INSERT may have stored output, which another run would repeat, because it had no --state.");
+        }
+        return exitCode;
     }
 
     private Map<String, String> configuration(Map<String, String> forStatement, boolean bounded) {
@@ -188,7 +206,7 @@ final class Session implements AutoCloseable {
             return;
         }
         Path temporary = state == null && setup.isEmbedded() ? Files.createTempDirectory("millrace-sql-") : null;
-        mustEnd = temporary != null && !setup.mayForget;
+        lacksState = temporary != null && !setup.mayForget;
         if (state != null) {
             resumption = new Resumption(state, setup.mayDiscardState, notices);
             configuration.putAll(resumption.settings());

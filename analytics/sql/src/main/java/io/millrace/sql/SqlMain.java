@@ -82,7 +82,7 @@ public final class SqlMain implements Callable<Integer> {
             description = "Keep the INSERT's checkpoints in this directory, and resume from them.")
     private @Nullable Path state;
 
-    @Option(names = "--no-state", description = "Run a continuous INSERT without --state. Its next run starts over.")
+    @Option(names = "--no-state", description = "Run an INSERT without --state. Its next run starts over.")
     private boolean noState;
 
     @Option(

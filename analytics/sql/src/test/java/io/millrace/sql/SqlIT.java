@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command, run in this JVM against a real server. */
 class SqlIT {
@@ -80,7 +82,10 @@ class SqlIT {
         String copy = "syntax = 'proto3'; message Copy { string currency = 1; double total = 2; }";
         server.client().registry().register("copies", new SchemaSource(SchemaFormat.PROTOBUF, copy));
 
-        Sql copied = ok(SKIP + "INSERT INTO copies (currency, total) SELECT currency, total FROM sales", "--once");
+        Sql copied = ok(
+                SKIP + "INSERT INTO copies (currency, total) SELECT currency, total FROM sales",
+                "--once",
+                "--no-state");
 
         assertThat(copied.err()).contains("it has no schema ID");
         // The first message of the file, the default of the added field, and 2.5.
@@ -144,7 +149,8 @@ class SqlIT {
         ok(
                 SKIP + "INSERT INTO " + changes + " SELECT name, COUNT(*) FROM orders"
                         + " JOIN (VALUES (1, 'odd'), (3, 'odd')) AS kinds (id, name) USING (id) GROUP BY name",
-                "--once");
+                "--once",
+                "--no-state");
 
         assertThat(ok("SELECT name, orders FROM " + changes, "-o", "json").out())
                 .containsExactly(
@@ -239,7 +245,7 @@ class SqlIT {
                 EXECUTE STATEMENT SET BEGIN
                   INSERT INTO wider SELECT id * 2, partition_key, 'a; b' FROM ord;
                   INSERT INTO wider (id, item, partition_key) SELECT * FROM ord;
-                END""", "--once");
+                END""", "--once", "--no-state");
         assertThat(server.streams().texts("wider"))
                 .containsExactlyInAnyOrder(
                         "{\"id\":2,\"item\":\"customer-7\",\"note\":\"a; b\"}",
@@ -274,7 +280,7 @@ class SqlIT {
                 EXECUTE STATEMENT SET BEGIN
                   INSERT INTO numbers (n) SELECT CAST(data AS BIGINT) FROM sizes;
                   INSERT INTO texts (data) SELECT data FROM sizes;
-                END""", "--once");
+                END""", "--once", "--no-state");
         String record = "record " + server.streams().read("sizes").get(1).sequenceNumber() + " in shardId-000000000000";
         assertThat(result.err()).contains("Skipped " + record, "'-'");
         assertThat(server.streams().texts("numbers")).containsExactly("{\"n\":5}", "{\"n\":7}");
@@ -309,8 +315,31 @@ class SqlIT {
     }
 
     @Test
-    void aContinuousInsertNeedsState() {
-        server.streams().create("endless", 1);
+    void aRestartRepeatsNoOutputOfAnInsertWithoutState(@TempDir Path directory) throws IOException {
+        server.streams().create("digits", 1, "n integer");
+        server.streams().create("retried", 1, "n integer");
+        server.streams().put("digits", "k", "{\"n\":1}");
+        server.client().admin().updateShardCount("digits", 2);
+        server.client().admin().awaitActive("digits", Await.LIMIT);
+        // The child's record is read after the checkpoint that stores the output of the parent.
+        server.streams().put("digits", "k", "{\"n\":10}");
+        Path request = Files.createFile(directory.resolve("fail"));
+
+        Sql result = ok(
+                "CREATE FUNCTION fail AS 'io.millrace.sql.FailOnRequest'; INSERT INTO retried (n) SELECT fail(n, '"
+                        + request + "') FROM digits",
+                "--once",
+                "--no-state");
+
+        assertThat(result.err()).contains("A task failed");
+        assertThat(server.streams().texts("retried")).containsExactly("{\"n\":1}", "{\"n\":10}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--follow", "--once"})
+    void anInsertThatAppendsAsItReadsNeedsState(String mode) {
+        String stream = "endless_" + mode.substring(2);
+        server.streams().create(stream, 1);
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         PrintStream printer = new PrintStream(err, true, UTF_8);
 
@@ -319,8 +348,9 @@ class SqlIT {
                 printer,
                 "--endpoint",
                 server.endpoint(),
+                mode,
                 "-e",
-                "INSERT INTO endless (data) SELECT data FROM endless");
+                "INSERT INTO " + stream + " (data) SELECT data FROM " + stream);
 
         assertThat(status).as(() -> err.toString(UTF_8)).isEqualTo(SqlFailure.USAGE);
         assertThat(err.toString(UTF_8)).contains("--state DIR");
@@ -337,8 +367,9 @@ class SqlIT {
                 INSERT INTO counted (n)
                 SELECT COUNT(*) FROM TUMBLE(TABLE v, DESCRIPTOR(t), INTERVAL '1' MINUTE) GROUP BY window_start, window_end""";
 
-        assertThat(error(insert, "--once")).contains("lacks 1 of them", "--drop-late-rows");
-        ok(insert, "--once", "--drop-late-rows");
+        assertThat(error(insert, "--once", "--no-state"))
+                .contains("lacks 1 of them", "--drop-late-rows", "another run would repeat");
+        ok(insert, "--once", "--no-state", "--drop-late-rows");
         assertThat(server.streams().texts("counted"))
                 .as("the last window of each run")
                 .containsExactly("{\"n\":1}", "{\"n\":1}");
@@ -447,7 +478,7 @@ class SqlIT {
                 .asString()
                 .endsWith("\"n\":6}");
 
-        ok("INSERT INTO rare SELECT data, data FROM visits", "--once");
+        ok("INSERT INTO rare SELECT data, data FROM visits", "--once", "--no-state");
         assertThat(server.streams().read("rare"))
                 .hasSize(18)
                 .allSatisfy(record -> assertThat(record.shardId())

@@ -59,6 +59,11 @@ public class MillraceSink<T> implements Sink<T> {
         return options.get(MillraceOptions.STREAM);
     }
 
+    /** Returns whether each record replaces the earlier one with its key. */
+    public boolean replacesRows() {
+        return encoder.writesTombstones();
+    }
+
     @Override
     public SinkWriter<T> createWriter(WriterInitContext context) throws IOException {
         try {
