@@ -33,12 +33,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
  * Writes the dead letters of share groups. A record is first stored as discarded, then its letter is appended, and only then is it
  * finished. A change of leader can therefore repeat a letter, but not lose one. It blocks. One thread.
+ *
+ * <p>A backup may copy the dead-letter topic before the share group's progress. It holds all replica groups before it copies any, so no
+ * record is finished during a hold.
  */
 final class DeadLetters {
     static final Duration IDLE_PAUSE = Duration.ofMillis(200);
@@ -77,6 +81,8 @@ final class DeadLetters {
     Duration step() {
         Set<LedShare> pending = shares.all().stream()
                 .filter(share -> !share.discarded().isEmpty())
+                // Waiting for a backup counts as a failure only if the consumers wait too.
+                .filter(share -> !isHeld(share) || share.isFull())
                 .collect(Collectors.toSet());
         failures.retain(pending);
         for (LedShare share : pending) {
@@ -106,17 +112,37 @@ final class DeadLetters {
             share.retire();
             return;
         }
+        requireNoBackup(share);
         List<ShareWindow.Discarded> discarded = share.discarded();
         share.whenStored().join();
         GroupConfigs configs = group.configs(led.get());
         long below = configs.deadLetterTopic()
                 .map(name -> append(share, group, led.get(), discarded, topics.find(name)))
                 .orElse(Long.MAX_VALUE);
-        share.update(window -> {
+        finish(share, window -> {
             window.setRules(ShareRules.of(configs));
             discarded.forEach(range -> window.finishDiscarded(new OffsetRange(
                     range.offsets().from(), Math.min(range.offsets().to(), below))));
         });
+    }
+
+    /** A backup that has begun since the letters were sent may lack them, so they are written again when it has ended. */
+    private static void finish(LedShare share, Consumer<ShareWindow> step) {
+        requireNoBackup(share);
+        share.update(step);
+    }
+
+    private static void requireNoBackup(LedShare share) {
+        if (isHeld(share)) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "They wait for a running backup, and count toward share.partition.max.record.locks. Let the backup end,"
+                            + " stop it, or raise that config.");
+        }
+    }
+
+    private static boolean isHeld(LedShare share) {
+        return !share.partition().replica().holds().backups().isEmpty();
     }
 
     /** Returns the offset below which the letters are written. */
@@ -170,8 +196,10 @@ final class DeadLetters {
             topics.append(topic, partition, batch.build(), keyId);
             if (batches.size() > 1) {
                 // Otherwise each attempt would repeat these letters for as long as a later partition fails.
-                share.update(window -> offsets.getOrDefault(partition, List.of())
-                        .forEach(offset -> window.finishDiscarded(new OffsetRange(offset, offset + 1))));
+                finish(
+                        share,
+                        window -> offsets.getOrDefault(partition, List.of())
+                                .forEach(offset -> window.finishDiscarded(new OffsetRange(offset, offset + 1))));
             }
         });
         return below;

@@ -138,6 +138,11 @@ final class LedShare {
         return retired ? List.of() : window.discarded();
     }
 
+    /** Returns whether the partition has no room to deliver another record. */
+    synchronized boolean isFull() {
+        return window.wantedOffset() == Long.MAX_VALUE;
+    }
+
     synchronized boolean isStalled() {
         return !retired && window.isStalled();
     }

@@ -9,10 +9,18 @@ import static io.millrace.kafkaclients.ShareRequests.offsets;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.backup.BackupJob;
+import io.millrace.backup.GrpcBackupSource;
+import io.millrace.backup.Narrator;
+import io.millrace.backup.place.BackupPlace;
+import io.millrace.backup.place.PlaceOptions;
 import io.millrace.cli.Commands;
+import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.client.GroupPartition;
 import io.millrace.client.NewAccessKey;
 import io.millrace.client.ReaderOptions;
+import io.millrace.common.env.Environment;
+import io.millrace.server.grpc.ServerChannels;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.cluster.TestCluster;
@@ -26,6 +34,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -473,6 +483,58 @@ class ShareGroupsIT {
                 () -> cluster.metrics(0)
                         .lines()
                         .anyMatch(line -> line.matches("millrace_consumer_group_exhausted_records.*\"secret\".* 1.0")));
+    }
+
+    /** A backup that has copied the dead-letter topic must not find the records finished. */
+    @Test
+    void noRecordIsFinishedAsADeadLetterWhileABackupRuns() throws Exception {
+        create("saved-dlq", Map.of("errors.deadletterqueue.group.enable", "true"));
+        create(
+                "saved",
+                Map.of(),
+                "errors.deadletterqueue.topic.name=saved-dlq",
+                "share.partition.max.record.locks=100");
+        write("saved", 0, 0, 100);
+        Narrator rejecting = new Narrator() {
+            @Override
+            public Environment environment() {
+                return cluster.environment();
+            }
+
+            @Override
+            public void say(String line) {
+                if (line.startsWith("group 1:")) {
+                    try (RawShareConsumer consumer = raw("saved")) {
+                        consumer.acknowledge(consumer.take(100), REJECT);
+                    }
+                    Await.until(
+                            "the letters wait or are written",
+                            () -> problems().contains("wait for a running backup")
+                                    || !cluster.streams().read("saved-dlq").isEmpty());
+                    assertThat(cluster.streams().read("saved-dlq")).isEmpty();
+                    assertThat(progress("saved").committedOffset()).hasValue(0);
+                }
+            }
+
+            @Override
+            public void result(String line) {}
+
+            @Override
+            public ProgressDisplay bytes(String label) {
+                return ProgressDisplay.NONE;
+            }
+        };
+        try (ExecutorService callbacks = Executors.newCachedThreadPool();
+                ServerChannels channels =
+                        ServerChannels.ofCommand(cluster.config(0), cluster.environment(), callbacks);
+                BackupPlace place =
+                        new PlaceOptions().open(directory.resolve("backups").toString())) {
+            var source = new GrpcBackupSource(cluster.config(0), channels, rejecting);
+            var unused = new BackupJob("test", source, place, Optional.empty(), rejecting).run();
+        }
+
+        awaitFinished("saved", new GroupPartition.Share(0, 100, 0, 0, 0));
+        assertThat(cluster.streams().read("saved-dlq")).hasSize(100);
     }
 
     /** See https://github.com/apache/kafka/pull/21265. */
