@@ -99,17 +99,21 @@ final class KafkaOptions implements SourceOptions {
                     "Copy the schemas of this registry with their IDs. Its login is basic.auth.user.info in --kafka-config.")
     private @Nullable String registry;
 
+    @Option(names = "--skip-schema-metadata", description = "Copy schemas that have metadata without it.")
+    private boolean skipSchemaMetadata;
+
     @Option(names = "--skip-acls", description = "Do not copy Kafka's ACLs.")
     private boolean skipAcls;
 
     @Option(names = "--skip-quotas", description = "Do not copy Kafka's quotas.")
     private boolean skipQuotas;
 
-    private static RestSource registry(String url, String login) {
+    private RestSource registry(String url, String login) {
         int colon = login.indexOf(':');
         try {
             return new RestSource(
-                    RestRegistry.direct(url, login.substring(0, Math.max(0, colon)), login.substring(colon + 1)));
+                    RestRegistry.direct(url, login.substring(0, Math.max(0, colon)), login.substring(colon + 1)),
+                    skipSchemaMetadata);
         } catch (IllegalArgumentException e) {
             throw CommandFailure.usage("--registry " + e.getMessage());
         }

@@ -16,8 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads all subjects of a registry with Confluent's REST API. Thread-safe. */
-public record RestSource(RestRegistry registry) implements SourceRegistry {
+/**
+ * Reads all subjects of a registry with Confluent's REST API. Thread-safe.
+ *
+ * @param skipsMetadata whether the operator accepts that schemas lose their metadata
+ */
+public record RestSource(RestRegistry registry, boolean skipsMetadata) implements SourceRegistry {
     @Override
     public List<String> subjects() {
         return texts(get("/subjects?deleted=true"));
@@ -50,6 +54,12 @@ public record RestSource(RestRegistry registry) implements SourceRegistry {
                     ErrorCode.UNSUPPORTED,
                     "Version " + version + " has rules, such as for validating or encrypting fields, which Millrace's"
                             + " registry cannot store. Leave out --registry, and keep the clients on their registry.");
+        }
+        if (!skipsMetadata && json.path("metadata").valueStream().anyMatch(part -> !part.isEmpty())) {
+            throw new MillraceException(
+                    ErrorCode.UNSUPPORTED,
+                    "Version " + version + " has metadata, which Millrace's registry cannot store, so clients with"
+                            + " use.latest.with.metadata would not find it. If no client needs it, add --skip-schema-metadata.");
         }
         SchemaSource.Builder schema = SchemaSource.newBuilder()
                 .setText(json.path("schema").asText())

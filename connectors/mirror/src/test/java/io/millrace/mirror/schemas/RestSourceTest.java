@@ -24,9 +24,39 @@ class RestSourceTest {
         assertThat(withRuleSet(ruleSet).schema("orders-value", 3).getText()).isEqualTo("\"int\"");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"properties\": {\"major\": \"2\"}}",
+                "{\"tags\": {\"ssn\": [\"PII\"]}}",
+                "{\"sensitive\": [\"a\"]}"
+            })
+    void aSchemaLosesItsMetadataOnlyOnRequest(String metadata) {
+        assertThatThrownBy(() -> with("metadata", metadata, false).schema("orders-value", 3))
+                .hasMessageContainingAll("Version 3 has metadata", "--skip-schema-metadata");
+        assertThat(with("metadata", metadata, true).schema("orders-value", 3).getText())
+                .isEqualTo("\"int\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"null", "{}", "{\"properties\": {}, \"tags\": null}"})
+    void emptyMetadataIsNone(String metadata) {
+        assertThat(with("metadata", metadata, false).schema("orders-value", 3).getText())
+                .isEqualTo("\"int\"");
+    }
+
     private static RestSource withRuleSet(String ruleSet) {
-        String version = "{\"id\": 7, \"schema\": \"\\\"int\\\"\", \"ruleSet\": " + ruleSet + "}";
-        return new RestSource(new RestRegistry(
-                URI.create("http://127.0.0.1"), "", "", (url, headers) -> new RestRegistry.Response(200, version)));
+        return with("ruleSet", ruleSet, true);
+    }
+
+    private static RestSource with(String field, String value, boolean skipsMetadata) {
+        String version = "{\"id\": 7, \"schema\": \"\\\"int\\\"\", \"" + field + "\": " + value + "}";
+        return new RestSource(
+                new RestRegistry(
+                        URI.create("http://127.0.0.1"),
+                        "",
+                        "",
+                        (url, headers) -> new RestRegistry.Response(200, version)),
+                skipsMetadata);
     }
 }
