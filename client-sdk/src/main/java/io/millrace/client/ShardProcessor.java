@@ -1,14 +1,16 @@
 package io.millrace.client;
 
 import io.millrace.client.internal.group.HeldRecords;
+import io.millrace.common.record.SequenceNumber;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Processes the records of one shard in batches. Applications implement this interface.
  *
  * <p>The group creates one processor for each shard that the worker acquires. It calls the methods of a processor one
- * at a time, though not always on the same thread: first {@code started}, then {@code process} any number of times, and
+ * at a time, though not always on the same thread: first {@code resumesAfter} and {@code started}, then {@code process} any number of times, and
  * finally at most one of {@code shardEnded}, {@code handOver} and {@code leaseLost}. If {@code shardEnded} throws, one of
  * the other two follows.
  */
@@ -100,6 +102,15 @@ public interface ShardProcessor {
          */
         void prepare(ConsumerRecord record, byte[] state);
     }
+
+    /**
+     * Called before {@code started} if the shard has a checkpoint, so that the application can compare it with what it has
+     * stored elsewhere.
+     *
+     * @param record the sequence number of the last processed record
+     * @param subSequenceNumber the last processed user record in it, or empty if it was processed as a whole
+     */
+    default void resumesAfter(SequenceNumber record, OptionalInt subSequenceNumber) {}
 
     /**
      * Called when the worker has acquired the shard.

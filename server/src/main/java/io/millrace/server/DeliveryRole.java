@@ -94,7 +94,8 @@ final class DeliveryRole implements AutoCloseable {
                         name -> image.get().stream(name)
                                 .map(stream -> stream.mirror().getLineage())
                                 .orElseGet(Lineage::getDefaultInstance),
-                        reserved),
+                        reserved,
+                        level -> image.get().cluster().allows(level)),
                 this::client,
                 context.environment(),
                 context.metrics());

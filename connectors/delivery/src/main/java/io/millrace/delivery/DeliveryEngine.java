@@ -8,6 +8,7 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.Output;
@@ -23,6 +24,7 @@ import io.millrace.delivery.retry.ErrorListing;
 import io.millrace.delivery.retry.ErrorRetry;
 import io.millrace.delivery.shard.DeliveryMemory;
 import io.millrace.delivery.shard.DeliveryWorker;
+import io.millrace.delivery.shard.LossConsent;
 import io.millrace.delivery.shard.Overlap;
 import io.millrace.delivery.shard.Reasons;
 import io.millrace.delivery.shard.Target;
@@ -58,6 +60,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 
@@ -114,13 +117,15 @@ public final class DeliveryEngine implements AutoCloseable {
      * @param restore returns the restore that created the cluster
      * @param lineages returns the lineage of a stream, which is empty for an unknown one
      * @param reserved returns the folders that deliveries must leave alone
+     * @param allows returns whether the cluster has reached a feature level
      */
     public record Cluster(
             Supplier<List<Delivery>> deliveries,
             Consumer<ReportDeliveryRequest> reports,
             Supplier<RestoreInfo> restore,
             Function<String, Lineage> lineages,
-            Supplier<ReservedFolders> reserved) {}
+            Supplier<ReservedFolders> reserved,
+            IntPredicate allows) {}
 
     /** A worker is replaced when any of these changes. */
     private record Revision(String id, long version, SchemaSpec schema, DeliveryDecoding.Revision subject) {}
@@ -263,7 +268,8 @@ public final class DeliveryEngine implements AutoCloseable {
                         DeliveryTargets.start(delivery),
                         Overlap.of(cluster.restore().get(), delivery.getCreatedMillis())
                                 .withGaps(shard ->
-                                        cluster.lineages().apply(stream).getPromotedAtOrDefault(shard, 0))));
+                                        cluster.lineages().apply(stream).getPromotedAtOrDefault(shard, 0)),
+                        () -> cluster.allows().test(FeatureLevels.POSITION_ROWS)));
     }
 
     private Target target(Delivery delivery) {
@@ -293,6 +299,14 @@ public final class DeliveryEngine implements AutoCloseable {
         try {
             DeliveryDecodings.Preparation prepared = decodings.prepare(delivery, this::targetWithoutDecoding);
             Target target = prepared.target();
+            if (delivery.getStatus() == DeliveryStatus.DELIVERY_UPDATING) {
+                // First, because another server may pass its check, start a worker and report a new loss.
+                new LossConsent(
+                                places.sink(target.route().bucket()),
+                                target,
+                                delivery.getSpec().getStreamName())
+                        .give(random.nextLong());
+            }
             target.output().recipient().ifPresent(recipient -> recipient.check(endpoints));
             if (target.output() instanceof Output.Staged staged) {
                 staged.warehouse()

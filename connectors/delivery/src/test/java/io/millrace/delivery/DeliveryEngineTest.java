@@ -103,7 +103,8 @@ class DeliveryEngineTest {
                                 report -> reports.put(report.getName(), report),
                                 () -> RestoreInfo.NONE,
                                 stream -> Lineage.getDefaultInstance(),
-                                () -> ReservedFolders.NONE),
+                                () -> ReservedFolders.NONE,
+                                level -> true),
                         () -> client,
                         environment,
                         new CollectorRegistry())) {
@@ -155,7 +156,8 @@ class DeliveryEngineTest {
                                 report -> reports.put(report.getName(), report),
                                 () -> RestoreInfo.NONE,
                                 stream -> Lineage.getDefaultInstance(),
-                                () -> ReservedFolders.NONE),
+                                () -> ReservedFolders.NONE,
+                                level -> true),
                         () -> {
                             throw new MillraceException(ErrorCode.UNAVAILABLE, "no server answers");
                         },

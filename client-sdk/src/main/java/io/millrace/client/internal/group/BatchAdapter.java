@@ -59,6 +59,10 @@ final class BatchAdapter implements ProcessorAdapter {
     public void started() throws Exception {
         ShardProcessor processor = factory.create();
         made = processor;
+        lease.checkpoint()
+                .ifPresent(at -> Optional.ofNullable(at.sequence())
+                        .ifPresent(record -> processor.resumesAfter(
+                                record, at.isPartial() ? OptionalInt.of(at.sub()) : OptionalInt.empty())));
         processor.started(lease.stream(), lease.shardId(), lease.prepared().flatMap(BatchAdapter::range));
     }
 

@@ -11,6 +11,7 @@ import io.millrace.delivery.format.RequestRecords;
 import io.millrace.workers.http.EndpointCaller;
 import io.millrace.workers.http.EndpointCalls;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -43,26 +44,37 @@ public interface Recipient {
      *     could not be processed. Another holder of the shard may be able to process them.
      * @param isClusterRestored whether the records can have been restored although their times do not show it
      * @param authorId in a retry, the ID of the delivery that has written the error file, if that tells. It can be a deleted one of the same name.
+     * @param advance present if the recipient must keep its {@linkplain #positions positions}
      */
     record Source(
             String deliveryId,
             boolean isRetry,
             List<String> deadLetters,
             boolean isClusterRestored,
-            Optional<String> authorId) {
+            Optional<String> authorId,
+            Optional<Advance> advance) {
 
         /** Creates a source in a cluster that was not restored. */
         public Source(String deliveryId, boolean isRetry, List<String> deadLetters) {
-            this(deliveryId, isRetry, deadLetters, false, Optional.empty());
+            this(deliveryId, isRetry, deadLetters, false, Optional.empty(), Optional.empty());
         }
 
         /** Returns this source, and the same for the author of its errors, if that is another delivery. Either may have delivered them. */
         public List<Source> withAuthor() {
             return authorId.filter(id -> !id.equals(deliveryId))
-                    .map(id -> List.of(this, new Source(id, isRetry, deadLetters, isClusterRestored, authorId)))
+                    .map(id ->
+                            List.of(this, new Source(id, isRetry, deadLetters, isClusterRestored, authorId, advance)))
                     .orElseGet(() -> List.of(this));
         }
     }
+
+    /**
+     * How a batch moves the position of its shard.
+     *
+     * @param required the batch fails with {@link TableException.Behind} unless the positions have reached these
+     * @param end the last record of the batch's range, which need not be in the batch
+     */
+    record Advance(List<Mark> required, Mark end) {}
 
     /** How records are buffered: {@code REQUEST} for any bytes, or {@code DOCUMENT} for JSON objects with an id. */
     RecordFormat format();
@@ -141,6 +153,27 @@ public interface Recipient {
      * @throws EndpointException if that is not known to be done
      */
     default void fence(EndpointCalls calls, String batchId, Source source) {}
+
+    /** Whether the system stores how far it has each shard, so that {@link #positions} shows when it has lost commits. */
+    default boolean keepsPositions() {
+        return false;
+    }
+
+    /**
+     * Returns how far the system has some shards, which are given by their numbers.
+     *
+     * @throws EndpointException if it does not respond
+     */
+    default Positions positions(EndpointCalls calls, String deliveryId, Set<Integer> shards) {
+        return new Positions("", Map.of());
+    }
+
+    /**
+     * Moves the position past a range that has nothing to send.
+     *
+     * @throws EndpointException if that is not known to be done
+     */
+    default void pass(EndpointCalls calls, Source source) {}
 
     /** Returns the lines of the error output for a batch that the engine has given up on. */
     ObjectBytes undelivered(Batch batch, Failure failure);

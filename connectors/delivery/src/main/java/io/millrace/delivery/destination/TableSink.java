@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * records at any time, and each is still stored once (ADR 0091).
  *
  * <p>Calls block, and throw {@link TableException} or an exception of the object store. One thread at a time may use a
- * sink, except for {@link #deleteOrphans} and {@link #steps}.
+ * sink, except for {@link #positions}, {@link #deleteOrphans} and {@link #steps}.
  */
 public interface TableSink {
 
@@ -67,8 +67,19 @@ public interface TableSink {
      *
      * @param last the last record, which need not have an entry
      * @param restoredMillis when the stream was last restored, or 0
+     * @param required the records that the table must have reached, so that these leave no hole
      */
-    record Segment(List<Entry> entries, ConsumerRecord last, long restoredMillis) {}
+    record Segment(List<Entry> entries, ConsumerRecord last, long restoredMillis, List<Mark> required) {
+
+        /** Creates a segment that requires nothing. */
+        public Segment(List<Entry> entries, ConsumerRecord last, long restoredMillis) {
+            this(entries, last, restoredMillis, List.of());
+        }
+
+        public Segment requiring(List<Mark> marks) {
+            return new Segment(entries, last, restoredMillis, marks);
+        }
+    }
 
     /**
      * Records from the error output.
@@ -97,8 +108,12 @@ public interface TableSink {
      * failure, the next call must have the same segments.
      *
      * @throws TableException.Changed if the rows no longer fit the table, so that it must be opened again
+     * @throws TableException.Behind if the table lacks what a segment requires
      */
     void append(List<Segment> segments);
+
+    /** Returns how far the table has some shards, which are given by their numbers. */
+    Positions positions(Set<Integer> shards);
 
     /**
      * Appends records from the error output, as far as they fit now. Their receipt is stored if and only if the commit succeeds.

@@ -34,6 +34,11 @@ public record DeliveryParts(
         Overlap overlap,
         LoadQueue loads) {
 
+    DeliveryParts with(Overlap other) {
+        return new DeliveryParts(
+                target, sinks, endpoints, functions, memory, environment, writers, series, other, loads);
+    }
+
     /** Returns the store of the bucket to which the delivery now writes its objects and errors. */
     public ObjectStore store() {
         return sinks.apply(target.route().bucket());

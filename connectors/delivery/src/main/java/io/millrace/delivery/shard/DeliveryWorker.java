@@ -13,7 +13,9 @@ import io.millrace.client.StartPosition;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.destination.CatalogSettings;
+import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.function.FunctionCalls;
@@ -25,10 +27,12 @@ import io.millrace.workers.http.EndpointCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,6 +58,9 @@ public final class DeliveryWorker implements Worker {
     private final DeliveryParts shardParts;
     /** Shared by all shards if the destination is a table. */
     private final Optional<TableWriter> table;
+
+    /** Present if the destination keeps positions. */
+    private final Optional<PositionGuard> guard;
 
     private volatile Optional<String> stopped = Optional.empty();
     private volatile @Nullable ConsumerGroup group;
@@ -123,8 +130,10 @@ public final class DeliveryWorker implements Worker {
      * @param group name of the consumer group
      * @param start where a group that never read the stream begins
      * @param overlap the records that may have been delivered before a restore
+     * @param allowsPositionRows whether the cluster's feature level lets a database keep positions
      */
-    public record Source(String group, String stream, StartPosition start, Overlap overlap) {}
+    public record Source(
+            String group, String stream, StartPosition start, Overlap overlap, BooleanSupplier allowsPositionRows) {}
 
     private DeliveryWorker(Parts parts, Target target, Source source) {
         this.parts = parts;
@@ -147,6 +156,15 @@ public final class DeliveryWorker implements Worker {
                         parts.environment().timers(),
                         LoadQueue.LINGER));
         table = sink.map(it -> new TableWriter(it, shardParts, parts.writers()));
+        guard = PositionGuard.of(
+                shardParts,
+                new LostRecords.Source(
+                        source.stream(),
+                        source.start(),
+                        () -> parts.client().get().admin().listShards(source.stream()),
+                        () -> parts.client().get().shardSetReader(source.stream(), parts.readAhead())),
+                () -> parts.table(target, source.stream()),
+                source.allowsPositionRows());
     }
 
     /**
@@ -166,6 +184,7 @@ public final class DeliveryWorker implements Worker {
                     .startBatches(() -> worker.new Processor());
             return worker;
         } catch (RuntimeException e) {
+            worker.guard.ifPresent(PositionGuard::close);
             worker.table.ifPresent(TableWriter::close);
             worker.series.close();
             throw e;
@@ -197,7 +216,9 @@ public final class DeliveryWorker implements Worker {
         // The shards share what is read ahead, so one that takes no records can keep the others from reading.
         boolean wantsRecords = shards.stream().noneMatch(ShardOutput::isFull);
         Optional<Stall> unread = reads.stall(joined != null && wantsRecords ? joined.shards() : List.of());
-        return Stall.first(Stream.concat(unread.stream(), shards.stream().flatMap(shard -> shard.stall().stream())));
+        return guard.flatMap(PositionGuard::stall)
+                .or(() -> Stall.first(
+                        Stream.concat(unread.stream(), shards.stream().flatMap(shard -> shard.stall().stream()))));
     }
 
     private long ageMillis() {
@@ -223,6 +244,7 @@ public final class DeliveryWorker implements Worker {
         if (joined != null) {
             joined.close();
         }
+        guard.ifPresent(PositionGuard::close);
         shards.forEach(ShardOutput::abandon);
         table.ifPresent(TableWriter::close);
         series.close();
@@ -243,10 +265,17 @@ public final class DeliveryWorker implements Worker {
 
         private final GroupLease lease = new GroupLease();
         private @Nullable ShardOutput delivery;
+        private Optional<Mark> checkpoint = Optional.empty();
+
+        @Override
+        public void resumesAfter(SequenceNumber record, OptionalInt subSequenceNumber) {
+            checkpoint = Optional.of(new Mark(record, subSequenceNumber.orElse(Integer.MAX_VALUE)));
+        }
 
         @Override
         public void started(String stream, String shardId, Optional<PreparedRange> prepared) {
             String name = stream + "/" + shardId;
+            lease.guarded = guard.map(it -> it.add(stream, shardId, checkpoint));
             ShardOutput made = table.isPresent()
                     ? table.get().add(name, lease)
                     : new ShardDelivery(
@@ -261,6 +290,11 @@ public final class DeliveryWorker implements Worker {
                             RangePlan::finished);
             delivery = made;
             shards.add(made);
+        }
+
+        private void release() {
+            lease.guarded.ifPresent(PositionGuard.Shard::close);
+            shards.remove(delivery());
         }
 
         private ShardOutput delivery() {
@@ -282,7 +316,7 @@ public final class DeliveryWorker implements Worker {
         public void shardEnded(Checkpointer checkpointer) throws InterruptedException {
             boolean finished = delivery().finish();
             delivery().broken().ifPresent(reason -> stopped = Optional.of(reason));
-            shards.remove(delivery());
+            release();
             if (!finished) {
                 throw new MillraceException(
                         ErrorCode.UNAVAILABLE,
@@ -295,14 +329,14 @@ public final class DeliveryWorker implements Worker {
             try {
                 delivery().leave(LEAVING);
             } finally {
-                shards.remove(delivery());
+                release();
             }
         }
 
         @Override
         public void leaseLost() {
             delivery().abandon();
-            shards.remove(delivery());
+            release();
         }
     }
 
@@ -311,6 +345,13 @@ public final class DeliveryWorker implements Worker {
 
         /** Given with the first records; nothing is written before. */
         private volatile ShardProcessor.@Nullable Checkpointer checkpointer;
+
+        private volatile Optional<PositionGuard.Shard> guarded = Optional.empty();
+
+        @Override
+        public Continuity continuity() {
+            return guarded.map(Continuity.class::cast).orElse(Continuity.UNCHECKED);
+        }
 
         private ShardProcessor.Checkpointer checkpointer() {
             return Optional.ofNullable(checkpointer)

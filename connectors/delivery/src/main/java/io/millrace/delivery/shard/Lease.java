@@ -10,4 +10,9 @@ interface Lease {
 
     /** Says that everything up to the record is written. What was prepared up to there is over. */
     void checkpoint(ConsumerRecord last);
+
+    /** Returns what compares the shard's progress with that of the destination. */
+    default Continuity continuity() {
+        return Continuity.UNCHECKED;
+    }
 }

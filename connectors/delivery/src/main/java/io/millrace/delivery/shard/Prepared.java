@@ -1,5 +1,7 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.delivery.destination.Mark;
+
 /**
  * A range that an earlier holder of the shard began to write.
  *

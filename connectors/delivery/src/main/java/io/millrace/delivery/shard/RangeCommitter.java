@@ -33,7 +33,7 @@ final class RangeCommitter {
         this.parts = parts;
         this.lease = lease;
         this.finisher = finisher;
-        writer = new RangeWriter(parts);
+        writer = new RangeWriter(parts, lease.continuity());
         stager = new RangeStager(parts);
         loader = RangeLoader.of(parts);
     }
@@ -50,6 +50,7 @@ final class RangeCommitter {
             prepare(range);
             loader.orElseThrow().loadOrGiveUp(range);
         }
+        lease.continuity().committed(range.last());
         lease.checkpoint(range.last());
         stager.discard(range);
         return true;

@@ -1,6 +1,8 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Recipient;
+import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
@@ -16,14 +18,20 @@ final class RangeWriter {
     private final DeliveryParts parts;
     private final Optional<RequestWriter> requests;
     private final Optional<String> authorId;
+    private final Continuity continuity;
     private final AtomicLong steps = new AtomicLong();
 
-    RangeWriter(DeliveryParts parts) {
-        this(parts, Optional.empty());
+    RangeWriter(DeliveryParts parts, Continuity continuity) {
+        this(parts, Optional.empty(), continuity);
     }
 
     /** @param authorId see {@link Recipient.Source#authorId} */
     RangeWriter(DeliveryParts parts, Optional<String> authorId) {
+        this(parts, authorId, Continuity.UNCHECKED);
+    }
+
+    private RangeWriter(DeliveryParts parts, Optional<String> authorId, Continuity continuity) {
+        this.continuity = continuity;
         this.parts = parts;
         this.authorId = authorId;
         requests = parts.target()
@@ -60,7 +68,12 @@ final class RangeWriter {
         }
         Recipient recipient = parts.target().output().recipient().orElseThrow();
         if (!range.isAnswered()) {
-            send(recipient, range, requestId, isRetry);
+            try {
+                send(recipient, range, requestId, isRetry);
+            } catch (TableException.Behind e) {
+                continuity.rejected();
+                throw e;
+            }
         }
         if (range.mayHaveAcceptedDeadLetters()) {
             // Only now is that final, because a former holder's request can arrive at any time before ours.
@@ -75,10 +88,14 @@ final class RangeWriter {
         }
         boolean again = range.plan().records() > 0;
         range.mayHaveAcceptedDeadLetters(again);
-        Recipient.Source source = source(isRetry, range.deadLetterIds());
+        Recipient.Source source = source(
+                isRetry,
+                range.deadLetterIds(),
+                continuity.required().map(marks -> new Recipient.Advance(marks, Mark.of(range.last()))));
         if (range.records().length() > 0) {
             requests.orElseThrow().write(range, requestId, sentSince, source);
         } else {
+            recipient.pass(parts.endpoints(), source);
             if (again) {
                 recipient.fence(parts.endpoints(), requestId, source);
             }
@@ -114,8 +131,12 @@ final class RangeWriter {
     }
 
     private Recipient.Source source(boolean isRetry, List<String> deadLetters) {
+        return source(isRetry, deadLetters, Optional.empty());
+    }
+
+    private Recipient.Source source(boolean isRetry, List<String> deadLetters, Optional<Recipient.Advance> advance) {
         return new Recipient.Source(
-                parts.target().id(), isRetry, deadLetters, parts.overlap().isClusterRestored(), authorId);
+                parts.target().id(), isRetry, deadLetters, parts.overlap().isClusterRestored(), authorId, advance);
     }
 
     /**

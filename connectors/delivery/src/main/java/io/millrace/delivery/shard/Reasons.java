@@ -5,6 +5,7 @@ import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.format.Decoder;
 import io.millrace.delivery.shard.RequestWriter.TryAgainException;
 import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.workers.http.EndpointException;
 import io.millrace.workers.http.HostException;
 
 /** Turns failures into the text that statuses and logs show. */
@@ -16,6 +17,7 @@ public final class Reasons {
     public static String of(Throwable e) {
         return e instanceof ObjectStoreException
                         || e instanceof HostException
+                        || e instanceof EndpointException
                         || e instanceof MillraceException
                         || e instanceof TableException
                         || e instanceof TryAgainException

@@ -82,7 +82,7 @@ public final class RetriedRange {
     /** Does the delivery's steps, and neither writes nor sends the result. */
     public Result stage() {
         return with(plan(Optional.empty()), range -> {
-            new RangeWriter(parts).sort(range);
+            new RangeWriter(parts, Continuity.UNCHECKED).sort(range);
             Optional<Recipient> recipient = parts.target().output().recipient();
             ObjectBytes deadLetters = new ObjectBytes();
             deadLetters.take(range.deadLetters());

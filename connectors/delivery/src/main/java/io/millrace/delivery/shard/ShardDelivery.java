@@ -6,6 +6,7 @@ import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
+import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordContents;
 import io.millrace.delivery.shard.Range.Entry;

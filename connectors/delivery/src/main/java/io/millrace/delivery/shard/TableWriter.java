@@ -6,6 +6,7 @@ import io.millrace.common.env.Timers.Timer;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
+import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.destination.TableSink.Entry;
@@ -187,7 +188,16 @@ final class TableWriter implements DeliveryMemory.Holder {
     }
 
     private void commit(Batch batch) {
-        sink.append(List.copyOf(batch.segments().values()));
+        List<Segment> segments = new ArrayList<>();
+        batch.segments()
+                .forEach((shard, segment) -> segments.add(
+                        segment.requiring(shard.lease.continuity().required().orElse(List.of()))));
+        try {
+            sink.append(segments);
+        } catch (TableException.Behind e) {
+            batch.segments().keySet().forEach(shard -> shard.lease.continuity().rejected());
+            throw e;
+        }
         synchronized (lock) {
             succeeded();
             release();
@@ -367,6 +377,7 @@ final class TableWriter implements DeliveryMemory.Holder {
 
         /** The caller holds the lock. */
         private void committed(ConsumerRecord record) {
+            lease.continuity().committed(record);
             boolean isSaving = unsaved != null;
             unsaved = record;
             if (!isSaving) {

@@ -1,6 +1,7 @@
 package io.millrace.delivery.shard;
 
 import io.millrace.client.ConsumerRecord;
+import io.millrace.delivery.destination.Mark;
 import org.jspecify.annotations.Nullable;
 
 /**

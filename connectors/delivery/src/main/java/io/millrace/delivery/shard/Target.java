@@ -192,6 +192,12 @@ public record Target(
                 .toList();
     }
 
+    /** Returns whether the destination stores how far it has each shard. */
+    boolean keepsPositions() {
+        return output() instanceof Output.Table
+                || output().recipient().filter(Recipient::keepsPositions).isPresent();
+    }
+
     /** Returns the folder that has the dead letters of all times. */
     public String errorFolder(String stream) {
         return beginning(stream, route.names()::deadLetters);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.delivery.DeliveryTargets;
+import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.format.RecordStep;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.proto.api.v1.Delivery;

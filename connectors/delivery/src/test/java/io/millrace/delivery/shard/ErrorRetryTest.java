@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.delivery.FirehosePrefix;
+import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.search.SearchIndex;

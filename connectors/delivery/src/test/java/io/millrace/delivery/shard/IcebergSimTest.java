@@ -16,6 +16,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.metadata.RestoreInfo;
+import io.millrace.delivery.destination.Mark;
 import io.millrace.testkit.SeedSearch;
 import io.millrace.testkit.Seeds;
 import io.millrace.testkit.SimulatedEnvironment;
@@ -109,7 +110,8 @@ class IcebergSimTest {
 
         boolean isClosed;
 
-        @Nullable Holder holder;
+        @Nullable
+        Holder holder;
 
         /** Each restore has continued in another of the sections into which the offsets are divided. */
         final Set<Long> sections = new HashSet<>();
@@ -195,7 +197,8 @@ class IcebergSimTest {
             boolean isFrozen;
             boolean isDead;
 
-            @Nullable JsonNode oldProperties;
+            @Nullable
+            JsonNode oldProperties;
 
             boolean hasConflict;
 

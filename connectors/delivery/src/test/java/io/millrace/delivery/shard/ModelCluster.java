@@ -5,8 +5,10 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.delivery.destination.Mark;
 import io.millrace.testkit.explore.Call;
 import io.millrace.testkit.explore.Run;
+import io.millrace.testkit.explore.Violation;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -198,13 +200,37 @@ final class ModelCluster {
         return state + " " + restore + " " + now;
     }
 
-    private final class Held implements Lease {
+    private final class Held implements Lease, Continuity {
         private final int shard;
         private final int epoch;
+
+        /** No destination loses commits here, so a commit that does not find this would be a false alarm. */
+        private Optional<Mark> progress;
 
         Held(int shard, int epoch) {
             this.shard = shard;
             this.epoch = epoch;
+            progress = Optional.ofNullable(state.checkpoints.get(shard));
+        }
+
+        @Override
+        public Continuity continuity() {
+            return this;
+        }
+
+        @Override
+        public Optional<List<Mark>> required() {
+            return Optional.of(progress.stream().toList());
+        }
+
+        @Override
+        public void committed(ConsumerRecord last) {
+            progress = Optional.of(Mark.of(last));
+        }
+
+        @Override
+        public void rejected() {
+            run.violate(Violation.FALSE_REPORT, "the destination is taken to lack " + progress);
         }
 
         @Override

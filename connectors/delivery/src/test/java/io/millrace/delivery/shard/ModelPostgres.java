@@ -21,7 +21,7 @@ import java.util.Set;
 /** A table in a real database, which rejects record 2 until it is repaired. Each transaction of the delivery passes a gate. */
 final class ModelPostgres implements ModelDestination {
 
-    private static final Set<String> TRANSACTIONS = Set.of("send", "findAccepted", "fence");
+    private static final Set<String> TRANSACTIONS = Set.of("send", "findAccepted", "fence", "pass");
     private static final int BAD_RECORD = 2;
 
     private final Run run;

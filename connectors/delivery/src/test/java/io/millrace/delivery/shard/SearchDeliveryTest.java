@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.search.BulkCalls;
 import io.millrace.delivery.destination.search.SearchIndex;
 import io.millrace.delivery.destination.search.SearchIndex.Rotation;

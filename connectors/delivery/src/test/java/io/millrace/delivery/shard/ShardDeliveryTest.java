@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.shard.TestShard.Steps;
 import io.millrace.testkit.Await;

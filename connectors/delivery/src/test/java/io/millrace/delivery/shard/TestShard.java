@@ -15,6 +15,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.Backup;
+import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.http.HttpRecipient;
@@ -70,9 +71,11 @@ public final class TestShard {
     final List<ConsumerRecord> records = new ArrayList<>();
     private final DeliveryMetrics.Series series = new DeliveryMetrics(registry).begin("d", "s", () -> 0);
 
-    @Nullable Mark checkpoint;
+    @Nullable
+    Mark checkpoint;
 
-    @Nullable Prepared prepared;
+    @Nullable
+    Prepared prepared;
 
     /** Every range that was prepared, even if it is over. */
     final List<Prepared> history = new ArrayList<>();
@@ -80,7 +83,8 @@ public final class TestShard {
     Overlap overlap = Overlap.NONE;
 
     /** Shared with other shards, or null if the shard loads alone. */
-    @Nullable LoadQueue loads;
+    @Nullable
+    LoadQueue loads;
 
     private int epoch;
 

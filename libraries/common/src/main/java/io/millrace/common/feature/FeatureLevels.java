@@ -153,6 +153,9 @@ public final class FeatureLevels {
     /** A retry of a delivery's errors leaves the error files unchanged, and writes receipts. */
     public static final int RETRY_RECEIPTS = 11;
 
+    /** The ledger of a PostgreSQL delivery has the position of each shard. */
+    public static final int POSITION_ROWS = 11;
+
     /** A stream has a placement of keys, which all routed writes follow. */
     public static final int KEY_PLACEMENT = 11;
 

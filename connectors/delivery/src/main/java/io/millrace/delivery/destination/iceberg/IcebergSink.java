@@ -3,6 +3,9 @@ package io.millrace.delivery.destination.iceberg;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.id.ShardId;
+import io.millrace.delivery.destination.Mark;
+import io.millrace.delivery.destination.Positions;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
@@ -26,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.TableMetadata;
@@ -125,6 +129,8 @@ final class IcebergSink implements TableSink {
                 waiting = null;
                 return;
             }
+            segments.forEach(it ->
+                    positions(base, it.required().stream().map(Mark::shard)).require(it.required()));
             requireLayout(base);
             if (upload == null || (isRetry && !isSafeFromCleaners(upload))) {
                 waiting = upload(base, segments); // That takes time, so the table is loaded again.
@@ -133,6 +139,22 @@ final class IcebergSink implements TableSink {
             }
             isRetry = false;
         }
+    }
+
+    @Override
+    public Positions positions(Set<Integer> shards) {
+        return positions(setup.load(), shards.stream());
+    }
+
+    private Positions positions(TableMetadata table, Stream<Integer> shards) {
+        Map<Integer, Mark> marks = new HashMap<>();
+        shards.forEach(number -> {
+            ShardProgress shard = progress(table).of(new ShardId(number).toString());
+            if (!shard.isEmpty()) {
+                marks.put(number, new Mark(shard.last().sequence(), shard.last().subSequence()));
+            }
+        });
+        return new Positions(table.uuid(), marks);
     }
 
     /**

@@ -75,6 +75,19 @@ final class Ledger {
                         + " loaded_at timestamptz NOT NULL DEFAULT now(), last_record text");
     }
 
+    PositionRows positions(String deliveryId) {
+        return new PositionRows(table, deliveryId);
+    }
+
+    boolean has(Connection connection, String batch) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement("SELECT FROM " + table.sql() + " WHERE id = ?")) {
+            select.setString(1, batch);
+            try (ResultSet row = select.executeQuery()) {
+                return row.next();
+            }
+        }
+    }
+
     /**
      * Locks the row of a batch until the transaction ends, so a previous holder of the shard cannot load it concurrently.
      *

@@ -2,6 +2,7 @@ package io.millrace.delivery.destination.postgres;
 
 import io.millrace.client.KeyFormat;
 import io.millrace.common.schema.ColumnType;
+import io.millrace.delivery.destination.Positions;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.DocumentLines;
 import io.millrace.delivery.format.Failure;
@@ -191,7 +192,8 @@ final class PostgresRecipient implements Recipient {
                 return false;
             });
         }
-        Loaded loaded = database.transact(calls, connection -> load(connection, batch, rows));
+        Loaded loaded =
+                database.transact(calls, connection -> load(connection, advanced(connection, batch, clock), rows));
         Map<Row, String> rejected = loaded.rejected();
         ObjectBytes lines = new ObjectBytes();
         for (Row row : rejected.isEmpty() ? List.<Row>of() : rows) {
@@ -217,6 +219,47 @@ final class PostgresRecipient implements Recipient {
                 return true;
             });
         }
+    }
+
+    @Override
+    public boolean keepsPositions() {
+        return true;
+    }
+
+    @Override
+    public Positions positions(EndpointCalls calls, String deliveryId, Set<Integer> shards) {
+        return database.transact(
+                calls, connection -> ledger.positions(deliveryId).read(connection, shards));
+    }
+
+    @Override
+    public void pass(EndpointCalls calls, Source source) {
+        if (source.advance().isPresent()) {
+            var unused = database.transact(calls, connection -> advance(connection, source));
+        }
+    }
+
+    private boolean advance(Connection connection, Source source) throws SQLException {
+        return source.advance().isPresent()
+                && ledger.positions(source.deliveryId())
+                        .advance(connection, source.advance().get());
+    }
+
+    /**
+     * Moves the position past a batch. If the database has lost the batch and has been sent its records again in others, the result
+     * is a batch whose records are looked up one by one.
+     */
+    private Batch advanced(Connection connection, Batch batch, LongSupplier clock) throws SQLException {
+        boolean isPassed = advance(connection, batch.source());
+        return isPassed && !batch.source().isClusterRestored() && !ledger.has(connection, batch.id())
+                ? new Batch(
+                        batch.id(),
+                        batch.options(),
+                        batch.lines(),
+                        batch.attempt(),
+                        OptionalLong.of(clock.getAsLong()),
+                        batch.source())
+                : batch;
     }
 
     private Loaded load(Connection connection, Batch batch, List<Row> rows) throws SQLException, IOException {

@@ -1,4 +1,4 @@
-package io.millrace.delivery.shard;
+package io.millrace.delivery.destination;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.record.SequenceNumber;
@@ -10,13 +10,22 @@ import java.util.Comparator;
  * @param sequence of the stored record
  * @param sub index in an aggregated record
  */
-record Mark(SequenceNumber sequence, int sub) implements Comparable<Mark> {
+public record Mark(SequenceNumber sequence, int sub) implements Comparable<Mark> {
 
     private static final Comparator<Mark> ORDER =
             Comparator.comparing(Mark::sequence).thenComparingInt(Mark::sub);
 
-    static Mark of(ConsumerRecord record) {
+    public static Mark of(ConsumerRecord record) {
         return new Mark(record.sequenceNumber(), record.subSequenceNumber());
+    }
+
+    /** Returns the number of the record's shard. */
+    public int shard() {
+        return sequence.shardNumber();
+    }
+
+    public boolean isBefore(Mark other) {
+        return compareTo(other) < 0;
     }
 
     @Override

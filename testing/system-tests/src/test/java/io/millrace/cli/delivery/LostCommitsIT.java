@@ -1,0 +1,258 @@
+package io.millrace.cli.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.cli.CommandLineHarness;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.LocalPostgres;
+import io.millrace.testkit.Needs;
+import io.millrace.testkit.Tool;
+import io.millrace.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A database, which has a delivery's table or the catalog of its Iceberg table, goes back to an earlier state. */
+@Needs(Tool.POSTGRESQL)
+class LostCommitsIT {
+
+    enum Kind {
+        POSTGRESQL,
+        ICEBERG
+    }
+
+    private static Path directory;
+    private static TestCluster cluster;
+    private static LocalPostgres postgres;
+    private static int deliveries;
+
+    /** That of the stream, the delivery and the table. */
+    private final String name = "t" + ++deliveries;
+
+    private Kind kind;
+
+    @BeforeAll
+    static void start(@TempDir Path temporary) throws IOException {
+        directory = temporary;
+        Files.writeString(directory.resolve("password"), LocalPostgres.PASSWORD);
+        postgres = new LocalPostgres();
+        cluster = TestCluster.builder(directory.resolve("data"))
+                .settings(Map.of(
+                        "roles", "controller, node, gateway, delivery",
+                        "delivery.allowed-hosts", "http://127.0.0.1:*",
+                        "delivery.places", "lake=" + Files.createDirectory(directory.resolve("lake"))))
+                .start();
+        run("schema put numbers " + Files.writeString(directory.resolve("numbers"), "id int\nn int\n"));
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+        postgres.close();
+    }
+
+    @AfterEach
+    void delete() {
+        run("delivery delete " + name);
+    }
+
+    private static String run(String command) {
+        List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
+        arguments.addAll(List.of("--endpoint", cluster.endpoint()));
+        try (CommandLineHarness cli = CommandLineHarness.connected()) {
+            assertThat(cli.run(arguments.toArray(String[]::new)))
+                    .as(() -> cli.out + cli.err)
+                    .isZero();
+            return cli.out + cli.err;
+        }
+    }
+
+    private void create(Kind destination, String options) {
+        kind = destination;
+        run("stream create " + name + " --shards 1");
+        run("delivery create " + name + " --stream " + name + " --schema numbers --bucket lake --freshness 1s"
+                + (kind == Kind.ICEBERG ? " --iceberg shop." + name + " --catalog " : " --postgres ") + postgres.url()
+                + " --user " + LocalPostgres.USER + " --access-key-file " + directory.resolve("password") + options);
+    }
+
+    private void put(String payload) {
+        cluster.client().put(name, "key", payload.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Puts records, and waits until the table has a number of rows. */
+    private void deliver(int records, int rows) {
+        IntStream.range(0, records).forEach(i -> put("{'id':" + i + "}"));
+        Await.until(rows + " rows", () -> rows() == rows, () -> rows() + run("delivery describe " + name));
+    }
+
+    private long rows() {
+        if (kind == Kind.POSTGRESQL) {
+            return Long.parseLong(postgres.sql("SELECT count(*) FROM " + name));
+        }
+        String location = postgres.sql("SELECT metadata_location FROM iceberg_tables" + ofTable());
+        try {
+            JsonNode snapshots = new JsonMapper()
+                    .readTree(Path.of(URI.create(location)).toFile())
+                    .path("snapshots");
+            return snapshots
+                    .path(snapshots.size() - 1)
+                    .at("/summary/total-records")
+                    .asLong();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private String ofTable() {
+        return " WHERE table_name = '" + name + "'";
+    }
+
+    private List<String> tables() {
+        return kind == Kind.ICEBERG ? List.of("iceberg_tables") : List.of("millrace_batches", name);
+    }
+
+    private void backUp() {
+        tables().forEach(it ->
+                postgres.sql("DROP TABLE IF EXISTS old_%1$s; CREATE TABLE old_%1$s AS TABLE %1$s".formatted(it)));
+    }
+
+    private void restore() {
+        StringBuilder statements = new StringBuilder("BEGIN;");
+        tables().forEach(it -> statements.append("TRUNCATE %1$s; INSERT INTO %1$s TABLE old_%1$s;".formatted(it)));
+        postgres.sql(statements + "COMMIT");
+    }
+
+    /** Pauses the delivery, and waits until it has stored its checkpoints and left its shards. */
+    private void pause() {
+        run("delivery pause " + name);
+        Await.until(
+                "no worker",
+                () -> cluster.client().groups().listGroups().stream().allMatch(it -> it.workerCount() == 0));
+    }
+
+    private void resume() {
+        run("delivery resume " + name);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lostCommitsAreSentAgainBeforeTheNextOne(Kind destination) {
+        create(destination, "");
+        deliver(2, 2);
+        backUp();
+        put("no JSON");
+        deliver(3, 5);
+        restore();
+        deliver(1, 6);
+        pause();
+        assertThat(rows()).isEqualTo(6);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aQuietShardGetsItsOnlyCommitBack(Kind destination) {
+        create(destination, "");
+        if (kind == Kind.POSTGRESQL) {
+            String id = cluster.client().deliveries().describe(name).id();
+            String query = "SELECT count(*) FROM millrace_batches WHERE id = 'position/" + id + "'";
+            Await.until("the first comparison", () -> postgres.sql(query).equals("1"));
+        }
+        backUp();
+        deliver(3, 3);
+        restore();
+        deliver(0, 3);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTakeoverSendsTheLostEndOfAParentOnce(Kind destination) {
+        create(destination, "");
+        deliver(1, 1);
+        backUp();
+        deliver(2, 3);
+        run("stream split " + name + " 0");
+        deliver(4, 7);
+        pause();
+        restore();
+        assertThat(rows()).isEqualTo(1);
+        resume();
+        deliver(0, 7);
+        deliver(1, 8);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void recordsThatHaveLeftTheStreamStallTheDeliveryUntilItIsResumed(Kind destination) throws Exception {
+        create(destination, "");
+        deliver(1, 1);
+        backUp();
+        deliver(2, 3);
+        pause();
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+            admin.deleteRecords(Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(3)))
+                    .all()
+                    .get();
+        }
+        restore();
+        put("{'id':9}");
+        resume();
+        Await.until(
+                "the stall",
+                () -> run("delivery describe " + name).contains("up to 2 of their records, from offset 1 of"),
+                () -> run("delivery describe " + name));
+        assertThat(rows()).isEqualTo(1);
+        pause();
+        resume();
+        deliver(0, 2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTableThatItsUserHasEmptiedGetsOnlyNewRecords(Kind destination) {
+        create(destination, "");
+        deliver(3, 3);
+        if (kind == Kind.POSTGRESQL) {
+            postgres.sql("TRUNCATE millrace_batches, " + name);
+        } else {
+            pause();
+            postgres.sql("DELETE FROM iceberg_tables" + ofTable());
+            resume();
+        }
+        deliver(1, 1);
+        pause();
+        assertThat(rows()).isEqualTo(1);
+    }
+
+    @Test
+    void lostChangesAreAppliedBeforeLaterOnes() {
+        create(Kind.POSTGRESQL, " --primary-key id");
+        deliver(1, 1);
+        backUp();
+        put("{'id':0,'n':1}");
+        put("{'id':1,'n':1}");
+        deliver(0, 2);
+        restore();
+        put("{'id':0,'n':2}");
+        String query = "SELECT * FROM " + name + " ORDER BY id";
+        Await.until("both rows", () -> postgres.sql(query).equals("0|2\n1|1"), () -> postgres.sql(query));
+    }
+}
