@@ -84,7 +84,8 @@ final class DeliveryRole implements AutoCloseable {
                         config.delivery().iceberg().settings(),
                         names::of,
                         secrets::accessKey,
-                        secrets::decoding),
+                        secrets::decoding,
+                        config.advertisedEndpoint()),
                 new DeliveryEngine.Cluster(
                         () -> Deliveries.in(image.get()).stream()
                                 .map(secrets::withUrl)

@@ -97,6 +97,7 @@ public final class DeliveryEngine implements AutoCloseable {
      * @param accessKey returns the decrypted access key of a delivery's endpoint, or an empty string if it has none; throws
      *     IllegalArgumentException if the key cannot be decrypted
      * @param decoding returns the decoding settings of a delivery with their decrypted password, and fails in the same way
+     * @param server the endpoint of this server
      */
     public record Settings(
             List<Place> places,
@@ -107,7 +108,8 @@ public final class DeliveryEngine implements AutoCloseable {
             CatalogSettings catalog,
             Function<Delivery, String> arn,
             Function<Delivery, String> accessKey,
-            Function<Delivery, Decoding> decoding) {}
+            Function<Delivery, Decoding> decoding,
+            String server) {}
 
     /**
      * The engine's view of the cluster.
@@ -197,7 +199,8 @@ public final class DeliveryEngine implements AutoCloseable {
                 callers,
                 environment,
                 series,
-                settings.catalog());
+                settings.catalog(),
+                settings.server());
         workers = new WorkerRunner("Delivery", environment.time(), DeliveryEngine::reason);
         StallReports stalls = new StallReports(cluster.reports(), series, environment.time());
         String failure = "Deliveries cannot run at the moment";

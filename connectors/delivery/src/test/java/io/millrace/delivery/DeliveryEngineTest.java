@@ -97,7 +97,8 @@ class DeliveryEngineTest {
                                 CatalogSettings.NONE,
                                 delivery -> "arn/" + delivery.getId(),
                                 delivery -> "",
-                                delivery -> delivery.getSpec().getDecoding()),
+                                delivery -> delivery.getSpec().getDecoding(),
+                                "a:1"),
                         new DeliveryEngine.Cluster(
                                 () -> deliveries,
                                 report -> reports.put(report.getName(), report),
@@ -150,7 +151,8 @@ class DeliveryEngineTest {
                                 CatalogSettings.NONE,
                                 it -> "arn",
                                 it -> "",
-                                it -> it.getSpec().getDecoding()),
+                                it -> it.getSpec().getDecoding(),
+                                "a:1"),
                         new DeliveryEngine.Cluster(
                                 () -> deliveries,
                                 report -> reports.put(report.getName(), report),

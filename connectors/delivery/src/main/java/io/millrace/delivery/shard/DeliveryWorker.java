@@ -5,6 +5,7 @@ import io.millrace.client.ConsumerGroup;
 import io.millrace.client.ConsumerGroup.HeldShard;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.FailurePolicy;
+import io.millrace.client.GroupDescription;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.PreparedRange;
 import io.millrace.client.ShardDescription;
@@ -14,6 +15,7 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.delivery.destination.Backup;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Output;
@@ -62,6 +64,8 @@ public final class DeliveryWorker implements Worker {
     /** Present if the destination keeps positions. */
     private final Optional<PositionGuard> guard;
 
+    private final SharingCheck sharing;
+
     private volatile Optional<String> stopped = Optional.empty();
     private volatile @Nullable ConsumerGroup group;
 
@@ -74,6 +78,7 @@ public final class DeliveryWorker implements Worker {
      * @param callers runs what waits for endpoints and functions, so that one that hangs holds up no store
      * @param readAhead bytes that each worker reads ahead
      * @param catalog the catalog of tables whose deliveries name none
+     * @param server tells this server from the others
      */
     public record Parts(
             Supplier<MillraceClient> client,
@@ -86,7 +91,8 @@ public final class DeliveryWorker implements Worker {
             Executor callers,
             Environment environment,
             DeliveryMetrics metrics,
-            CatalogSettings catalog) {
+            CatalogSettings catalog,
+            String server) {
 
         /** Returns the parts for a retry of a delivery's errors, which asks nobody twice. */
         public DeliveryParts forRetry(Target target, String stream) {
@@ -165,6 +171,16 @@ public final class DeliveryWorker implements Worker {
                         () -> parts.client().get().shardSetReader(source.stream(), parts.readAhead())),
                 () -> parts.table(target, source.stream()),
                 source.allowsPositionRows());
+        sharing = new SharingCheck(
+                parts.server(),
+                Stream.concat(Stream.of(target.route().bucket()), target.route().backup().map(Backup::bucket).stream())
+                        .flatMap(bucket -> parts.places().marks(bucket).stream())
+                        .toList(),
+                () -> parts.client().get().groups().describeGroup(source.group()).workers().stream()
+                        .map(GroupDescription.Worker::id)
+                        .toList(),
+                parts.environment(),
+                parts.writers());
     }
 
     /**
@@ -177,11 +193,13 @@ public final class DeliveryWorker implements Worker {
         try {
             worker.group = parts.client().get().consumerGroup(source.group()).stream(source.stream(), source.start())
                     .definitionId(target.id())
+                    .workerId(worker.sharing.newWorkerId())
                     .manualCheckpoints()
                     .onFailure(AGAIN)
                     .onShardStopped(worker::stop)
                     .bufferBytes(parts.readAhead())
                     .startBatches(() -> worker.new Processor());
+            worker.sharing.start();
             return worker;
         } catch (RuntimeException e) {
             worker.guard.ifPresent(PositionGuard::close);
@@ -216,7 +234,8 @@ public final class DeliveryWorker implements Worker {
         // The shards share what is read ahead, so one that takes no records can keep the others from reading.
         boolean wantsRecords = shards.stream().noneMatch(ShardOutput::isFull);
         Optional<Stall> unread = reads.stall(joined != null && wantsRecords ? joined.shards() : List.of());
-        return guard.flatMap(PositionGuard::stall)
+        return sharing.stall()
+                .or(() -> guard.flatMap(PositionGuard::stall))
                 .or(() -> Stall.first(
                         Stream.concat(unread.stream(), shards.stream().flatMap(shard -> shard.stall().stream()))));
     }
@@ -239,6 +258,7 @@ public final class DeliveryWorker implements Worker {
     /** Writes what the store takes now, and gives the shards to others. */
     @Override
     public void close() {
+        sharing.close();
         shards.forEach(ShardOutput::hurry);
         ConsumerGroup joined = group;
         if (joined != null) {
@@ -306,7 +326,7 @@ public final class DeliveryWorker implements Worker {
         public void process(List<ConsumerRecord> records, Checkpointer checkpointer) throws NoRoomException {
             lease.checkpointer = checkpointer;
             for (ConsumerRecord record : records) {
-                if (!delivery().take(record)) {
+                if (!sharing.allowsWrites() || !delivery().take(record)) {
                     throw new NoRoomException();
                 }
             }

@@ -10,6 +10,7 @@ import io.millrace.objectstore.Problem;
 import io.millrace.objectstore.StoreConnection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -41,6 +42,16 @@ public final class Places implements Stores, AutoCloseable {
     /** Throws {@link ObjectStoreException} if a key is in one of the {@link ReservedFolders}. The store is not contacted. */
     public void requireFree(String bucket, String key) {
         var unused = store(bucket).free(key);
+    }
+
+    /** Returns the marks in a bucket, or empty unless it is a directory. */
+    public Optional<ServerMarks> marks(String bucket) {
+        return places.stream()
+                .filter(place -> Buckets.canBe(bucket) && place.has(bucket))
+                .findFirst()
+                .flatMap(place -> place.target() instanceof Place.Directory directory
+                        ? Optional.of(new ServerMarks(directory.path(), bucket))
+                        : Optional.empty());
     }
 
     private OutputStore store(String bucket) {
