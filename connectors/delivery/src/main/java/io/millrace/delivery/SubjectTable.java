@@ -59,6 +59,9 @@ record SubjectTable(DeliverySpec spec, SchemaLoader.Loaded version, String messa
     }
 
     static SubjectColumns.Rules rules(DeliverySpec spec) {
+        if (spec.getKeepsNanoseconds()) {
+            return SubjectColumns.Rules.NANOS;
+        }
         if (spec.getExactColumns()) {
             return SubjectColumns.Rules.EXACT;
         }

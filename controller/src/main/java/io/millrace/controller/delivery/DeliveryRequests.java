@@ -17,6 +17,7 @@ import io.millrace.common.delivery.FirehosePrefix;
 import io.millrace.common.delivery.RetryLimits;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.controller.stream.AdminCommands;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
@@ -74,6 +75,8 @@ final class DeliveryRequests {
                                 .filter(DestinationRules::isTable)
                                 .isPresent())
                 .setExactColumns(request.getSpec().hasDecoding())
+                .setKeepsNanoseconds(
+                        request.getSpec().hasDecoding() && cluster.allows(FeatureLevels.NANOSECOND_COLUMNS))
                 .build();
         DeliverySpec spec = checked(request.getName(), given, cluster);
         checkQueries(spec, DeliverySpec.getDefaultInstance());
@@ -129,6 +132,7 @@ final class DeliveryRequests {
                         .setFirehoseLayout(before.getFirehoseLayout())
                         .setTypedTables(before.getTypedTables())
                         .setExactColumns(before.getExactColumns())
+                        .setKeepsNanoseconds(before.getKeepsNanoseconds())
                         .build(),
                 cluster);
         checkQueries(spec, before);

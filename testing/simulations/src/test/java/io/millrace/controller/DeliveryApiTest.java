@@ -856,8 +856,11 @@ class DeliveryApiTest {
 
         assertThat(replace("old", whole).getSpec())
                 .returns(false, DeliverySpec::getExactColumns)
+                .returns(false, DeliverySpec::getKeepsNanoseconds)
                 .returns(EnvelopeKind.ENVELOPE_NONE, DeliverySpec::getEnvelope);
-        assertThat(create("whole", whole).getSpec().getExactColumns()).isTrue();
+        assertThat(create("whole", whole).getSpec())
+                .returns(true, DeliverySpec::getExactColumns)
+                .returns(true, DeliverySpec::getKeepsNanoseconds);
     }
 
     @Test

@@ -51,7 +51,9 @@ final class DeliveryActions {
                     .settingTags(it -> it.getTagsMap())
                     .logs("name tags encryption_key_id")
                     .logsIn("DeliverySpec", "stream_name format role_arn schema_name !logging_configuration")
-                    .logsIn("DeliverySpec", "!firehose_layout !typed_tables !exact_columns !envelope !limits_as_given")
+                    .logsIn(
+                            "DeliverySpec",
+                            "!firehose_layout !typed_tables !exact_columns !keeps_nanoseconds !envelope !limits_as_given")
                     .logsIn("StartingPosition", "type sequence_number timestamp_millis")
                     .logsIn("RecordProcessor", "step function retries batch_bytes role_arn interval_seconds disabled")
                     .logsIn("RecordProcessor", "!query")

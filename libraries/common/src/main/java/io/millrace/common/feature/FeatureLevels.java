@@ -156,6 +156,9 @@ public final class FeatureLevels {
     /** The ledger of a PostgreSQL delivery has the position of each shard. */
     public static final int POSITION_ROWS = 11;
 
+    /** A new delivery keeps the times that its subject declares in nanoseconds. */
+    public static final int NANOSECOND_COLUMNS = 11;
+
     /** A stream has a placement of keys, which all routed writes follow. */
     public static final int KEY_PLACEMENT = 11;
 

@@ -47,7 +47,7 @@ record AvroColumns(Nesting nesting, SubjectColumns.Rules rules) {
             case TIME -> Plain.TEXT;
             case DURATION -> isTyped ? Plain.TEXT : Plain.INTEGER;
             case TIMESTAMP, LOCAL_TIMESTAMP, DATABASE_TIMESTAMP ->
-                isTyped ? new ColumnType.NumericTime(Plain.TIMESTAMP, time.unit()) : Plain.TIMESTAMP;
+                isTyped ? rules.time(Plain.TIMESTAMP, time.unit()) : Plain.TIMESTAMP;
         };
     }
 

@@ -45,7 +45,7 @@ record JsonColumns(Nesting nesting, SubjectColumns.Rules rules) {
         List<Column> sometimes = new ArrayList<>();
         properties(branches(parts)).forEach((name, types) -> sometimes.add(new Column(name, either(types))));
         boolean hasProperties = !always.isEmpty() || !sometimes.isEmpty();
-        if (rules == SubjectColumns.Rules.EXACT
+        if (rules.isExact()
                 && hasProperties
                 && Stream.concat(parts.stream(), branches(parts).stream()).anyMatch(JsonColumns::declaresOthers)) {
             sometimes.removeIf(column -> column.name().equals(Members.OTHERS));
@@ -167,7 +167,7 @@ record JsonColumns(Nesting nesting, SubjectColumns.Rules rules) {
         return switch (name) {
             case "boolean" -> Plain.BOOLEAN;
             case "number" ->
-                rules == SubjectColumns.Rules.EXACT && title.equals(ConnectTypes.DECIMAL)
+                rules.isExact() && title.equals(ConnectTypes.DECIMAL)
                         ? decimal(owner(parts, "title").node().path("connect.parameters"))
                         : Plain.DOUBLE;
             case "integer" -> ConnectTypes.time(title).map(this::time).orElse(Plain.INTEGER);
@@ -182,8 +182,7 @@ record JsonColumns(Nesting nesting, SubjectColumns.Rules rules) {
                 };
             case "array" -> container(parts, "items", ColumnType.Sequence::new);
             case "object" ->
-                rules == SubjectColumns.Rules.EXACT
-                                && owner(parts, "patternProperties").node().has("patternProperties")
+                rules.isExact() && owner(parts, "patternProperties").node().has("patternProperties")
                         ? Plain.TEXT
                         : container(parts, "additionalProperties", value -> new ColumnType.Mapping(Plain.TEXT, value));
             default -> Plain.TEXT;
@@ -198,8 +197,7 @@ record JsonColumns(Nesting nesting, SubjectColumns.Rules rules) {
 
     private ColumnType time(TimeType time) {
         if (time.isSinceEpoch()) {
-            return new ColumnType.NumericTime(
-                    time.unit() == EpochUnit.DAYS ? Plain.DATE : Plain.TIMESTAMP, time.unit());
+            return rules.time(time.unit() == EpochUnit.DAYS ? Plain.DATE : Plain.TIMESTAMP, time.unit());
         }
         return rules.hasTypedTimes() ? Plain.TEXT : Plain.INTEGER;
     }

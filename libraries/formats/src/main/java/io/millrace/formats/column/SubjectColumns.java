@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import io.millrace.client.RecordEnvelope;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
+import io.millrace.common.schema.EpochUnit;
 import io.millrace.formats.registry.Registry;
 import io.millrace.formats.registry.SchemaLoader;
 import io.millrace.formats.schema.AvroSchema;
@@ -29,10 +30,23 @@ public final class SubjectColumns {
         /** Those of deliveries from before feature level 9, in which a JSON Schema's decimals are doubles. */
         TYPED,
         /** They also have a column for the additional properties of a JSON Schema. */
-        EXACT;
+        EXACT,
+        /** Those of deliveries from feature level 11 on, in which a time that is declared in nanoseconds is text. */
+        NANOS;
 
         public boolean hasTypedTimes() {
-            return this == TYPED || this == EXACT;
+            return this == TYPED || isExact();
+        }
+
+        boolean isExact() {
+            return this == EXACT || this == NANOS;
+        }
+
+        /** Returns the column of a time since 1970. A timestamp has microseconds. */
+        ColumnType time(ColumnType.Plain type, EpochUnit unit) {
+            return this == NANOS && unit == EpochUnit.NANOS
+                    ? ColumnType.Plain.TEXT
+                    : new ColumnType.NumericTime(type, unit);
         }
     }
 

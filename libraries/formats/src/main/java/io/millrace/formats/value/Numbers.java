@@ -83,6 +83,11 @@ final class Numbers {
                     value, "would be rounded in a " + type + "; give it a column of the type integer, decimal or text");
         }
         if (roundsFraction(value, number, type)) {
+            // A subject names a float as such, but a double is also Millrace's choice for JSON Schema's numbers.
+            if (type == Plain.DOUBLE && budget.expectsAllMembers()) {
+                throw new MisfitException(
+                        value, "would be rounded in a double; use a column list with decimal, text or double for it");
+            }
             budget.addColumnLoss("rounds numbers");
         }
     }
@@ -98,7 +103,10 @@ final class Numbers {
                 || (Math.abs(number) >= Float.MIN_NORMAL
                         && Math.abs(number) < EXACT_IN_DOUBLE
                         && given.get().precision() <= (type == Plain.FLOAT ? DIGITS_OF_FLOAT : MAX_DIGITS_OF_DOUBLE));
-        return !isKept && !readsBack(given.orElseThrow(), number);
+        // The shortest notation of a power of two need not be the nearest one of its length.
+        return !isKept
+                && !readsBack(given.orElseThrow(), number)
+                && BigDecimal.valueOf(number).compareTo(given.orElseThrow()) != 0;
     }
 
     private static boolean readsBack(BigDecimal given, double stored) {

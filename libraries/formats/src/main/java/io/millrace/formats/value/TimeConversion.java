@@ -106,6 +106,11 @@ public final class TimeConversion {
         if (counted != null
                 ? !counted.equals(counted.truncatedTo(ChronoUnit.DAYS))
                 : Moments.isAfterMidnight(value.asText())) {
+            if (budget.expectsAllMembers()) {
+                throw new MisfitException(
+                        value,
+                        "has a time of day, which a date would drop; use a column list with timestamp or date for it");
+            }
             budget.addColumnLoss("drops the time of day");
         }
         if (counted != null) {

@@ -45,11 +45,10 @@ class ExactValuesTest {
         JsonNode value = new RecordDecoder(schemas, schemas.environment.time(), latest, "", any -> {})
                 .value(record, List.of())
                 .orElseThrow();
-        return converted(new Schema(columns), value);
+        return converted(new Schema(columns), value, new ValueBudget(true));
     }
 
-    private static String converted(Schema schema, JsonNode value) {
-        ValueBudget budget = new ValueBudget(true);
+    private static String converted(Schema schema, JsonNode value, ValueBudget budget) {
         RowConversion conversion = Conversions.FINITE.row(schema.columns());
         try {
             String values =
@@ -120,12 +119,46 @@ class ExactValuesTest {
     }
 
     @Test
+    void aDateOfASubjectDropsNoTimeOfDay() throws BadRecordException {
+        String date = "{'type':'string','format':'date'}";
+        assertThat(property(date, Rules.EXACT, "'2026-05-17'")).isEqualTo("v date = [2026-05-17]");
+        assertThat(property(date, Rules.EXACT, "'2026-05-17T10:05:00Z'")).contains("has a time of day");
+    }
+
+    @Test
+    void declaredNanosecondsAreKeptUnlessTheDeliveryIsOlder() throws BadRecordException {
+        int avro = schemas.add(
+                SchemaType.AVRO,
+                "{'type':'record','name':'R','fields':[{'name':'v','type':{'type':'long','logicalType':'timestamp-nanos'}}]}");
+        String json = "{'v':'2026-05-17T10:05:00.123456789Z'}";
+        String kept = "v text = [2026-05-17T10:05:00.123456789Z]";
+        assertThat(row(avro, avro, Rules.NANOS, json)).isEqualTo(kept);
+        assertThat(row(avro, avro, Rules.EXACT, json))
+                .startsWith("v timestamp(nanos)")
+                .endsWith("drops nanoseconds");
+        assertThat(property(
+                        "{'type':'integer','title':'io.debezium.time.NanoTimestamp'}",
+                        Rules.NANOS,
+                        "1779012300123456789"))
+                .isEqualTo("v text = [1779012300123456789]");
+    }
+
+    @Test
     void aNumberOfAJsonSchemaIsNotRoundedSilently() throws BadRecordException {
         String number = "{'type':'number'}";
         assertThat(property(number, Rules.LEGACY, "9007199254740993")).contains("would be rounded");
         assertThat(property(number, Rules.EXACT, "9007199254740993")).contains("would be rounded");
         assertThat(property(number, Rules.EXACT, "1700000000123457000")).doesNotContain("would be rounded");
-        assertThat(property(number, Rules.EXACT, "0.12345678901234567890123")).endsWith("column 'v' rounds numbers");
+        assertThat(property(number, Rules.EXACT, "0.12345678901234567890123")).contains("would be rounded");
+        assertThat(property(number, Rules.EXACT, "0.30000000000000004")).isEqualTo("v double = [0.30000000000000004]");
+        for (int exponent = Double.MIN_EXPONENT; exponent <= Double.MAX_EXPONENT; exponent++) {
+            String power = Double.toString(Math.scalb(1.0, exponent));
+            assertThat(converted(
+                            Schema.parse("v double"),
+                            JsonTrees.parseOrKeep("{\"v\":" + power + "}"),
+                            new ValueBudget(true)))
+                    .isEqualTo("v double = [" + power + "]");
+        }
         assertThat(row(
                         schemas.add(SchemaType.JSON, "{'properties':{'v':{'type':'integer'}}}"),
                         schemas.add(SchemaType.JSON, "{'properties':{'v':" + number + "}}"),
@@ -177,7 +210,9 @@ class ExactValuesTest {
             """)
     void aColumnListCountsWhatItRounds(String type, String value, String end) {
         assertThat(converted(
-                        Schema.parse("v " + type), JsonTrees.parseOrKeep(("{'v':" + value + "}").replace('\'', '"'))))
+                        Schema.parse("v " + type),
+                        JsonTrees.parseOrKeep(("{'v':" + value + "}").replace('\'', '"')),
+                        new ValueBudget()))
                 .endsWith(end);
     }
 
