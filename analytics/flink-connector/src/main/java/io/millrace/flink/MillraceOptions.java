@@ -55,6 +55,10 @@ public final class MillraceOptions {
     /** What surrounds the row in a record that is read. Only tables have this option. */
     public static final ConfigOption<RecordEnvelope> ENVELOPE = choice("scan.envelope", RecordEnvelope.AUTO);
 
+    /** Whether the format {@code text} replaces bytes that are not UTF-8, and reads a tombstone as empty. Otherwise, both are bad records. */
+    public static final ConfigOption<Boolean> LOSSY_TEXT =
+            ConfigOptions.key("scan.lossy-text").booleanType().defaultValue(false);
+
     /** The subject of a table whose records are Avro, Protobuf or JSON Schema. */
     public static final ConfigOption<String> SUBJECT = text("subject");
 
@@ -91,7 +95,7 @@ public final class MillraceOptions {
 
     /** The options that a table or a source has in addition. */
     public static final Set<ConfigOption<?>> SCAN =
-            Set.of(STREAM, ON_BAD_RECORD, START, BOUNDED, ON_EXPIRED, BUFFER_SIZE, IDLE_TIMEOUT, GROUP);
+            Set.of(STREAM, ON_BAD_RECORD, START, BOUNDED, ON_EXPIRED, BUFFER_SIZE, IDLE_TIMEOUT, GROUP, LOSSY_TEXT);
 
     /** The options that a table or a sink has in addition. */
     public static final Set<ConfigOption<?>> SINK =

@@ -2,6 +2,7 @@ package io.millrace.sql;
 
 import io.millrace.common.file.NativeLibraries;
 import io.millrace.common.net.Endpoint;
+import io.millrace.flink.MillraceOptions;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +75,10 @@ final class FlinkSettings {
                 "restart-strategy.type",
                 "none",
                 "execution.batch.adaptive.auto-parallelism.enabled",
-                "false");
+                "false",
+                // The result is only shown, and replacement characters are visible.
+                "millrace." + MillraceOptions.LOSSY_TEXT.key(),
+                "true");
     }
 
     static Map<String, String> job() {

@@ -144,6 +144,15 @@ final class JobOperators {
                 .anyMatch(node -> transformations.get(node.getId()) instanceof SourceTransformation);
     }
 
+    /** Returns whether an operator with state depends on watermarks other than those of the arrival time, which no row can be behind. */
+    boolean mayDropLateRows() {
+        return nodes.stream()
+                .filter(node -> role(node) == Role.KEYED)
+                .flatMap(this::upstream)
+                .flatMap(node -> source(node).stream())
+                .anyMatch(source -> !source.hasArrivalWatermarks());
+    }
+
     /** Returns whether the operator with this UID reads a stream without an end. */
     boolean isUnboundedSource(String uid) {
         return nodes.stream()

@@ -69,7 +69,8 @@ final class Session implements AutoCloseable {
      * @param settings the user's initial settings
      * @param mayDiscardState whether a changed query may drop the state that no longer fits
      * @param mayForget whether an INSERT may run in this process without a state directory
-     * @param lateRows counts the dropped rows that fail a statement when it ends
+     * @param mayDropLateRows whether a statement succeeds without its late rows
+     * @param lateRows counts the rows that jobs in this process have dropped
      * @param detach whether to leave jobs running on a cluster
      */
     record Setup(
@@ -79,6 +80,7 @@ final class Session implements AutoCloseable {
             Optional<StateDirectory> state,
             boolean mayDiscardState,
             boolean mayForget,
+            boolean mayDropLateRows,
             LongSupplier lateRows,
             boolean detach) {
         boolean isEmbedded() {
@@ -106,6 +108,11 @@ final class Session implements AutoCloseable {
                     SqlFailure.USAGE,
                     "this INSERT stores its output as it runs, so if it fails or is stopped, its next run would repeat that output. Add --state DIR so that it can resume, or --no-state to run it anyway.");
         }
+        if (!setup.isEmbedded() && !setup.mayDropLateRows && job.mayDropLateRows()) {
+            throw new SqlFailure(
+                    SqlFailure.USAGE,
+                    "with its own WATERMARK, this statement can drop late rows, and only the metrics of the Flink cluster would show that. Add --drop-late-rows to accept it.");
+        }
         job.guardExpressions();
         if (resumption != null) {
             resumption.prepare(job);
@@ -124,7 +131,7 @@ final class Session implements AutoCloseable {
                 case OTHER -> other(statement);
             }
             long late = setup.lateRows.getAsLong() - lateBefore;
-            if (late > 0 && !isCanceled) {
+            if (late > 0 && !isCanceled && !setup.mayDropLateRows) {
                 throw new SqlFailure(
                         SqlFailure.FAILED,
                         "the result is incomplete, because rows arrived after their window had closed. It lacks " + late

@@ -206,7 +206,8 @@ public final class SqlMain implements Callable<Integer> {
                         Optional.ofNullable(directory),
                         discardState,
                         noState,
-                        dropLateRows ? () -> 0 : metrics::lateRows,
+                        dropLateRows,
+                        metrics::lateRows,
                         detach);
                 try (Session session = new Session(setup, new ResultPrinter(out, format), notices)) {
                     return run(session, script, notices);

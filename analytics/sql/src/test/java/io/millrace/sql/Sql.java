@@ -50,8 +50,12 @@ final class Sql implements AutoCloseable {
 
     /** Returns the error output, which must be written for a person. */
     String fails() {
+        return fails(SqlFailure.FAILED);
+    }
+
+    String fails(int expected) {
         Await.until("the command ends", () -> !thread.isAlive(), this::err);
-        assertThat(status).as(err()).isEqualTo(1);
+        assertThat(status).as(err()).isEqualTo(expected);
         assertThat(err()).doesNotContain("\tat ", "\\tat ", "Exception");
         return err();
     }

@@ -13,6 +13,8 @@ import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -357,7 +359,27 @@ class SqlIT {
     }
 
     @Test
-    void aResultThatLacksLateRowsIsAFailure() {
+    void anInsertChangesNoBinaryRecordOrTombstoneUnlessThatIsAccepted() {
+        Stream.of("gzipped", "deleted", "as-text")
+                .forEach(stream -> server.streams().create(stream, 1));
+        server.streams().put("gzipped", "k", "valid \uFFFD");
+        server.client().put("gzipped", "k", new byte[] {0x1f, (byte) 0x8b});
+        server.streams().put("deleted", "k", "value", null);
+        String copy = "INSERT INTO `as-text` SELECT * FROM ";
+
+        assertThat(error(copy + "deleted", "--once", "--no-state")).contains("it is a tombstone", "scan.lossy-text");
+        assertThat(error(copy + "gzipped", "--once", "--no-state")).contains("not UTF-8", "'raw'");
+        ok("SELECT * FROM gzipped");
+        ok(copy + "gzipped /*+ OPTIONS('on-bad-record' = 'skip') */", "--once", "--no-state");
+        assertThat(server.streams().texts("as-text"))
+                .isSubsetOf("value", "valid \uFFFD")
+                .contains("valid \uFFFD");
+        ok("SET 'millrace.scan.lossy-text' = 'true'; " + copy + "gzipped", "--once", "--no-state");
+        assertThat(server.streams().texts("as-text")).endsWith("\u001f\uFFFD");
+    }
+
+    @Test
+    void aResultThatLacksLateRowsIsAFailure() throws IOException {
         server.streams().create("tardy", 1);
         server.streams().create("counted", 1, "n integer");
         server.streams().put("tardy", "k", "{\"t\":\"2026-05-17 10:07:00\"}", "{\"t\":\"2026-05-17 10:05:03\"}");
@@ -369,6 +391,14 @@ class SqlIT {
 
         assertThat(error(insert, "--once", "--no-state"))
                 .contains("lacks 1 of them", "--drop-late-rows", "another run would repeat");
+        try (ServerSocket flink = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            System.setProperty("millrace.sql.connector", "target/connector/millrace-flink-connector.jar");
+            assertThat(new Sql(server, insert, "--once", "--flink", "127.0.0.1:" + flink.getLocalPort())
+                            .fails(SqlFailure.USAGE))
+                    .contains("only the metrics of the Flink cluster", "--drop-late-rows");
+        } finally {
+            System.clearProperty("millrace.sql.connector");
+        }
         ok(insert, "--once", "--no-state", "--drop-late-rows");
         assertThat(server.streams().texts("counted"))
                 .as("the last window of each run")

@@ -58,6 +58,11 @@ public final class MillraceSource<T> implements Source<T, ShardSplit, ShardLinea
         return new MillraceSource<>(options, new PayloadDecoder<>(schema));
     }
 
+    /** Returns whether the source emits the watermarks of the arrival time. */
+    public boolean hasArrivalWatermarks() {
+        return options.get(MillraceOptions.ARRIVAL_WATERMARKS);
+    }
+
     /** Returns the name of the stream. */
     public String stream() {
         return options.get(MillraceOptions.STREAM);

@@ -3,12 +3,14 @@ package io.millrace.flink.table;
 import io.millrace.client.RecordEnvelope;
 import io.millrace.common.schema.RecordMetadata;
 import io.millrace.flink.Failures;
+import io.millrace.flink.MillraceOptions;
 import io.millrace.flink.json.JsonRowReader;
 import io.millrace.flink.json.RowChange;
 import io.millrace.flink.source.RecordDecoder;
 import io.millrace.flink.source.StreamRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.flink.api.common.functions.util.ListCollector;
 import org.apache.flink.api.common.serialization.DeserializationSchema;
@@ -21,10 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts records to rows: the columns of the payload, followed by the metadata that the query uses. */
 final class RowDecoder implements RecordDecoder<RowData> {
-    private static final long serialVersionUID = 3L;
+    private static final long serialVersionUID = 4L;
 
     private final Payload payload;
     private final @Nullable DeserializationSchema<RowData> format;
+    private final boolean isLossy;
     private final Metadata metadata;
     private final TypeInformation<RowData> type;
     private transient @Nullable JsonRowReader json;
@@ -33,10 +36,12 @@ final class RowDecoder implements RecordDecoder<RowData> {
     RowDecoder(
             Payload payload,
             @Nullable DeserializationSchema<RowData> format,
+            boolean isLossy,
             List<RecordMetadata> metadata,
             TypeInformation<RowData> type) {
         this.payload = payload;
         this.format = format;
+        this.isLossy = isLossy;
         this.metadata = new Metadata(metadata);
         this.type = type;
         json = newJsonReader(); // Rejects unsupported types while the query is planned.
@@ -74,13 +79,27 @@ final class RowDecoder implements RecordDecoder<RowData> {
             }
         } else {
             GenericRowData row = new GenericRowData(1 + metadata.size());
-            // Valid UTF-8 stays as it is. Other bytes are replaced, because string functions rely on valid text.
-            row.setField(0, StringData.fromString(new String(record.data(), StandardCharsets.UTF_8)));
+            row.setField(0, text(record));
             rows.add(row);
         }
         for (int i = 0; i < rows.size(); i++) {
             metadata.fill((GenericRowData) rows.get(i), payload.columns().getFieldCount(), record);
         }
+    }
+
+    /** String functions rely on valid text, so other bytes cannot stay as they are. */
+    private StringData text(StreamRecord record) throws IOException {
+        String text = new String(record.data(), StandardCharsets.UTF_8);
+        boolean isReplaced =
+                text.indexOf('\uFFFD') >= 0 && !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), record.data());
+        if (!isLossy && (record.isTombstone() || isReplaced)) {
+            throw new IOException((record.isTombstone()
+                            ? "it is a tombstone, which would become an empty text; to apply deletes, set 'format' to '"
+                                    + Format.UPSERT.key + "'"
+                            : "it is not UTF-8 text; to keep its bytes, use a table with one BYTES column and the 'format' 'raw'")
+                    + ". To accept the change, set '" + MillraceOptions.LOSSY_TEXT.key() + "' to 'true'");
+        }
+        return StringData.fromString(text);
     }
 
     /** Returns whether the format reads the text of a decoded record, and not its typed value. */

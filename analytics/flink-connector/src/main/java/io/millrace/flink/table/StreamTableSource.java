@@ -14,6 +14,7 @@ import org.apache.flink.api.common.serialization.DeserializationSchema;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.connector.source.Boundedness;
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.DataStreamSource;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
@@ -131,6 +132,7 @@ final class StreamTableSource
             return new RowDecoder(
                     setup.payload,
                     setup.format == null ? null : setup.format.createRuntimeDecoder(context, setup.columns),
+                    Configuration.fromMap(setup.options).get(MillraceOptions.LOSSY_TEXT),
                     metadata,
                     type);
         }
