@@ -40,7 +40,6 @@ final class SharingCheck {
     private final Executor threads;
 
     // Used by one check at a time.
-    private final Set<String> sharing = new HashSet<>();
     private final Map<String, Stall> missing = new TreeMap<>();
     private final Set<String> overdue = new HashSet<>();
 
@@ -97,7 +96,7 @@ final class SharingCheck {
             LOG.debug("The servers that use {} are unknown for now", directories, e);
         } catch (IOException | RuntimeException e) {
             LOG.debug("The marks in {} cannot be used", directories, e);
-            allowsWrites = missing.isEmpty(); // A write reports what is wrong with the directory.
+            allowsWrites = overdue.isEmpty(); // A write reports what is wrong with the directory.
         }
         var unused = environment.timers().after(allowsWrites ? INTERVAL : INTERVAL_IN_DOUBT, () -> {
             if (!closed) {
@@ -112,17 +111,14 @@ final class SharingCheck {
                 .map(id -> id.substring(0, id.lastIndexOf(END_OF_SERVER)))
                 .collect(Collectors.toCollection(HashSet::new));
         members.addAll(overdue);
-        members.add(server);
-        members.removeAll(sharing);
         long now = environment.time().wallMillis();
         Map<String, Stall> found = new TreeMap<>();
-        for (ServerMarks directory : members.isEmpty() ? List.<ServerMarks>of() : directories) {
+        for (ServerMarks directory : directories) {
             Set<String> signed = directory.sign(server);
             members.stream()
                     .filter(other -> !signed.contains(other))
                     .forEach(other -> found.put(other, missing.getOrDefault(other, unshared(directory, other, now))));
         }
-        members.stream().filter(other -> !found.containsKey(other)).forEach(sharing::add);
         missing.clear();
         missing.putAll(found);
         overdue.clear();

@@ -61,6 +61,25 @@ class SharingCheckTest {
     }
 
     @Test
+    void marksThatAUserHasRemovedComeBack() throws IOException {
+        SharingCheck first = join("a:1", "shared");
+        Files.move(root.resolve("shared/archive"), root.resolve("moved"));
+        SharingCheck second = join("b:1", "shared");
+        environment.runFor(Duration.ofSeconds(12));
+        assertThat(List.of(first, second)).allMatch(SharingCheck::allowsWrites);
+    }
+
+    @Test
+    void aBrokenDirectoryIsLeftForTheWritesToReport() throws IOException {
+        workers.add("b:1#7");
+        SharingCheck check = join("a:1", "shared");
+        assertThat(check.allowsWrites()).isFalse();
+        Files.move(root.resolve("shared"), root.resolve("moved"));
+        environment.runFor(Duration.ofSeconds(2));
+        assertThat(check.allowsWrites()).isTrue();
+    }
+
+    @Test
     void aServerThatDiesBeforeItLeavesItsMarkIsForgotten() throws IOException {
         workers.add("b:1#7");
         SharingCheck check = join("a:1", "shared");
