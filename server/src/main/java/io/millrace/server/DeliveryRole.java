@@ -7,6 +7,7 @@ import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.DeliveryArns;
 import io.millrace.common.delivery.EndpointKeys;
+import io.millrace.common.delivery.Schemas;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.Channels;
@@ -90,6 +91,7 @@ final class DeliveryRole implements AutoCloseable {
                         () -> Deliveries.in(image.get()).stream()
                                 .map(secrets::withUrl)
                                 .toList(),
+                        name -> Schemas.find(image.get(), name).map(Schemas::spec),
                         report -> report(channels, config.advertisedEndpoint(), signed(report)),
                         () -> image.get().cluster().restore(),
                         name -> image.get().stream(name)

@@ -115,6 +115,7 @@ public final class DeliveryEngine implements AutoCloseable {
      * The engine's view of the cluster.
      *
      * @param deliveries returns all defined deliveries, as this server currently knows them
+     * @param columnLists returns the column list of a name, as this server currently knows it
      * @param reports sends a delivery's status to the controllers; throws MillraceException if none accepts it
      * @param restore returns the restore that created the cluster
      * @param lineages returns the lineage of a stream, which is empty for an unknown one
@@ -123,6 +124,7 @@ public final class DeliveryEngine implements AutoCloseable {
      */
     public record Cluster(
             Supplier<List<Delivery>> deliveries,
+            Function<String, Optional<SchemaSpec>> columnLists,
             Consumer<ReportDeliveryRequest> reports,
             Supplier<RestoreInfo> restore,
             Function<String, Lineage> lineages,
@@ -272,7 +274,11 @@ public final class DeliveryEngine implements AutoCloseable {
                         Overlap.of(cluster.restore().get(), delivery.getCreatedMillis())
                                 .withGaps(shard ->
                                         cluster.lineages().apply(stream).getPromotedAtOrDefault(shard, 0)),
-                        () -> cluster.allows().test(FeatureLevels.POSITION_ROWS)));
+                        () -> cluster.allows().test(FeatureLevels.POSITION_ROWS),
+                        () -> cluster.columnLists()
+                                .apply(delivery.getSpec().getSchemaName())
+                                .filter(columns -> !columns.equals(delivery.getSchema()))
+                                .isPresent()));
     }
 
     private Target target(Delivery delivery) {

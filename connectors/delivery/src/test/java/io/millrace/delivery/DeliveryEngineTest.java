@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -101,6 +102,7 @@ class DeliveryEngineTest {
                                 "a:1"),
                         new DeliveryEngine.Cluster(
                                 () -> deliveries,
+                                name -> Optional.empty(),
                                 report -> reports.put(report.getName(), report),
                                 () -> RestoreInfo.NONE,
                                 stream -> Lineage.getDefaultInstance(),
@@ -155,6 +157,7 @@ class DeliveryEngineTest {
                                 "a:1"),
                         new DeliveryEngine.Cluster(
                                 () -> deliveries,
+                                name -> Optional.empty(),
                                 report -> reports.put(report.getName(), report),
                                 () -> RestoreInfo.NONE,
                                 stream -> Lineage.getDefaultInstance(),

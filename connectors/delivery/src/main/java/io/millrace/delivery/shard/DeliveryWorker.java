@@ -65,6 +65,7 @@ public final class DeliveryWorker implements Worker {
     private final Optional<PositionGuard> guard;
 
     private final SharingCheck sharing;
+    private final BooleanSupplier hasNewColumns;
 
     private volatile Optional<String> stopped = Optional.empty();
     private volatile @Nullable ConsumerGroup group;
@@ -137,12 +138,19 @@ public final class DeliveryWorker implements Worker {
      * @param start where a group that never read the stream begins
      * @param overlap the records that may have been delivered before a restore
      * @param allowsPositionRows whether the cluster's feature level lets a database keep positions
+     * @param hasNewColumns whether the column list has changed, so that records must wait for the next worker
      */
     public record Source(
-            String group, String stream, StartPosition start, Overlap overlap, BooleanSupplier allowsPositionRows) {}
+            String group,
+            String stream,
+            StartPosition start,
+            Overlap overlap,
+            BooleanSupplier allowsPositionRows,
+            BooleanSupplier hasNewColumns) {}
 
     private DeliveryWorker(Parts parts, Target target, Source source) {
         this.parts = parts;
+        hasNewColumns = source.hasNewColumns();
         reads = new ReadWatch(parts.environment().time());
         Optional<TableSink> sink = parts.table(target, source.stream());
         series = parts.metrics().begin(target.name(), source.stream(), this::ageMillis);
@@ -325,6 +333,9 @@ public final class DeliveryWorker implements Worker {
         @Override
         public void process(List<ConsumerRecord> records, Checkpointer checkpointer) throws NoRoomException {
             lease.checkpointer = checkpointer;
+            if (hasNewColumns.getAsBoolean()) {
+                throw new NoRoomException();
+            }
             for (ConsumerRecord record : records) {
                 if (!sharing.allowsWrites() || !delivery().take(record)) {
                     throw new NoRoomException();

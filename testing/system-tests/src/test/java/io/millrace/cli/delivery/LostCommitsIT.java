@@ -167,6 +167,17 @@ class LostCommitsIT {
         assertThat(rows()).isEqualTo(6);
     }
 
+    @Test
+    void aNewColumnGetsTheValuesThatFollowAtOnce() throws IOException {
+        create(Kind.POSTGRESQL, "");
+        deliver(1, 1);
+        run("schema put numbers " + Files.writeString(directory.resolve("numbers"), "id int\nn int\nadded int\n"));
+        put("{'id':1,'added':7}");
+        deliver(0, 2);
+        assertThat(postgres.sql("SELECT to_jsonb(t) ->> 'added' FROM " + name + " t WHERE id = 1"))
+                .isEqualTo("7");
+    }
+
     @ParameterizedTest
     @EnumSource
     void aQuietShardGetsItsOnlyCommitBack(Kind destination) {
