@@ -171,6 +171,7 @@ class LostCommitsIT {
     void aNewColumnGetsTheValuesThatFollowAtOnce() throws IOException {
         create(Kind.POSTGRESQL, "");
         deliver(1, 1);
+        postgres.sql("ALTER TABLE " + name + " ADD added int");
         run("schema put numbers " + Files.writeString(directory.resolve("numbers"), "id int\nn int\nadded int\n"));
         put("{'id':1,'added':7}");
         deliver(0, 2);
