@@ -112,7 +112,9 @@ class PortCredentialsIT {
     @BeforeAll
     static void start() throws IOException {
         issuer = new TestIssuer();
+        // The Raft port of a single server admits nobody.
         cluster = TestCluster.builder(directory)
+                .servers(3)
                 .secured()
                 .settings(issuer.settings())
                 .settings(Logins.serverSettings(directory, SERVERS, CLIENTS))
