@@ -9,6 +9,7 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.job.GroupBackend;
 import io.millrace.controller.group.state.LeasePosition;
+import io.millrace.controller.kafkagroup.live.PendingStarts;
 import io.millrace.controller.kafkagroup.live.StartSearches;
 import io.millrace.controller.kafkagroup.state.KafkaGroup;
 import io.millrace.controller.kafkagroup.state.KafkaGroupLimits;
@@ -77,21 +78,24 @@ public final class KafkaGroupStarts {
         MetadataImage image = backend.image();
         StartSearches.Client client = client(request.getClientId());
         Map<Long, Set<KafkaStartPosition>> positions = new HashMap<>();
+        PendingStarts pending = backend.kafka().pendingStarts();
+        // Other clients may look up both ends before they choose, or share their default client ID with other programs.
+        boolean looksUpOnlyItsStart = caller.getUserAgent().startsWith("apache-kafka-java/");
         ReportOffsetLookupsResponse.Builder response = ReportOffsetLookupsResponse.newBuilder();
         for (ReportOffsetLookupsRequest.Lookup lookup : request.getLookupsList()) {
             image.stream(lookup.getTopicName()).ifPresent(stream -> {
                 positions
                         .computeIfAbsent(stream.uid(), uid -> EnumSet.noneOf(KafkaStartPosition.class))
                         .add(KafkaGroupRequests.known(lookup.getPosition()));
-                for (int partition : lookup.getPartitionsList()) {
-                    OptionalLong start = backend.kafka()
-                            .pendingStarts()
-                            .lookedUp(
-                                    backend.state().kafkaGroups(),
-                                    client,
-                                    new StreamPartition(stream.uid(), partition));
-                    if (start.isPresent() && lookup.getPosition() == KafkaStartPosition.KAFKA_START_LATEST) {
-                        response.addLatest(offset(stream, partition, start.getAsLong()));
+                boolean isLatest = lookup.getPosition() == KafkaStartPosition.KAFKA_START_LATEST;
+                for (int number : lookup.getPartitionsList()) {
+                    StreamPartition partition = new StreamPartition(stream.uid(), number);
+                    if (!isLatest && looksUpOnlyItsStart) {
+                        pending.startsElsewhere(client, partition);
+                    }
+                    OptionalLong start = pending.lookedUp(backend.state().kafkaGroups(), client, partition);
+                    if (start.isPresent() && isLatest) {
+                        response.addLatest(offset(stream, number, start.getAsLong()));
                     }
                 }
             });

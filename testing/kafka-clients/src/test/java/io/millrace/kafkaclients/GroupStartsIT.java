@@ -224,6 +224,16 @@ class GroupStartsIT {
         }
     }
 
+    /** A job that reads up to the end would otherwise stop early. */
+    @ParameterizedTest
+    @CsvSource({"classic", "consumer"})
+    void aMemberThatHasChosenTheOldestRecordGetsTheRealEnd(String protocol) throws Exception {
+        try (var consumer = consumer(topicWithUnknownStart("job-" + protocol), protocol, "subscribe", "earliest")) {
+            assertThat(read(consumer, 2)).contains("old1");
+            assertThat(consumer.endOffsets(consumer.assignment()).values()).containsOnly(2L);
+        }
+    }
+
     @Test
     @Needs(Tool.KCAT)
     void librdkafkaGetsEveryLaterRecordOfAnUnknownStart(@TempDir Path directory) throws Exception {

@@ -29,7 +29,12 @@ public final class PendingStarts {
 
     private record Key(StartSearches.Client client, StreamPartition partition) {}
 
-    private record Start(long offset, long untilMillis) {}
+    private record Start(long offset, long untilMillis) {
+
+        boolean awaitsLookup() {
+            return untilMillis == Long.MAX_VALUE;
+        }
+    }
 
     PendingStarts(LongSupplier millis) {
         this.millis = millis;
@@ -59,6 +64,14 @@ public final class PendingStarts {
         long until = millis.getAsLong() + LOOKUPS.toMillis();
         starts.replaceAll((group, start) -> new Start(start.offset(), Math.min(start.untilMillis(), until)));
         return starts.values().stream().mapToLong(Start::offset).min();
+    }
+
+    /** Notes that a client has chosen another start than the latest offset, so that it gets the real end. Only a first lookup can show that. */
+    public void startsElsewhere(StartSearches.Client client, StreamPartition partition) {
+        byGroup.computeIfPresent(
+                new Key(client, partition),
+                (key, starts) ->
+                        starts.size() == 1 && starts.values().stream().allMatch(Start::awaitsLookup) ? null : starts);
     }
 
     /** Forgets the starts that no member waits for. */

@@ -224,9 +224,12 @@ class OrderGateTest {
         starts.add(rig.groups().groupOrEmpty("g"), CLIENT, Map.of(partition, 7L));
         starts.add(rig.groups().groupOrEmpty("same-client"), CLIENT, Map.of(partition, 3L));
         pass(STEP.multipliedBy(4));
+        starts.startsElsewhere(CLIENT, partition);
         assertThat(starts.lookedUp(rig.groups(), CLIENT, partition)).hasValue(3);
         commit("same-client", 1, 4);
         pass(Duration.ofSeconds(4));
+        assertThat(starts.lookedUp(rig.groups(), CLIENT, partition)).hasValue(7);
+        starts.startsElsewhere(CLIENT, partition);
         assertThat(starts.lookedUp(rig.groups(), CLIENT, partition)).hasValue(7);
         pass(Duration.ofSeconds(1));
         assertThat(starts.lookedUp(rig.groups(), CLIENT, partition)).isEmpty();
