@@ -545,6 +545,30 @@ class MirrorIT {
         }
     }
 
+    /** The other copier has read the source before the group existed, as if it had another source. */
+    @ParameterizedTest
+    @CsvSource({"paired,paired", "crowded,neighbor"})
+    void anotherCopierDoesNotMakeTheFirstOffsetsOfAGroupLookLikeItsOwn(String stream, String other) throws Exception {
+        Stream.of(stream, other).distinct().forEach(east.streams()::create);
+        MirrorRun earlier = new MirrorRun(mirror(other, new AtomicLong(), request -> {}));
+        Await.until("the positions are read", () -> earlier.round(true).caughtUp());
+        try (Admin source = east.kafka().admin(Map.of())) {
+            source.alterConsumerGroupOffsets(stream, Map.of(new TopicPartition(stream, 0), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+        }
+        List<MirrorRun.Round> between = new ArrayList<>();
+        MirrorRun later = new MirrorRun(mirror(stream, new AtomicLong(), request -> {
+            if (request instanceof CommitOffsetsRequest) {
+                between.add(earlier.round(false));
+            }
+        }));
+        assertThat(later.catchUp().problems()).isEmpty();
+        assertThat(between).isNotEmpty();
+
+        assertThat(toWest("run", stream, "--once")).startsWith("0:");
+    }
+
     @Test
     void aGroupOfTheSdkThatHasReadTheCopyFirstKeepsItsCheckpoints() throws Exception {
         east.streams().create("early");
@@ -1132,6 +1156,8 @@ class MirrorIT {
                         assertThat(millrace(west, command.split(" ", -1))).startsWith("0:"));
         storeItem(ClusterCalls.of(east.client()), "binder", "metadataKey", "web:mall");
         storeItem(ClusterCalls.of(east.client()), "unselected-binder", "metadataKey", "web:small");
+        // A worker's ID usually begins with its host, which may have the name of the stream.
+        storeItem(ClusterCalls.of(east.client()), "unselected-WorkerMetricStats", "wid", "mall:5f3a");
         String[] left = {
             "queue mall-mail", "queue billing", "delivery archive", "function notify", "function send", "table binder"
         };

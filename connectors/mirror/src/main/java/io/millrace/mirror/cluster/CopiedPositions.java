@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.MirrorName;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.proto.api.v1.AttributeTest;
 import io.millrace.proto.api.v1.AttributeValue;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The positions that mirrors have stored in the cluster that has the copies. A group that has any other position got it in that cluster,
@@ -46,7 +48,7 @@ final class CopiedPositions {
     private static final int EARLIER_POSITIONS = 8;
     private static final String KEY = "key";
     private static final String VERSION = "version";
-    static final CreateTableRequest TABLE = CreateTableRequest.newBuilder()
+    private static final CreateTableRequest TABLE = CreateTableRequest.newBuilder()
             .setTableName("millrace-mirror-positions")
             .setKeyAttribute(KEY)
             .build();
@@ -179,7 +181,7 @@ final class CopiedPositions {
             }
             GroupSummary group = groups.get(parts[1]);
             StreamLayout copy = byName.get(parts[0]);
-            if (group == null && !originals.contains(parts[1])) {
+            if (group == null && !originals.contains(parts[1]) && isAbandoned(key, parts[0], copy)) {
                 delete(key);
             } else if (copy != null) {
                 entry(key, copy).ifPresent(entry -> {
@@ -190,6 +192,18 @@ final class CopiedPositions {
                 });
             }
         }
+    }
+
+    /**
+     * Another copier may be about to store the first positions of a group that this one has not seen. So an entry loses its namesake one
+     * pass before it goes, and those of another mirror's copies are left to that mirror.
+     */
+    private boolean isAbandoned(String key, String stream, @Nullable StreamLayout copy) {
+        return copy == null
+                ? site.find(stream)
+                        .flatMap(other -> MirrorName.ofOwner(other.getOwner()))
+                        .isEmpty()
+                : entry(key, copy).filter(Entry::hasNamesake).isEmpty();
     }
 
     private void adopt(StreamLayout copy, Map<String, String> kclStreams) {

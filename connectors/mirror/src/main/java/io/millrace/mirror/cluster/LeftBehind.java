@@ -20,10 +20,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the queues, deliveries, functions and tables that a promotion leaves at the source, because a mirror does not copy them. */
 final class LeftBehind {
+    /** The tables of mirrors, and those that the KCL has beside its leases. A group or a worker in them may be named after a stream. */
+    private static final Pattern WITHOUT_CHECKPOINTS =
+            Pattern.compile("millrace-mirror-.*|.*-(CoordinatorState|WorkerMetricStats)");
+
     /** A queue, delivery or function, with the stream or the queue that it reads. A standalone queue has neither. */
     private record Reader(String name, String stream, String queue) {
         boolean isStandalone() {
@@ -64,12 +69,9 @@ final class LeftBehind {
     /** Readers other than the KCL, such as Spring's binder, store checkpoints in their own way. Their items name the stream. */
     private void addTables(Set<String> streams) {
         Set<String> names = new TreeSet<>(mirror.source.tables());
-        names.remove(CopiedPositions.TABLE.getTableName());
+        names.removeIf(WITHOUT_CHECKPOINTS.asMatchPredicate());
         if (!names.isEmpty()) {
-            mirror.source
-                    .groups()
-                    .forEach(group ->
-                            names.removeAll(List.of(group.getGroupName(), group.getGroupName() + "-CoordinatorState")));
+            mirror.source.groups().forEach(group -> names.remove(group.getGroupName()));
         }
         names.stream()
                 .flatMap(name -> mirror.source.table(name).stream())
