@@ -135,6 +135,11 @@ public final class RestoreStreamCommand implements Callable<Integer> {
     private boolean withoutPolicy;
 
     @Option(
+            names = "--without-schemas",
+            description = "Restore another cluster's records although their schema IDs are missing or different here.")
+    private boolean withoutSchemas;
+
+    @Option(
             names = "--with-offsets",
             description =
                     "Also restore the offsets and checkpoints of the stream's consumer groups, which must be stopped.")
@@ -210,6 +215,7 @@ public final class RestoreStreamCommand implements Callable<Integer> {
                         StreamRestore.Option.ACCEPT_MISSING_RECORDS, acceptMissingRecords,
                         StreamRestore.Option.ALLOW_EMPTY, allowEmpty,
                         StreamRestore.Option.WITHOUT_POLICY, withoutPolicy,
+                        StreamRestore.Option.WITHOUT_SCHEMAS, withoutSchemas,
                         StreamRestore.Option.WITH_OFFSETS, withOffsets)
                 .forEach((option, given) -> {
                     if (given) {

@@ -17,6 +17,9 @@ import io.millrace.client.ConsumerGroup;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.client.StartPosition;
+import io.millrace.client.registry.RegistryMode;
+import io.millrace.client.registry.SchemaFormat;
+import io.millrace.client.registry.SchemaSource;
 import io.millrace.common.hash.HashKey;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
@@ -41,6 +44,7 @@ import io.millrace.testkit.cluster.ProductJvm;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -58,6 +62,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -734,6 +739,74 @@ class StreamRestoreIT {
                 .as("a caller who may not ask about restores")
                 .startsWith("0: ");
         assertThat(cluster.streams().texts("ledger")).containsExactly("entry");
+    }
+
+    @Test
+    void recordsDoNotArriveWhereTheirSchemaIdsMeanSomethingElse() throws Exception {
+        List<String> fields = List.of("net", "gross", "tax", "unused");
+        IntStream.range(0, 4).forEach(i -> importSchema(client, fields.get(i), 701 + i));
+        createTopic("prices", 1, Map.of());
+        client.put("prices", "key", "plain".getBytes(UTF_8));
+        client.put("prices", "key", framed(701));
+        try (KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of())) {
+            ProducerRecord<String, String> record = new ProducerRecord<>("prices", "key", null);
+            record.headers().add("__key_schema_id", framed(703));
+            producer.send(record).get();
+        }
+        client.put("prices", "key", framed(702));
+        cluster.streams().create("unframed");
+        client.put("unframed", "key", new byte[8]);
+        String place = backUp(directory.resolve("prices").toString());
+        client.registry().delete("net", false);
+        client.registry().delete("net", true);
+
+        assertThat(restore("prices", place, "--as", "prices-back", "--access-key", keyWithoutSchemas(cluster)))
+                .startsWith("0: ");
+        try (TestCluster other = TestCluster.builder(directory.resolve("other"))
+                .servers(1)
+                .setting("cluster.secret", TestCluster.SECRET)
+                .start()) {
+            Function<String, String> restore = words -> Commands.run(("stream restore " + words + " --from " + place
+                            + " --config " + settings + " --endpoint " + other.endpoint())
+                    .split(" ", -1));
+            importSchema(other.client(), "discount", 702);
+            assertThat(restore.apply("prices"))
+                    .startsWith("1: ")
+                    .contains("701 (missing), 702 (another schema), 703 (missing).", "--without-schemas");
+            assertThat(ClusterCalls.of(other.client()).streams("prices"::equals))
+                    .isEmpty();
+            String limited = " --access-key " + keyWithoutSchemas(other);
+            assertThat(restore.apply("unframed" + limited)).startsWith("0: ");
+            assertThat(restore.apply("prices --as anyway --without-schemas")).startsWith("0: ");
+
+            other.client().registry().delete("discount", false);
+            other.client().registry().delete("discount", true);
+            IntStream.range(0, 3).forEach(i -> importSchema(other.client(), fields.get(i), 701 + i));
+            assertThat(restore.apply("prices" + limited))
+                    .startsWith("1: ")
+                    .contains("701 (needs millrace:DescribeSchema");
+            assertThat(restore.apply("prices")).startsWith("0: ");
+            assertThat(other.streams().texts("prices")).hasSize(4);
+        }
+    }
+
+    private static String keyWithoutSchemas(TestCluster of) {
+        of.client().access().putPolicy("NoSchemas", """
+                {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Action": "millrace:DescribeSchema", "Resource": "*"}]}""");
+        NewAccessKey key = of.key("restorer", "Administrator", "NoSchemas");
+        return key.key().id() + ":" + key.secret();
+    }
+
+    private static void importSchema(MillraceClient to, String field, int id) {
+        to.registry().setMode(field, RegistryMode.IMPORT, true);
+        String text = """
+                {"type": "record", "name": "Price", "fields": [{"name": "%s", "type": "int"}]}""".formatted(field);
+        to.registry().importVersion(field, new SchemaSource(SchemaFormat.AVRO, text), id, 1);
+        to.registry().resetSettings(field);
+    }
+
+    private static byte[] framed(int id) {
+        return ByteBuffer.allocate(6).putInt(1, id).array();
     }
 
     private static void assertUnfinished(String stream) {

@@ -14,6 +14,7 @@ import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
 import io.millrace.controller.group.StreamPositions;
 import io.millrace.controller.mirror.MirrorStreamApi;
+import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.offline.DecidedTransactions;
 import io.millrace.proto.api.v1.StreamLayout;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * A stream as the metadata of a backup describes it. That is the metadata with which a restored cluster would begin.
  *
  * @param layout its shards, partitions and settings, as a mirror would get them
+ * @param registry the schemas of the backup's cluster
  * @param namesakes the deleted streams of the backup that had the same name
  */
 record BackedUpStream(
@@ -37,6 +39,7 @@ record BackedUpStream(
         StreamLayout layout,
         DecidedTransactions transactions,
         StreamPositions positions,
+        RegistryState registry,
         List<StreamInfo> namesakes) {
 
     private static final int LISTED_NAMES = 10;
@@ -79,6 +82,7 @@ record BackedUpStream(
                 MirrorStreamApi.layout(image, stream),
                 Backup.decidedTransactions(metadata),
                 StreamPositions.of(metadata.latest().coordination(), metadata.cut(), stream),
+                metadata.latest().registry(),
                 named.stream().filter(other -> other.uid() != stream.uid()).toList());
     }
 

@@ -15,6 +15,7 @@ import io.millrace.common.metadata.TopicInfo;
 import io.millrace.mirror.Parallel;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.objectstore.Place;
+import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.MirroredSettings;
 import io.millrace.proto.api.v1.StreamLayout;
 import java.io.IOException;
@@ -46,6 +47,7 @@ public final class StreamRestore {
         ACCEPT_MISSING_RECORDS,
         ALLOW_EMPTY,
         WITHOUT_POLICY,
+        WITHOUT_SCHEMAS,
         WITH_OFFSETS
     }
 
@@ -118,6 +120,7 @@ public final class StreamRestore {
         }
         if (earlier.isEmpty()) {
             requirePolicyDecision(stream);
+            requireSchemas(stream, opener);
         }
         existing.ifPresent(this::requireChosenKey);
         opener.open(stream, records -> {
@@ -179,6 +182,22 @@ public final class StreamRestore {
                     + "' had a resource policy with a Deny, which is not restored:\n"
                     + stream.info().options().policy() + "\nDeny the same access to '" + target.name()
                     + "' in the policies of its users or with an ACL, and add --without-policy.");
+        }
+    }
+
+    /** It opens the records for itself, because they count what has been read. */
+    private void requireSchemas(BackedUpStream stream, StreamRecords.Opener opener) throws IOException {
+        SchemaCheck check = new SchemaCheck(stream, target);
+        if (!has(Option.WITHOUT_SCHEMAS) && check.needsRecords()) {
+            opener.open(stream, records -> {
+                records.requireObjects(shard -> 0);
+                read(
+                        "finding schema IDs",
+                        records,
+                        shard -> 0,
+                        page -> page.getBlocksList().forEach(check::add));
+            });
+            check.requireSameSchemas();
         }
     }
 
@@ -300,25 +319,39 @@ public final class StreamRestore {
 
     /** Reads, verifies and decrypts all that a restore would import. */
     private void rehearse(StreamRecords records, ToLongFunction<SourceShard> start) throws IOException {
-        Map<Integer, Long> ends = new ConcurrentHashMap<>();
-        ToLongFunction<SourceShard> end = shard -> ends.getOrDefault(shard.number(), start.applyAsLong(shard));
         AtomicBoolean lost = new AtomicBoolean();
-        try (Progress progress = new Progress("verifying", records, start)) {
-            for (List<SourceShard> due = behind(records, end); !due.isEmpty(); due = behind(records, end)) {
-                Parallel.each(records.prepare(due, end), context.threads(), shard -> {
-                    ImportPages pages = new ImportPages(end.applyAsLong(shard), shard.first(), page -> {
-                        ends.put(shard.number(), page.getToOffset());
-                        lost.compareAndSet(false, page.getSourcePosition().equals(ImportPages.INCOMPLETE));
-                    });
-                    records.read(shard, pages, progress);
-                });
-            }
-        }
+        read(
+                "verifying",
+                records,
+                start,
+                page -> lost.compareAndSet(false, page.getSourcePosition().equals(ImportPages.INCOMPLETE)));
         warnOfGivenUp(records);
         if (lost.get()) {
             throw CommandFailure.refused("The restored stream would lack records. Nothing was changed.");
         }
         narrator.result("The records are intact. " + cost(records) + " Nothing was changed.");
+    }
+
+    /** Passes the pages that a restore would import to a reader, on several threads. */
+    private void read(
+            String label,
+            StreamRecords records,
+            ToLongFunction<SourceShard> start,
+            Consumer<ImportBlocksRequest.Builder> reader)
+            throws IOException {
+        Map<Integer, Long> ends = new ConcurrentHashMap<>();
+        ToLongFunction<SourceShard> end = shard -> ends.getOrDefault(shard.number(), start.applyAsLong(shard));
+        try (Progress progress = new Progress(label, records, start)) {
+            for (List<SourceShard> due = behind(records, end); !due.isEmpty(); due = behind(records, end)) {
+                Parallel.each(records.prepare(due, end), context.threads(), shard -> {
+                    ImportPages pages = new ImportPages(end.applyAsLong(shard), shard.first(), page -> {
+                        ends.put(shard.number(), page.getToOffset());
+                        reader.accept(page);
+                    });
+                    records.read(shard, pages, progress);
+                });
+            }
+        }
     }
 
     private static List<SourceShard> behind(StreamRecords records, ToLongFunction<SourceShard> end) {

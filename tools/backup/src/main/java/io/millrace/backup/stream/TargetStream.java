@@ -12,8 +12,10 @@ import io.millrace.mirror.Imports;
 import io.millrace.mirror.cluster.StaleLeases;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
+import io.millrace.proto.api.v1.DescribeBrokersRequest;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.FollowSourceRequest;
+import io.millrace.proto.api.v1.GetRegisteredSchemaRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
 import io.millrace.proto.api.v1.ImportState;
@@ -23,8 +25,11 @@ import io.millrace.proto.api.v1.ListStreamsResponse;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.api.v1.PromoteStreamRequest;
+import io.millrace.proto.api.v1.RegisteredSchema;
+import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.StreamLayout;
 import io.millrace.proto.api.v1.StreamSummary;
+import io.millrace.proto.api.v1.TopicServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,6 +95,20 @@ public final class TargetStream {
         return calls.find(
                 MirrorStreamServiceGrpc.getDescribeLayoutMethod(),
                 DescribeLayoutRequest.newBuilder().setStreamName(stream).build());
+    }
+
+    String clusterId() {
+        return patiently(() -> Optional.of(calls.call(
+                        TopicServiceGrpc.getDescribeBrokersMethod(), DescribeBrokersRequest.getDefaultInstance())))
+                .getClusterId();
+    }
+
+    /** Returns the GUID, which depends only on the content, of the cluster's schema with an ID. */
+    Optional<String> schemaGuid(int id) {
+        return patiently(() -> Optional.of(calls.find(
+                        RegistryServiceGrpc.getGetRegisteredSchemaMethod(),
+                        GetRegisteredSchemaRequest.newBuilder().setId(id).build())))
+                .map(RegisteredSchema::getGuid);
     }
 
     /** Waits until the stream is ready, and fails unless it still is the one with this mark. */
