@@ -99,6 +99,9 @@ final class KafkaOptions implements SourceOptions {
                     "Copy the schemas of this registry with their IDs. Its login is basic.auth.user.info in --kafka-config.")
     private @Nullable String registry;
 
+    @Option(names = "--skip-schemas", description = "Migrate without --registry although Kafka has the topic _schemas.")
+    private boolean skipSchemas;
+
     @Option(names = "--skip-schema-metadata", description = "Copy schemas that have metadata without it.")
     private boolean skipSchemaMetadata;
 
@@ -136,6 +139,9 @@ final class KafkaOptions implements SourceOptions {
 
     @Override
     public Migration open(String address, MillraceClient destination, Consumer<String> notices) throws IOException {
+        if (skipSchemas && registry != null) {
+            throw CommandFailure.usage("Give only one of --registry and --skip-schemas.");
+        }
         Properties properties = config == null ? new Properties() : read(config);
         Map<String, String> settings = new HashMap<>();
         properties.stringPropertyNames().forEach(name -> settings.put(name, properties.getProperty(name)));
@@ -145,6 +151,7 @@ final class KafkaOptions implements SourceOptions {
                 !skipAcls,
                 !skipQuotas,
                 Optional.ofNullable(registry).map(url -> registry(url, login)),
+                skipSchemas,
                 topic -> matches(keepDeleted, topic),
                 visibleGroupsOnly,
                 skipLargeRecords,

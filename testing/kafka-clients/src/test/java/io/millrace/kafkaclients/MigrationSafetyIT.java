@@ -882,6 +882,40 @@ class MigrationSafetyIT {
     }
 
     @Test
+    void aKafkaWithASchemaRegistryNeedsADecisionAboutItsSchemas() throws Exception {
+        create("framed", Map.of());
+        producer.send(new ProducerRecord<>("framed", "\0\0\0\0\1\2")).get();
+        create("_schemas", Map.of("cleanup.policy", "compact"));
+        try {
+            awaitSchemasTopic(true);
+            assertThat(promote("framed")).startsWith("1:").contains("_schemas", "--registry", "--skip-schemas");
+            assertThat(migrate("framed", "--check")).startsWith("1:").contains("--skip-schemas");
+            assertThat(copy.listTopics().names().get()).doesNotContain("framed");
+            assertThat(migrate("framed", "--check", "--registry", cluster.registryUrl()))
+                    .startsWith("0:");
+            assertThat(promote("framed", "--registry", cluster.registryUrl(), "--skip-schemas"))
+                    .startsWith("2:");
+
+            assertThat(promote("framed", "--skip-schemas")).startsWith("0:").contains("Verified");
+        } finally {
+            source.deleteTopics(List.of("_schemas")).all().get();
+            awaitSchemasTopic(false);
+        }
+    }
+
+    private void awaitSchemasTopic(boolean exists) {
+        Await.until(
+                "the broker knows of the change",
+                () -> source.listTopics()
+                                .names()
+                                .toCompletionStage()
+                                .toCompletableFuture()
+                                .join()
+                                .contains("_schemas")
+                        == exists);
+    }
+
+    @Test
     void signsInWithOAuthAndLeavesOutProviderTopicsAndContexts() throws Exception {
         create("__amazon_msk_canary", Map.of());
         create("hosted", Map.of());

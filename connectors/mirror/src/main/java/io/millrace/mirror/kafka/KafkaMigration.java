@@ -39,6 +39,9 @@ import org.apache.kafka.common.errors.AuthorizationException;
 /** Copies Kafka topics with their configs and their committed records at the same offsets, and groups, ACLs and quotas. */
 public final class KafkaMigration implements Migration {
     private static final Duration IDLE_PAUSE = Duration.ofMillis(300);
+    /** Where Confluent's registry and Karapace store their schemas. */
+    private static final String SCHEMAS_TOPIC = "_schemas";
+
     private static final long RETENTION_CHECK_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final KafkaSource source;
@@ -69,6 +72,7 @@ public final class KafkaMigration implements Migration {
      *
      * @param topics selects topics by name
      * @param registry the schema registry, if its schemas are copied
+     * @param skipSchemas whether a registry that Kafka is known to have may be left behind
      * @param keepDeleted selects the copies that are promoted although Kafka no longer has their topics
      * @param visibleGroupsOnly whether groups that Kafka hides from the user may be left behind
      * @param skipLargeRecords whether records that Millrace cannot store become gaps
@@ -79,6 +83,7 @@ public final class KafkaMigration implements Migration {
             boolean acls,
             boolean quotas,
             Optional<SourceRegistry> registry,
+            boolean skipSchemas,
             Predicate<String> keepDeleted,
             boolean visibleGroupsOnly,
             boolean skipLargeRecords,
@@ -149,17 +154,15 @@ public final class KafkaMigration implements Migration {
                 topics.isEmpty() && copies.topics().isEmpty()
                         ? Finding.error("Kafka shows this user no matching topic.")
                         : Finding.note("Topics to copy: " + Names.all(topics.keySet()) + "."));
-        List<String> others =
-                source.topicNames().stream().filter(selected.negate()).toList();
+        Set<String> names = source.topicNames();
+        List<String> others = names.stream().filter(selected.negate()).toList();
         if (!others.isEmpty()) {
             findings.add(1, Finding.note("Topics that are left out: " + Names.all(others) + "."));
         }
         findings.addAll(groups.check(topics::containsKey));
         findings.addAll(acls().findings());
         findings.addAll(scope.quotas() ? quotas.check() : List.of());
-        findings.add(scope.registry()
-                .map(this::check)
-                .orElseGet(() -> Finding.note("Schemas are copied only with --registry URL.")));
+        findings.add(scope.registry().map(this::check).orElseGet(() -> checkWithoutRegistry(names)));
         contexts().map(Finding::warning).ifPresent(findings::add);
         findings.addAll(checkBrokers());
         findings.add(Finding.warning("Users are not copied. `millrace user import` copies SCRAM users."));
@@ -186,6 +189,16 @@ public final class KafkaMigration implements Migration {
                             + Names.all(subscriptions) + ". Export those metrics from the applications."));
         }
         return findings;
+    }
+
+    /** The records are no evidence, because a big-endian number begins like a schema ID. */
+    private Finding checkWithoutRegistry(Set<String> topics) {
+        return topics.contains(SCHEMAS_TOPIC) && !scope.skipSchemas()
+                ? Finding.error("Kafka has the topic " + SCHEMAS_TOPIC
+                        + " of a schema registry, so records may carry schema IDs"
+                        + " that mean nothing or another schema in Millrace. Add --registry URL to copy the schemas."
+                        + " If these topics use none, or all their readers keep that registry, add --skip-schemas.")
+                : Finding.note("Schemas are copied only with --registry URL.");
     }
 
     private Finding check(SourceRegistry registry) {

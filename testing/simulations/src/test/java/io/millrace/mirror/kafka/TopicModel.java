@@ -72,7 +72,15 @@ public final class TopicModel {
     /** Returns the real migration from this cluster. */
     public Migration migration(ClusterCalls calls, TimeSource time, boolean keepsDeleted, Consumer<String> notices) {
         KafkaMigration.Scope scope = new KafkaMigration.Scope(
-                any -> true, false, false, Optional.empty(), any -> keepsDeleted, false, false, BatchCompression.NONE);
+                any -> true,
+                false,
+                false,
+                Optional.empty(),
+                false,
+                any -> keepsDeleted,
+                false,
+                false,
+                BatchCompression.NONE);
         return new KafkaMigration(new Source(), scope, calls, time, MoreExecutors.newDirectExecutorService(), notices);
     }
 
