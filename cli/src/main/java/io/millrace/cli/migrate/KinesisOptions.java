@@ -62,6 +62,11 @@ final class KinesisOptions implements SourceOptions {
                     "The master key for a new copy (default: this cluster's default key if the source is encrypted).")
     private String keyId = "";
 
+    @Option(
+            names = "--accept-missing-records",
+            description = "Promote although records may have expired in Kinesis before they were copied.")
+    private boolean acceptMissingRecords;
+
     @Override
     public Migration open(String address, MillraceClient destination, Consumer<String> notices) {
         if (!region.matches("[a-z0-9-]+")) {
@@ -80,6 +85,7 @@ final class KinesisOptions implements SourceOptions {
                         List.copyOf(tables),
                         (table, scan, copy) -> notices.accept(store(destination, table, scan, copy)),
                         keyId,
+                        acceptMissingRecords,
                         notices),
                 calls,
                 destination.environment().time());

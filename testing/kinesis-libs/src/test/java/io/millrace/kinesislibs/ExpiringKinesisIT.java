@@ -109,7 +109,9 @@ class ExpiringKinesisIT {
         records.clear();
         records.put(120, "after a quiet day");
 
-        assertThat(migrate("--promote --kcl-table " + stream))
+        assertThat(migrate("--promote --kcl-table " + stream)).startsWith("1:");
+        assertThat(migrate("--check --kcl-table " + stream)).doesNotContain("already has a lease table");
+        assertThat(migrate("--promote --accept-missing-records --kcl-table " + stream))
                 .startsWith("0:")
                 .contains("checkpoint 103", "has expired");
         String checkpoint = KinesisMigrationIT.service(AwsService.Api.DYNAMODB, servers.url(0))
@@ -125,7 +127,8 @@ class ExpiringKinesisIT {
         assertThat(migrate("--once")).startsWith("0:");
         records.clear();
 
-        assertThat(migrate("--promote"))
+        assertThat(migrate("--promote")).startsWith("1:").contains(SHARD, "Nothing was promoted");
+        assertThat(migrate("--promote --accept-missing-records"))
                 .startsWith("0:")
                 .contains("has expired at the source", "Apart from")
                 .doesNotContain("Verified");
@@ -139,7 +142,8 @@ class ExpiringKinesisIT {
         assertThat(migrate("--once")).startsWith("0:").contains("has expired at the source");
         records.put(121, "copied by the promotion");
 
-        assertThat(migrate("--promote"))
+        assertThat(migrate("--promote")).startsWith("1:").contains(SHARD, "--accept-missing-records");
+        assertThat(migrate("--promote --accept-missing-records"))
                 .startsWith("0:")
                 .contains("may have expired", "Apart from")
                 .doesNotContain("Verified");
@@ -243,7 +247,15 @@ class ExpiringKinesisIT {
         AwsService source = KinesisMigrationIT.service(AwsService.Api.KINESIS, url());
         KinesisMigration run = new KinesisMigration(
                 new KinesisMigration.Settings(
-                        stream, source, source, 1 << 20, List.of(), (table, items, copy) -> {}, "", notices::add),
+                        stream,
+                        source,
+                        source,
+                        1 << 20,
+                        List.of(),
+                        (table, items, copy) -> {},
+                        "",
+                        false,
+                        notices::add),
                 ClusterCalls.of(client),
                 client.environment().time());
         run.prepare(true);

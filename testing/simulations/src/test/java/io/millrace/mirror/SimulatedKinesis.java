@@ -149,6 +149,7 @@ final class SimulatedKinesis extends SimulatedSource {
                         (table, scan, copy) ->
                                 clusters.call("copy", "ImportLeases", () -> importLeases(table, scan, copy)),
                         "",
+                        false,
                         notices),
                 calls,
                 clusters);

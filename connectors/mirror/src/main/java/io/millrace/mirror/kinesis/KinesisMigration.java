@@ -63,6 +63,7 @@ public final class KinesisMigration implements Migration {
      * @param leaseTables the lease tables of the KCL applications that move with the stream
      * @param storeLeases stores the translated tables
      * @param keyId the master key of the copy; if it is empty, the copy of an encrypted stream gets the default key
+     * @param acceptMissingRecords whether a copy is promoted although records may have expired before they were copied
      * @param notices receives sentences for the user
      */
     public record Settings(
@@ -73,6 +74,7 @@ public final class KinesisMigration implements Migration {
             List<String> leaseTables,
             LeaseStore storeLeases,
             String keyId,
+            boolean acceptMissingRecords,
             Consumer<String> notices) {}
 
     public KinesisMigration(Settings settings, ClusterCalls calls, TimeSource time) {
@@ -277,6 +279,10 @@ public final class KinesisMigration implements Migration {
                 || !scanLeases().equals(leases)) {
             return Optional.empty();
         }
+        if (!settings.acceptMissingRecords() && expiry().isPresent()) {
+            throw new MigrationException(expiry().orElseThrow()
+                    + " Nothing was promoted. To promote the copy as it is, add --accept-missing-records.");
+        }
         translated.forEach(table -> settings.storeLeases().store(table.table(), table.export(), stream.fence()));
         follow(Duration.ZERO);
         List<String> summary = shortfalls(finishPromotion());
@@ -288,14 +294,17 @@ public final class KinesisMigration implements Migration {
         return Optional.of(summary);
     }
 
+    private Optional<String> expiry() {
+        return Optional.of(copies.incomplete())
+                .filter(ids -> !ids.isEmpty())
+                .map(ids -> "Records of " + Names.some("shard", ids)
+                        + " may have expired at the source before they were copied.");
+    }
+
     /** Returns what the promoted copy may lack, and fails if it lacks the records of late producers. */
     private List<String> shortfalls(Set<String> late) {
         List<String> summary = new ArrayList<>();
-        List<String> incomplete = copies.incomplete();
-        if (!incomplete.isEmpty()) {
-            summary.add("Records of " + Names.some("shard", incomplete)
-                    + " may have expired at the source before they were copied.");
-        }
+        expiry().ifPresent(summary::add);
         if (!late.isEmpty()) {
             summary.forEach(settings.notices());
             throw new MigrationException(

@@ -271,9 +271,9 @@ final class ShardCopies {
         List<SourceRecord> page = cursor.next();
         polled.add(number);
         if (cursor.takeJump() && !copied(number).equals(expired.put(SourceStream.id(number), copied(number)))) {
-            notices.accept(
-                    "The last copied record of " + SourceStream.id(number)
-                            + " has expired at the source, and later ones may have too. The copy continues with the oldest record that the source has.");
+            notices.accept("The last copied record of " + SourceStream.id(number)
+                    + " has expired at the source, and later ones may have too. The copy continues with the oldest record that the source has,"
+                    + " and its promotion needs --accept-missing-records.");
         }
         if (page.isEmpty()) {
             return;
