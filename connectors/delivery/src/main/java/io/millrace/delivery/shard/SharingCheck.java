@@ -138,6 +138,7 @@ final class SharingCheck {
                 now,
                 "the directory " + directory.directory() + " is not shared with the server " + other
                         + ", or that server cannot write to it; mount one file system there on all servers, map the"
-                        + " bucket to an object store in delivery.places, or give only one server the role delivery");
+                        + " bucket to an object store in delivery.places, or give only one server the role delivery;"
+                        + " if that server is gone, pause and resume the delivery");
     }
 }

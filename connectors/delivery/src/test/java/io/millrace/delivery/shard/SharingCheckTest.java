@@ -53,6 +53,7 @@ class SharingCheckTest {
         workers.removeFirst();
         environment.runFor(Duration.ofMinutes(1));
         assertThat(second.allowsWrites()).isFalse();
+        assertThat(second.stall().orElseThrow().reason()).contains("pause and resume the delivery");
 
         join("a:1", "b");
         environment.runFor(Duration.ofSeconds(2));
