@@ -70,7 +70,7 @@ final class PositionGuard {
      * @param repairs returns a repair for the table's present positions
      * @param isEnabled whether positions are kept; once true, it stays so
      */
-    private PositionGuard(
+    PositionGuard(
             DeliveryParts parts,
             Function<Set<Integer>, Positions> table,
             Supplier<LostRecords> repairs,
@@ -226,7 +226,7 @@ final class PositionGuard {
                 state.compareAndSet(seen, new State(seen.progress(), Optional.of(basis), false));
                 stall = Optional.empty();
             } catch (RuntimeException e) {
-                state.compareAndSet(seen, new State(seen.progress(), seen.basis(), true));
+                rejected(); // Even after a commit, because only another repair ends the stall.
                 failure = Reasons.of(e);
                 long since = stall.map(Stall::sinceMillis)
                         .orElseGet(parts.environment().time()::wallMillis);

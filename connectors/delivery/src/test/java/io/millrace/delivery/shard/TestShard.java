@@ -263,7 +263,7 @@ public final class TestShard {
         }
     }
 
-    private DeliveryParts parts(Environment environment, Target target, Steps steps, long memory) {
+    DeliveryParts parts(Environment environment, Target target, Steps steps, long memory) {
         budget = new DeliveryMemory(memory, task -> environment.timers().after(Duration.ZERO, task));
         return new DeliveryParts(
                 target,
