@@ -128,8 +128,7 @@ public final class MirrorCommand {
                             converter = GapConverter.class,
                             description = "With --force, skip N offsets in each open shard, instead of 68 billion."
                                     + GapConverter.RISK)
-                    @Nullable
-                    Long gap,
+                    @Nullable Long gap,
             @Option(
                             names = "--leave-behind",
                             description =
@@ -141,8 +140,7 @@ public final class MirrorCommand {
                             split = ",",
                             description =
                                     "With --force, let these groups continue from the positions that they got in this cluster.")
-                    @Nullable
-                    Set<String> kept)
+                    @Nullable Set<String> kept)
             throws IOException {
         if (kept != null && !force) {
             throw CommandFailure.usage(

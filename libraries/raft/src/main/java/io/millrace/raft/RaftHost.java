@@ -502,8 +502,7 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /** Returns the underlying Ratis object, for tests that inject faults. */
-    @Nullable
-    Division division(GroupId group) {
+    @Nullable Division division(GroupId group) {
         HostedGroup<?> hosted = groups.get(group);
         return hosted == null ? null : hosted.handle().division();
     }

@@ -71,11 +71,9 @@ public final class TestShard {
     final List<ConsumerRecord> records = new ArrayList<>();
     private final DeliveryMetrics.Series series = new DeliveryMetrics(registry).begin("d", "s", () -> 0);
 
-    @Nullable
-    Mark checkpoint;
+    @Nullable Mark checkpoint;
 
-    @Nullable
-    Prepared prepared;
+    @Nullable Prepared prepared;
 
     /** Every range that was prepared, even if it is over. */
     final List<Prepared> history = new ArrayList<>();
@@ -83,8 +81,7 @@ public final class TestShard {
     Overlap overlap = Overlap.NONE;
 
     /** Shared with other shards, or null if the shard loads alone. */
-    @Nullable
-    LoadQueue loads;
+    @Nullable LoadQueue loads;
 
     private int epoch;
 
