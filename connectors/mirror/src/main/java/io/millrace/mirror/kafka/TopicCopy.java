@@ -130,13 +130,18 @@ final class TopicCopy {
             }
         }
         followed.ifPresent(topic -> await(() -> send(topic, topic.settings()), topic.partitions()));
-        MirroredSettings intended = layout.getSettings();
+        MirroredSettings intended = withoutPlacement(layout);
         layout = calls.call(MirrorStreamServiceGrpc.getPromoteStreamMethod(), request.build());
-        if (!layout.getSettings().equals(intended)) {
+        if (!withoutPlacement(layout).equals(intended)) {
             throw new MigrationException(
                     "Stream " + name + " is promoted, but another command has changed its settings meanwhile."
                             + " Compare its retention and compaction with Kafka's.");
         }
+    }
+
+    /** The promotion itself and the first writers change what is known about the placement of keys. */
+    private static MirroredSettings withoutPlacement(StreamLayout stream) {
+        return stream.getSettings().toBuilder().clearPlacement().build();
     }
 
     void awaitWritable() {
