@@ -141,6 +141,10 @@ class ArchitectureTest {
                                     nameMatching(
                                             "io.millrace.proto.api.v1.((FollowSource|PromoteStream|DemoteStream)Request"
                                                     + "|CopyFence|Lineage|LayoutShard|MirroredSettings|Partitioning|StreamMode|RecordDistribution)(\\$.*)?")))
+                    // So are the origins of streams, some of which the settings of functions tell.
+                    .and(not(nameMatching(
+                            "io.millrace.proto.api.v1.(StreamOrigins?|CopyKind|KeptRules|(Record|Forget)OriginRequest"
+                                    + "|FunctionSpec|FailureDestination)(\\$.*)?")))
                     // ACLs and quotas are stored as these values too, so that they read back exactly as they were
                     // written. A caller is a plain value that selects a quota.
                     .and(not(

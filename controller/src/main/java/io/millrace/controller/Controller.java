@@ -55,6 +55,7 @@ import io.millrace.controller.memory.MetadataBudget;
 import io.millrace.controller.mirror.MirrorMetrics;
 import io.millrace.controller.mirror.MirrorReports;
 import io.millrace.controller.mirror.MirrorStreamApi;
+import io.millrace.controller.origin.OriginApi;
 import io.millrace.controller.position.GrpcOffsetSearch;
 import io.millrace.controller.position.GrpcShardMeter;
 import io.millrace.controller.process.GroupCommander;
@@ -385,6 +386,7 @@ public final class Controller implements AutoCloseable {
                         this::quotas,
                         mirrors,
                         new CheckpointImports(coordination, this::quotas, env.time())),
+                new OriginApi(face, calls),
                 new OperationsApi(
                         face,
                         calls,

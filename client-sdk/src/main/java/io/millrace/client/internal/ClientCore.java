@@ -35,7 +35,9 @@ import io.millrace.client.internal.admin.GrpcRegistryClient;
 import io.millrace.client.internal.admin.GrpcSchemaClient;
 import io.millrace.client.internal.admin.GrpcTopicClient;
 import io.millrace.client.internal.admin.GrpcTransactionClient;
+import io.millrace.client.internal.admin.OriginCalls;
 import io.millrace.client.internal.group.DeadLetterEncryption;
+import io.millrace.client.internal.group.DeadLetterOrigins;
 import io.millrace.client.internal.group.DeadLetters;
 import io.millrace.client.internal.group.DecodingMemory;
 import io.millrace.client.internal.group.GroupWorker;
@@ -99,6 +101,7 @@ public final class ClientCore implements AutoCloseable {
     private final FunctionClient functions;
     private final TopicClient topics;
     private final EncryptionClient encryption;
+    private final OriginCalls origins;
     private final ErasureClient erasure;
     private final UnaryCalls unaryCalls;
     private final TransactionClient transactions;
@@ -158,6 +161,7 @@ public final class ClientCore implements AutoCloseable {
         schemas = new GrpcSchemaClient(calls, parts.adminTimeout());
         functions = new GrpcFunctionClient(calls, parts.adminTimeout());
         topics = new GrpcTopicClient(calls, parts.adminTimeout());
+        origins = new OriginCalls(calls, parts.adminTimeout());
         encryption = new GrpcEncryptionClient(calls, parts.adminTimeout());
         unaryCalls = new UnaryCalls(calls, parts.adminTimeout());
         erasure = new GrpcErasureClient(calls, parts.adminTimeout());
@@ -348,8 +352,11 @@ public final class ClientCore implements AutoCloseable {
                 new DeadLetters(
                         settings.application(),
                         settings.failures().deadLetterStream(),
-                        new DeadLetterEncryption(
-                                encryption, admin, parts.environment().time(), settings.onEncrypted()),
+                        new DeadLetterOrigins(
+                                origins::recordDeadLetters,
+                                parts.environment().time(),
+                                new DeadLetterEncryption(
+                                        encryption, admin, parts.environment().time(), settings.onEncrypted())),
                         stream -> workerProducer(stream, ProducerOptions.defaults(), ClientTracing.NONE, block -> {})),
                 new OutputProducers((stream, stamp) -> workerProducer(
                         stream, settings.output().orElseGet(ProducerOptions::defaults), parts.tracing(), stamp)),

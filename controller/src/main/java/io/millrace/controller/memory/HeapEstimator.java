@@ -88,6 +88,7 @@ public final class HeapEstimator {
                 + sum(
                         stream.consumers().values(),
                         consumer -> 80 + text(consumer.name()) + text(consumer.policy()) + texts(consumer.tags()))
+                + sum(stream.options().origins().getOriginsList(), origin -> 120L + 3L * origin.getSerializedSize())
                 + 3L * stream.mirror().getSerializedSize();
     }
 

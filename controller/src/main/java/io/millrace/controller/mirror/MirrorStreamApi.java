@@ -22,6 +22,8 @@ import io.millrace.controller.command.Stamp;
 import io.millrace.controller.group.CheckpointImports;
 import io.millrace.controller.mirror.command.FollowSourceHandler;
 import io.millrace.controller.mirror.command.MirrorSettings;
+import io.millrace.controller.origin.OriginApi;
+import io.millrace.controller.origin.command.OriginCommands;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.LayoutShard;
 import io.millrace.proto.api.v1.ListMirrorsResponse;
@@ -104,8 +106,15 @@ public final class MirrorStreamApi implements BindableService {
                 checked.getSettingsBuilder().clearPlacement();
             }
         }
-        Outcome trial =
-                FollowSourceHandler.handle(image, new Stamp(0, quotas.get(), Optional.empty()), checked.build());
+        request.getOrigins().getOriginsList().forEach(it -> OriginApi.check(it.getKind(), it.getStreamName()));
+        if (!image.cluster().allows(FeatureLevels.COPY_ORIGINS)) {
+            checked.clearOrigins();
+        }
+        MetadataEntry.Builder entry = MetadataEntry.newBuilder().setFollowSource(checked);
+        Outcome trial = OriginCommands.follow(
+                image,
+                entry.build(),
+                FollowSourceHandler.handle(image, new Stamp(0, quotas.get(), Optional.empty()), checked.build()));
         if (trial instanceof Outcome.Refused refused) {
             throw refused.exception();
         }
@@ -114,9 +123,7 @@ public final class MirrorStreamApi implements BindableService {
         }
         return propose(
                 request.getStreamName(),
-                MetadataEntry.newBuilder()
-                        .setFollowSource(checked)
-                        .setNewStreamKeyId(request.getSettings().getEncryptionKeyId()));
+                entry.setNewStreamKeyId(request.getSettings().getEncryptionKeyId()));
     }
 
     private CompletableFuture<StreamLayout> promote(PromoteStreamRequest request) {

@@ -193,6 +193,7 @@ class MetadataEntryCodecTest {
                 CommandCase.END_RETENTION_GRACE,
                 CommandCase.SET_RETENTION_HOLD,
                 CommandCase.FENCE_STREAM,
+                CommandCase.RECORD_ORIGIN,
                 CommandCase.TOPIC,
                 CommandCase.REGISTRY,
                 CommandCase.FOLLOW_SOURCE,

@@ -4,6 +4,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.ProducerId;
+import io.millrace.common.metadata.CopyOrigins;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.record.BlockCipher.KeyId;
 import io.millrace.node.encryption.DataKeys;
@@ -16,10 +17,12 @@ import io.millrace.node.queuestate.StepResult;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.replica.state.StoredBlock;
+import io.millrace.node.serving.OriginRecorder;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.write.EncodedBlock;
 import io.millrace.node.write.QueueWrite;
 import io.millrace.node.write.WritePath;
+import io.millrace.proto.api.v1.StreamOrigin;
 import io.millrace.proto.api.v1.UpdateStreamSettingsRequest;
 import io.millrace.proto.internal.v1.ShardMeasure;
 import io.millrace.proto.internal.v1.ShardPosition;
@@ -57,7 +60,8 @@ final class NodeQueueHost implements QueueHost {
             WritePath writes,
             QueueRecords records,
             Function<TransferMessagesRequest, CompletableFuture<TransferMessagesResponse>> transfers,
-            Function<UpdateStreamSettingsRequest, CompletableFuture<?>> streamUpdates) {}
+            Function<UpdateStreamSettingsRequest, CompletableFuture<?>> streamUpdates,
+            OriginRecorder origins) {}
 
     NodeQueueHost(Node node, GroupReplica replica, QueueDefinition definition) {
         this.node = node;
@@ -129,6 +133,16 @@ final class NodeQueueHost implements QueueHost {
     @Override
     public CompletableFuture<TransferMessagesResponse> transfer(TransferMessagesRequest request) {
         return node.transfers().apply(request);
+    }
+
+    @Override
+    public CompletableFuture<?> remember(StreamOrigin origin) {
+        return node.origins()
+                .record(
+                        definition().stream(),
+                        CopyOrigins.Kind.of(origin.getKind()),
+                        origin.getStreamName(),
+                        origin.getStreamUid());
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.millrace.node.queue.leader.LedQueue;
 import io.millrace.node.queue.leader.QueueDefinition;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
+import io.millrace.node.serving.OriginRecorder;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.write.WritePath;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
@@ -69,7 +70,8 @@ public final class QueuePlane implements AutoCloseable {
                 new QueueRecords(
                         view, context.peers(), reader, pool, context.env().time()),
                 request -> transfer(request, Origin.CLIENT),
-                request -> updateStream(channels, view, request));
+                request -> updateStream(channels, view, request),
+                new OriginRecorder(view, channels));
         led = new LedQueues(view, catalog, this::lead);
         router = new QueueRouter(view, context.env(), channels, catalog, led, pool);
         QueueMaintenance maintenance = new QueueMaintenance(

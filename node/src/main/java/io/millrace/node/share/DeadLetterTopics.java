@@ -11,6 +11,8 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.grpc.Reply;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.CopyOrigins;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.KeyHomes;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
@@ -19,6 +21,7 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.cluster.ClusterView;
+import io.millrace.node.serving.OriginRecorder;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.AppendBatchesResponse;
@@ -65,6 +68,17 @@ final class DeadLetterTopics {
                             + " to true.");
         }
         return topic;
+    }
+
+    /** Makes the Denies on a stream cover a topic, which is about to get its records. */
+    void remember(StreamInfo topic, StreamInfo source) {
+        try {
+            var unused = new OriginRecorder(view, channels)
+                    .record(topic, CopyOrigins.Kind.SHARE_DEAD_LETTERS, DeletedStreams.publicName(source), source.uid())
+                    .join();
+        } catch (CompletionException e) {
+            throw GrpcErrors.fromStatus(e);
+        }
     }
 
     /** Returns the partition for each key of a letter: the key's home, or the source's partition if there is no key to follow. */

@@ -190,6 +190,9 @@ final class DeadLetters {
                 }
             }
         }
+        if (copies) {
+            topics.remember(topic, source.stream());
+        }
         StreamOptions options = source.stream().options();
         Optional<String> keyId = Optional.of(options.encryptionKeyId()).filter(key -> copies && options.isEncrypted());
         batches.forEach((partition, batch) -> {

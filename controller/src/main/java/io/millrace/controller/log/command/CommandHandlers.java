@@ -18,6 +18,7 @@ import io.millrace.controller.delivery.command.DefinitionHandlers;
 import io.millrace.controller.encryption.command.EncryptionHandlers;
 import io.millrace.controller.mirror.command.FollowSourceHandler;
 import io.millrace.controller.mirror.command.MirrorSwitches;
+import io.millrace.controller.origin.command.OriginCommands;
 import io.millrace.controller.queue.command.QueueHandlers;
 import io.millrace.controller.stream.command.ConsumerHandlers;
 import io.millrace.controller.stream.command.CreateStreamHandler;
@@ -55,7 +56,8 @@ public final class CommandHandlers {
     public static Outcome decide(MetadataImage image, Stamp stamp, MetadataEntry entry) {
         Outcome outcome = GraceCommands.keepFormerLimits(image, stamp, entry, handle(image, stamp, entry));
         outcome = Creators.chargeNewStreams(image, outcome, entry.getCreator());
-        return EncryptionHandlers.encryptNewStreams(image, outcome, entry.getNewStreamKeyId());
+        outcome = EncryptionHandlers.encryptNewStreams(image, outcome, entry.getNewStreamKeyId());
+        return OriginCommands.follow(image, entry, outcome);
     }
 
     private static Outcome handle(MetadataImage image, Stamp stamp, MetadataEntry entry) {
@@ -142,6 +144,7 @@ public final class CommandHandlers {
             case FOLLOW_SOURCE -> FollowSourceHandler.handle(image, stamp, entry.getFollowSource());
             case PROMOTE_STREAM -> MirrorSwitches.promote(image, stamp, entry.getPromoteStream());
             case DEMOTE_STREAM -> MirrorSwitches.demote(image, stamp, entry.getDemoteStream());
+            case RECORD_ORIGIN -> OriginCommands.handleRecord(image, entry.getRecordOrigin());
             case COORDINATION -> throw new IllegalArgumentException("a consumer group command cannot be applied here");
             case REGISTRY -> throw new IllegalArgumentException("a registry command cannot be applied here");
             case COMMAND_NOT_SET ->

@@ -11,7 +11,7 @@ import java.util.List;
 /** Declares MirrorStreamService. Demoting has an action of its own, because it stops the producers of any stream. */
 final class MirrorStreamActions {
 
-    private static final String MIRROR = "millrace:MirrorStream";
+    static final String MIRROR = "millrace:MirrorStream";
 
     private static final List<Call<?>> CALLS = List.of(
             harmless(MirrorStreamServiceGrpc.getDescribeLayoutMethod())
@@ -32,6 +32,11 @@ final class MirrorStreamActions {
                     .logsIn("MirroredSettings", "!partitioning !topic !configs !cleaning_unconfirmed")
                     .logsIn("MirroredSettings", "!record_distribution")
                     .logsIn("KeyPlacementState", "!hash !next !routed !candidates !inherited !former_counts")
+                    .logsIn("StreamOrigins", "!digest")
+                    .logsIn("StreamOrigin", "kind stream_name !stream_uid !cluster_id !queue !mirrored")
+                    .logsIn("KeptRules", "!tags !resource_policy !region !account !policies")
+                    .logsIn("KeptIdentity", "!name !policies !groups")
+                    .logsIn("KeptAcl", "!identity")
                     .logsIn("Barrier", "!first_shard !before !after")
                     .logsIn("LayoutShard", "!number !parents !epoch_seconds !created_millis !closed !partition")
                     .logsIn("LayoutShard", "!base_offset !shard_uid"),

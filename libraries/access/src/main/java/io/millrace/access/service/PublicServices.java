@@ -33,6 +33,7 @@ public final class PublicServices {
             MetricActions.SERVICE,
             MirrorStreamActions.SERVICE,
             OperationsActions.SERVICE,
+            OriginActions.SERVICE,
             PartitionActions.SERVICE,
             QueueActions.SERVICE,
             QueueAdminActions.SERVICE,

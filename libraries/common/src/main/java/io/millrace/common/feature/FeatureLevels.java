@@ -171,5 +171,8 @@ public final class FeatureLevels {
     /** A topic announces new partitions before it opens them, and their shards descend from those that had their keys. */
     public static final int ORDERED_GROWTH = 11;
 
+    /** A stream remembers the streams whose records were copied into it, and a delivery or function remembers its author. */
+    public static final int COPY_ORIGINS = 11;
+
     private FeatureLevels() {}
 }

@@ -1,6 +1,7 @@
 package io.millrace.common.metadata;
 
 import io.millrace.common.auth.StoredSecret;
+import io.millrace.proto.api.v1.StreamOrigins;
 import io.millrace.proto.storage.v1.AccessKeyState;
 import io.millrace.proto.storage.v1.AccountState;
 import io.millrace.proto.storage.v1.DistributionRule;
@@ -22,6 +23,9 @@ public final class OptionCodec {
         if (!options.encryption().equals(EncryptionState.getDefaultInstance())) {
             state.setEncryption(options.encryption());
         }
+        if (!options.origins().equals(StreamOrigins.getDefaultInstance())) {
+            state.setOrigins(options.origins());
+        }
         return state.setStreamUid(streamUid)
                 .addAllShardMetrics(names(options.shardMetrics()))
                 .setEncryptionKeyId(options.encryptionKeyId())
@@ -40,7 +44,8 @@ public final class OptionCodec {
                 state.getWarmThroughputMibps(),
                 distribution(state.getDistribution()),
                 state.getPolicy(),
-                compact(state.getEncryption()));
+                compact(state.getEncryption()),
+                state.getOrigins());
     }
 
     /** A stream gains a key each week and keeps all, so the strings that they have in common are shared. */

@@ -1,5 +1,6 @@
 package io.millrace.common.metadata;
 
+import io.millrace.proto.api.v1.StreamOrigins;
 import io.millrace.proto.storage.v1.DataKeyState;
 import io.millrace.proto.storage.v1.EncryptionState;
 import java.util.Collection;
@@ -19,6 +20,7 @@ import java.util.Set;
  * @param distribution how records are spread
  * @param policy resource policy, JSON; empty = none
  * @param encryption whether blocks are encrypted, and the data keys
+ * @param origins read them through {@link CopyOrigins}
  */
 public record StreamOptions(
         Set<ShardMetric> shardMetrics,
@@ -27,7 +29,8 @@ public record StreamOptions(
         int warmThroughputMibps,
         RecordDistribution distribution,
         String policy,
-        EncryptionState encryption) {
+        EncryptionState encryption,
+        StreamOrigins origins) {
 
     /** Of a stream that nobody has set anything for. */
     public static final StreamOptions NONE = new StreamOptions(
@@ -37,7 +40,8 @@ public record StreamOptions(
             0,
             RecordDistribution.USER_PARTITION_KEY,
             "",
-            EncryptionState.getDefaultInstance());
+            EncryptionState.getDefaultInstance(),
+            StreamOrigins.getDefaultInstance());
 
     public StreamOptions {
         shardMetrics = Collections.unmodifiableSet(inOrder(shardMetrics));
@@ -68,32 +72,73 @@ public record StreamOptions(
 
     public StreamOptions withEncryption(EncryptionState state) {
         return new StreamOptions(
-                shardMetrics, encryptionKeyId, encryptionChanges, warmThroughputMibps, distribution, policy, state);
+                shardMetrics,
+                encryptionKeyId,
+                encryptionChanges,
+                warmThroughputMibps,
+                distribution,
+                policy,
+                state,
+                origins);
     }
 
     public StreamOptions withShardMetrics(Set<ShardMetric> metrics) {
         return new StreamOptions(
-                metrics, encryptionKeyId, encryptionChanges, warmThroughputMibps, distribution, policy, encryption);
+                metrics,
+                encryptionKeyId,
+                encryptionChanges,
+                warmThroughputMibps,
+                distribution,
+                policy,
+                encryption,
+                origins);
     }
 
     /** Another key, or none, with the times of the changes up to this one. */
     public StreamOptions withEncryptionKeyId(String keyId, List<Long> changes) {
-        return new StreamOptions(shardMetrics, keyId, changes, warmThroughputMibps, distribution, policy, encryption);
+        return new StreamOptions(
+                shardMetrics, keyId, changes, warmThroughputMibps, distribution, policy, encryption, origins);
     }
 
     public StreamOptions withWarmThroughput(int mibps) {
         return new StreamOptions(
-                shardMetrics, encryptionKeyId, encryptionChanges, mibps, distribution, policy, encryption);
+                shardMetrics, encryptionKeyId, encryptionChanges, mibps, distribution, policy, encryption, origins);
     }
 
     public StreamOptions withDistribution(RecordDistribution rule) {
         return new StreamOptions(
-                shardMetrics, encryptionKeyId, encryptionChanges, warmThroughputMibps, rule, policy, encryption);
+                shardMetrics,
+                encryptionKeyId,
+                encryptionChanges,
+                warmThroughputMibps,
+                rule,
+                policy,
+                encryption,
+                origins);
     }
 
     public StreamOptions withPolicy(String json) {
         return new StreamOptions(
-                shardMetrics, encryptionKeyId, encryptionChanges, warmThroughputMibps, distribution, json, encryption);
+                shardMetrics,
+                encryptionKeyId,
+                encryptionChanges,
+                warmThroughputMibps,
+                distribution,
+                json,
+                encryption,
+                origins);
+    }
+
+    public StreamOptions withOrigins(StreamOrigins changed) {
+        return new StreamOptions(
+                shardMetrics,
+                encryptionKeyId,
+                encryptionChanges,
+                warmThroughputMibps,
+                distribution,
+                policy,
+                encryption,
+                changed);
     }
 
     private static EnumSet<ShardMetric> inOrder(Collection<ShardMetric> metrics) {

@@ -15,6 +15,7 @@ import io.millrace.proto.api.v1.Acl;
 import io.millrace.proto.api.v1.ClientQuota;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.Quota;
+import io.millrace.proto.api.v1.StreamOrigins;
 import io.millrace.proto.storage.v1.AclState;
 import io.millrace.proto.storage.v1.ClientQuotaState;
 import io.millrace.proto.storage.v1.DataKeyState;
@@ -103,7 +104,8 @@ public final class SampleMetadata {
                                 100,
                                 RecordDistribution.AUTO,
                                 "{}",
-                                EncryptionState.getDefaultInstance())),
+                                EncryptionState.getDefaultInstance(),
+                                StreamOrigins.getDefaultInstance())),
                 MetadataRecords.accessKey(
                         new AccessKeyInfo("ID", new StoredSecret.Clear("secret"), "", "for tests", 4)),
                 MetadataRecords.account(new AccountInfo(true, 1, 2, 3)),

@@ -1,11 +1,13 @@
 package io.millrace.node.queue.leader;
 
 import io.millrace.common.env.Environment;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.node.peer.Faults;
 import io.millrace.node.queuestate.QueueView;
 import io.millrace.node.queuestate.StepResult;
 import io.millrace.node.queuestate.StoredMessage;
+import io.millrace.proto.api.v1.CopyKind;
 import io.millrace.proto.internal.v1.TransferMessagesRequest;
 import io.millrace.proto.internal.v1.TransferredMessage;
 import io.millrace.proto.storage.v1.MoveTaskRow;
@@ -175,7 +177,7 @@ final class MessageTransfers {
                     TransferMessagesRequest.Builder request =
                             request(queue.spec().getDeadLetterQueue());
                     for (Bodies.Message message : loaded.messages()) {
-                        keepEncrypted(request);
+                        protect(request, CopyKind.COPY_KIND_QUEUE_DEAD_LETTERS);
                         add(request, message, message.envelope().toBuilder().setDeadLetterSource(queue.name()))
                                 .setReceiveCount(message.stored().row().getReceiveCount());
                     }
@@ -244,7 +246,7 @@ final class MessageTransfers {
                 TransferMessagesRequest.Builder request = requests.computeIfAbsent(destination, this::request);
                 // A message that returns to the queue that it came from is stored as that queue stores it.
                 if (!destination.equals(message.envelope().getDeadLetterSource())) {
-                    keepEncrypted(request);
+                    protect(request, CopyKind.COPY_KIND_QUEUE_REDRIVE);
                 }
                 add(
                         request,
@@ -341,8 +343,11 @@ final class MessageTransfers {
                 .setSourceUid(host.definition().uid());
     }
 
-    private void keepEncrypted(TransferMessagesRequest.Builder request) {
-        StreamOptions options = host.definition().stream().options();
+    /** The destination gets this queue's Denies and its encryption. */
+    private void protect(TransferMessagesRequest.Builder request, CopyKind kind) {
+        StreamInfo own = host.definition().stream();
+        request.getOriginBuilder().setKind(kind).setStreamName(own.name()).setStreamUid(own.uid());
+        StreamOptions options = own.options();
         if (options.isEncrypted()) {
             request.setEncryptionKeyId(options.encryptionKeyId());
         }

@@ -5,6 +5,7 @@ import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.node.queuestate.QueueView;
 import io.millrace.node.queuestate.StepResult;
+import io.millrace.proto.api.v1.StreamOrigin;
 import io.millrace.proto.internal.v1.ShardMeasure;
 import io.millrace.proto.internal.v1.ShardPosition;
 import io.millrace.proto.internal.v1.TransferMessagesRequest;
@@ -67,6 +68,9 @@ public interface QueueHost {
 
     /** Stores messages in another queue, wherever it is led. */
     CompletableFuture<TransferMessagesResponse> transfer(TransferMessagesRequest request);
+
+    /** Completes when the queue's own stream remembers an origin. */
+    CompletableFuture<?> remember(StreamOrigin origin);
 
     /** Starts to encrypt the queue's own stream with a master key. */
     CompletableFuture<?> encrypt(String masterKeyId);

@@ -78,8 +78,16 @@ final class Sends {
                 .thenApply(sent -> response(queue, errors, sent.entries().iterator()));
     }
 
-    /** Messages from an encrypted queue are stored only once this queue is encrypted too. */
+    /** Messages are stored only once the Denies on their queue cover this one. */
     CompletableFuture<TransferMessagesResponse> accept(TransferMessagesRequest request) {
+        var unused = standalone();
+        return request.hasOrigin()
+                ? host.remember(request.getOrigin()).thenCompose(done -> storeEncrypted(request))
+                : storeEncrypted(request);
+    }
+
+    /** Messages from an encrypted queue are stored only once this queue is encrypted too. */
+    private CompletableFuture<TransferMessagesResponse> storeEncrypted(TransferMessagesRequest request) {
         QueueDefinition queue = standalone();
         if (request.getEncryptionKeyId().isEmpty() || queue.stream().options().isEncrypted()) {
             return store(queue, request);

@@ -13,6 +13,7 @@ import io.millrace.node.queuestate.QueueView;
 import io.millrace.node.queuestate.StepResult;
 import io.millrace.node.replica.state.Replacement;
 import io.millrace.node.replica.state.StoredBlock;
+import io.millrace.proto.api.v1.StreamOrigin;
 import io.millrace.proto.internal.v1.ShardMeasure;
 import io.millrace.proto.internal.v1.ShardPosition;
 import io.millrace.proto.internal.v1.TransferMessagesRequest;
@@ -273,6 +274,11 @@ final class GatedQueue {
         public CompletableFuture<Map<Long, ShardMeasure>> measure(
                 Map<ShardInfo, ShardPosition> positions, boolean exact) {
             throw new UnsupportedOperationException("the queue is standalone");
+        }
+
+        @Override
+        public CompletableFuture<?> remember(StreamOrigin origin) {
+            return CompletableFuture.completedFuture(null);
         }
 
         @Override

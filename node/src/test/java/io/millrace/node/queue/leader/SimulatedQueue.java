@@ -29,6 +29,7 @@ import io.millrace.node.queuestate.StepResult;
 import io.millrace.node.replica.state.Replacement;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.proto.api.v1.QueueSpec;
+import io.millrace.proto.api.v1.StreamOrigin;
 import io.millrace.proto.internal.v1.ShardMeasure;
 import io.millrace.proto.internal.v1.ShardPosition;
 import io.millrace.proto.internal.v1.TransferMessagesRequest;
@@ -601,6 +602,11 @@ final class SimulatedQueue {
             return bug == PlantedBug.FAILED_MOVE_COUNTS_AS_DONE
                     ? stored.exceptionally(failure -> TransferMessagesResponse.getDefaultInstance())
                     : stored;
+        }
+
+        @Override
+        public CompletableFuture<?> remember(StreamOrigin origin) {
+            return CompletableFuture.completedFuture(null);
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.NearestName;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.metadata.CopyOrigins;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MirrorStreams;
@@ -18,6 +19,7 @@ import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.controller.restore.RestoredMetadata;
 import io.millrace.node.replica.offline.DecidedTransactions;
 import io.millrace.proto.api.v1.StreamLayout;
+import io.millrace.proto.api.v1.StreamOrigins;
 import io.millrace.proto.storage.v1.DataKeyState;
 import java.io.IOException;
 import java.time.Instant;
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
  * @param layout its shards, partitions and settings, as a mirror would get them
  * @param registry the schemas of the backup's cluster
  * @param namesakes the deleted streams of the backup that had the same name
+ * @param origins what a restored stream remembers of it and of its own origins
  */
 record BackedUpStream(
         Backup backup,
@@ -40,7 +43,8 @@ record BackedUpStream(
         DecidedTransactions transactions,
         StreamPositions positions,
         RegistryState registry,
-        List<StreamInfo> namesakes) {
+        List<StreamInfo> namesakes,
+        StreamOrigins origins) {
 
     private static final int LISTED_NAMES = 10;
 
@@ -83,7 +87,16 @@ record BackedUpStream(
                 Backup.decidedTransactions(metadata),
                 StreamPositions.of(metadata.latest().coordination(), metadata.cut(), stream),
                 metadata.latest().registry(),
-                named.stream().filter(other -> other.uid() != stream.uid()).toList());
+                named.stream().filter(other -> other.uid() != stream.uid()).toList(),
+                StreamOrigins.newBuilder()
+                        .addAllOrigins(CopyOrigins.detached(image, CopyOrigins.Kind.RESTORE, stream).stream()
+                                .map(origin -> origin.getClusterId().isEmpty()
+                                        ? origin.toBuilder()
+                                                .setClusterId(backup.manifest().clusterId())
+                                                .build()
+                                        : origin)
+                                .toList())
+                        .build());
     }
 
     private static StreamInfo choose(List<StreamInfo> named, String name, long uid) {

@@ -57,6 +57,7 @@ final class StreamImport {
 
     void create() {
         var unused = target.follow(request()
+                .setOrigins(stream.origins())
                 .setSettings(RestoredSettings.whileUnfinished(stream.layout().getSettings()).toBuilder()
                         .setEncryptionKeyId(keyId)));
     }
