@@ -40,6 +40,7 @@ import io.millrace.controller.encryption.DataKeyKeeper;
 import io.millrace.controller.encryption.EncryptingProposer;
 import io.millrace.controller.encryption.EncryptionApi;
 import io.millrace.controller.encryption.EncryptionSettings;
+import io.millrace.controller.erasure.ErasureLedgerApi;
 import io.millrace.controller.group.CheckpointImports;
 import io.millrace.controller.group.GroupApi;
 import io.millrace.controller.group.command.GroupStartTimes;
@@ -380,6 +381,7 @@ public final class Controller implements AutoCloseable {
                         config.sealing()),
                 new QueueAdminApi(face, calls, env),
                 new TopicApi(face, calls, config.self(), env.time(), config.topicDefaults()),
+                new ErasureLedgerApi(face::image, calls),
                 new MirrorStreamApi(
                         face,
                         calls,

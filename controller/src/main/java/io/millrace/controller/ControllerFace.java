@@ -5,6 +5,7 @@ import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.metadata.ErasureLedger;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.controller.autoscale.NodeLoad;
@@ -119,6 +120,7 @@ record ControllerFace(
         return Stream.of(
                         Kind.MIRROR.ofAll(controller.mirrors().problems(image())),
                         Kind.RESTORE.ofAll(MirrorStreams.unfinishedRestores(image())),
+                        Kind.RESTORE.ofAll(ErasureLedger.unreadableStreams(image())),
                         Kind.BALANCER.ofAll(balancer.report().imbalances()),
                         Kind.PLACEMENT.ofAll(duties.imbalances()),
                         controller.purger().findings(image()),

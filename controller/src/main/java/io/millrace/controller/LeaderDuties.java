@@ -10,12 +10,14 @@ import io.millrace.controller.cluster.TimeKeeper;
 import io.millrace.controller.cluster.command.BackupCommands;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Response;
+import io.millrace.controller.erasure.command.ErasureCommands;
 import io.millrace.controller.liveness.HeardTier;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.liveness.NodeLiveness;
 import io.millrace.controller.log.MetadataProposer;
 import io.millrace.controller.placement.LeaderBalancer;
 import io.millrace.controller.tier.command.TierCommands;
+import io.millrace.proto.storage.v1.ErasureCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -36,6 +38,7 @@ final class LeaderDuties {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
     private static final int TOKEN_KEY_BYTES = 32;
     private static final int CLUSTER_ID_BYTES = 16;
+    private static final Duration LEDGER_INTERVAL = Duration.ofMinutes(1);
 
     private final Supplier<MetadataImage> image;
     private final NodeLiveness liveness;
@@ -48,6 +51,8 @@ final class LeaderDuties {
     private CompletableFuture<?> proposal = CompletableFuture.completedFuture(null);
     /** The term in which secrets were sealed that lie in clear in the log before. */
     private volatile long termWithSecrets = -1;
+
+    private long ledgerCheckNanos;
 
     LeaderDuties(
             Supplier<MetadataImage> image,
@@ -66,6 +71,7 @@ final class LeaderDuties {
         this.balancing = balancing;
         this.time = time;
         this.random = random;
+        ledgerCheckNanos = time.monotonicNanos();
     }
 
     /** Returns the transfers of leadership to request from the nodes. Thread-safe. */
@@ -115,7 +121,19 @@ final class LeaderDuties {
                         .flatMap(age -> BackupCommands.expect(now.cluster())))
                 .or(() -> sealer.due(now))
                 .or(() -> new HeardTier(now, heard, nanos).due().map(TierCommands::set))
+                .or(() -> expiredErasures(now, nanos))
                 .or(() -> balancing.nextMove(now, heard, nanos));
+    }
+
+    /** The check visits every old entry of the ledger, so it is not made at every tick. */
+    private Optional<MetadataEntry> expiredErasures(MetadataImage now, long nanos) {
+        if (nanos - ledgerCheckNanos < LEDGER_INTERVAL.toNanos()) {
+            return Optional.empty();
+        }
+        ledgerCheckNanos = nanos;
+        return ErasureCommands.expired(now, time.clusterTime().millis())
+                .findAny()
+                .map(row -> ErasureCommands.entry(ErasureCommand.newBuilder().setExpire(true)));
     }
 
     MetadataEntry finishRestore() {

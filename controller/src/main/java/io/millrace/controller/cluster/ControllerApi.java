@@ -17,6 +17,7 @@ import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.cluster.command.BackupCommands;
 import io.millrace.controller.command.MetadataCommands;
+import io.millrace.controller.erasure.command.ErasureCommands;
 import io.millrace.controller.hold.RetentionHolds;
 import io.millrace.controller.liveness.HeardDisks;
 import io.millrace.controller.liveness.HeardHealth;
@@ -58,6 +59,7 @@ import io.millrace.proto.internal.v1.ReportShardsResponse;
 import io.millrace.proto.internal.v1.ReportTransactionsRequest;
 import io.millrace.proto.internal.v1.ReportTransactionsResponse;
 import io.millrace.proto.storage.v1.BackupAnnouncement;
+import io.millrace.proto.storage.v1.ErasureCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.OrphanShardReport;
 import io.millrace.proto.storage.v1.PlacementClaim;
@@ -455,6 +457,18 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
     public void claimPlacement(PlacementClaim request, StreamObserver<MetadataVersionResponse> caller) {
         if (!refusesAsFollower(caller)) {
             answerWhen(caller, placements.claim(request));
+        }
+    }
+
+    @Override
+    public void changeErasures(ErasureCommand request, StreamObserver<MetadataVersionResponse> caller) {
+        if (!refusesAsFollower(caller)) {
+            answerWhen(
+                    caller,
+                    backend.propose(ErasureCommands.entry(request.toBuilder()))
+                            .thenApply(done -> MetadataVersionResponse.newBuilder()
+                                    .setVersion(backend.image().version())
+                                    .build()));
         }
     }
 

@@ -68,6 +68,10 @@ public final class HeapEstimator {
                         + total(
                                 image.definitions().byKey(),
                                 definition -> message(definition, 500L + 130L * definition.getTagsCount()))
+                        + total(
+                                image.erasures().rows(),
+                                rows -> total(rows, row -> 170L + row.encoded().size()))
+                        + total(image.erasures().followers(), follower -> message(follower, 350))
                         + total(image.balance().moved(), partitions -> 100L * (1 + partitions.size())));
     }
 

@@ -179,6 +179,7 @@ class BuiltInPolicyTest {
             "millrace:ConfigureGroup",
             "millrace:ConfigureSchema",
             "millrace:EraseRecords",
+            "millrace:ManageErasures",
             "millrace:RemoveNode",
             "millrace:ReportDelivery",
             "millrace:ReportFunction",

@@ -16,6 +16,7 @@ import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.delivery.command.DefinitionHandlers;
 import io.millrace.controller.encryption.command.EncryptionHandlers;
+import io.millrace.controller.erasure.command.ErasureCommands;
 import io.millrace.controller.mirror.command.FollowSourceHandler;
 import io.millrace.controller.mirror.command.MirrorSwitches;
 import io.millrace.controller.origin.command.OriginCommands;
@@ -97,6 +98,7 @@ public final class CommandHandlers {
             case UPDATE_RETENTION -> UpdateRetentionHandler.handle(image, stamp, entry.getUpdateRetention());
             case END_RETENTION_GRACE -> GraceCommands.handleEnd(image, entry.getEndRetentionGrace());
             case SET_RETENTION_HOLD -> HoldCommands.handle(image, entry.getSetRetentionHold());
+            case ERASURE -> ErasureCommands.handle(image, stamp, entry.getErasure());
             case FENCE_STREAM -> StreamFences.handle(image, stamp, entry.getFenceStream());
             case UPDATE_STREAM_OPTION ->
                 StreamFences.ifEncrypted(

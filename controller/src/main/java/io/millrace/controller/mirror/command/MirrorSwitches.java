@@ -14,6 +14,7 @@ import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Outcome.Refused;
 import io.millrace.controller.command.Rules;
 import io.millrace.controller.command.Stamp;
+import io.millrace.controller.erasure.command.ErasureCommands;
 import io.millrace.controller.stream.command.MirrorPartitions;
 import io.millrace.controller.stream.command.StreamFences;
 import io.millrace.controller.topic.command.PlacementHandlers;
@@ -75,6 +76,7 @@ public final class MirrorSwitches {
                         ? next + SKIPPED_SHARD_NUMBERS * (int) Math.max(1, gap / MirrorStreams.GAP)
                         : next);
         PlacementHandlers.afterCopy(stream).ifPresent(records::add);
+        records.addAll(ErasureCommands.afterPromotion(image, stream, command.getPromotedAtMap()));
         if (gap > 0) {
             // The old source may continue a partition that is idle here.
             Partitions.all(stream).stream()

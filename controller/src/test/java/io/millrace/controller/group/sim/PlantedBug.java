@@ -195,7 +195,8 @@ enum PlantedBug {
                 image.access(),
                 image.account(),
                 image.definitions(),
-                image.balance());
+                image.balance(),
+                image.erasures());
     }
 
     /** What the coordinator puts in the log. */

@@ -26,6 +26,7 @@ public final class PublicServices {
             DeliveryErrorActions.SERVICE,
             EncryptionActions.SERVICE,
             ErasureActions.SERVICE,
+            ErasureLedgerActions.SERVICE,
             FunctionActions.SERVICE,
             GroupActions.SERVICE,
             ImportActions.SERVICE,

@@ -174,5 +174,8 @@ public final class FeatureLevels {
     /** A stream remembers the streams whose records were copied into it, and a delivery or function remembers its author. */
     public static final int COPY_ORIGINS = 11;
 
+    /** The metadata has a ledger of erasures, which mirrors and restores apply. */
+    public static final int ERASURE_LEDGER = 11;
+
     private FeatureLevels() {}
 }

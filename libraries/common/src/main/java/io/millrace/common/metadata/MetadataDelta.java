@@ -42,6 +42,7 @@ public final class MetadataDelta {
     private AccountInfo account;
     private Definitions definitions;
     private BalanceInfo balance;
+    private ErasureLedger erasures;
 
     public MetadataDelta(MetadataImage base) {
         cluster = base.cluster();
@@ -55,6 +56,7 @@ public final class MetadataDelta {
         account = base.account();
         definitions = base.definitions();
         balance = base.balance();
+        erasures = base.erasures();
     }
 
     /** The image that follows {@code base} by these records. */
@@ -81,6 +83,7 @@ public final class MetadataDelta {
             case GROUP -> put(change.getGroup());
             case GROUP_GONE -> groups = groups.minus(new GroupId(change.getGroupGone()));
             case BALANCE -> balance = balance.with(change.getBalance());
+            case ERASURE -> erasures = erasures.with(change.getErasure());
             case STREAM -> put(change.getStream());
             case STREAM_GONE -> remove(change.getStreamGone().getUid());
             case STREAM_OPTIONS -> {
@@ -186,7 +189,8 @@ public final class MetadataDelta {
                 access,
                 account,
                 definitions,
-                balance);
+                balance,
+                erasures);
     }
 
     private Optional<StreamDelta> stream(long uid) {
@@ -223,6 +227,7 @@ public final class MetadataDelta {
 
     private void remove(long streamUid) {
         balance = balance.withoutStream(streamUid);
+        erasures = erasures.withoutStream(streamUid);
         access = access.with(access.quotas().withoutStream(streamUid));
         stream(streamUid).ifPresent(gone -> {
             gone.shards().forEach(shard -> count(shard, -1));

@@ -38,6 +38,7 @@ import org.pcollections.TreePMap;
  * @param account the settings that do not belong to a single stream
  * @param definitions the objects that users define and servers execute
  * @param balance the moves of partitions between replica groups
+ * @param erasures the erasures whose records could come back
  */
 public record MetadataImage(
         long version,
@@ -51,7 +52,8 @@ public record MetadataImage(
         AccessRules access,
         AccountInfo account,
         Definitions definitions,
-        BalanceInfo balance) {
+        BalanceInfo balance,
+        ErasureLedger erasures) {
 
     /** The image before the first change. */
     public static final MetadataImage EMPTY = new MetadataImage(
@@ -66,7 +68,8 @@ public record MetadataImage(
             AccessRules.NONE,
             AccountInfo.NONE,
             Definitions.NONE,
-            BalanceInfo.NONE);
+            BalanceInfo.NONE,
+            ErasureLedger.NONE);
 
     /** Creates an image without processes or access keys. */
     public MetadataImage(
@@ -88,7 +91,8 @@ public record MetadataImage(
                 AccessRules.NONE,
                 AccountInfo.NONE,
                 Definitions.NONE,
-                BalanceInfo.NONE);
+                BalanceInfo.NONE,
+                ErasureLedger.NONE);
     }
 
     /** Finds a stream by its name. No name finds one of the {@link DeletedStreams}. */
@@ -200,7 +204,8 @@ public record MetadataImage(
                                 it -> MetadataRecords.streamCreator(it.getKey(), it.getValue())),
                         each(account.equals(AccountInfo.NONE) ? List.of() : List.of(account), MetadataRecords::account),
                         each(definitions.byKey().values(), MetadataRecords::definition),
-                        collected(balance::addRecords))
+                        collected(balance::addRecords),
+                        erasures.records())
                 // An iterator over flatMap would buffer each of these streams as a whole.
                 .reduce(Stream.empty(), Stream::concat)
                 .iterator();

@@ -36,6 +36,18 @@ public record StoredRecord(
         return original == null ? keyUtf8 : original.key();
     }
 
+    /** Returns the same record with another payload. */
+    public StoredRecord withData(ByteBuffer other) {
+        return new StoredRecord(
+                index,
+                keyUtf8,
+                explicitHashKey,
+                other,
+                original == null
+                        ? null
+                        : new BatchRecord(original.key(), other, original.headers(), original.timestampMillis()));
+    }
+
     /** A copy of the payload. */
     public byte[] dataBytes() {
         byte[] bytes = new byte[data.remaining()];

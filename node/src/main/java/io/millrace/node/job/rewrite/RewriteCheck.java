@@ -24,7 +24,7 @@ final class RewriteCheck {
     private RewriteCheck() {}
 
     /**
-     * Checks that every new record is an old one, and that the filter removes every old one that is missing.
+     * Checks that every new record is an old one as the filter leaves it, and that the filter removes every old one that is missing.
      *
      * @param written the new blocks as they will be stored
      * @throws IllegalStateException if that is not so
@@ -61,7 +61,9 @@ final class RewriteCheck {
                 long offset = block.baseOffset() + record.index();
                 require(now.offset >= offset, "has a new record", now.offset);
                 if (now.offset == offset) {
-                    require(Content.of(record, block).equals(now.content), "changes the record", offset);
+                    ByteBuffer data = filter.newData(offset, record);
+                    StoredRecord expected = data == null ? record : record.withData(data);
+                    require(Content.of(expected, block).equals(now.content), "changes the record", offset);
                     now.advance();
                 } else {
                     require(offset < before.from() || filter.removes(offset, record), "lacks the record", offset);

@@ -3,7 +3,10 @@ package io.millrace.node.job.rewrite;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.node.replica.state.StoredBlock;
+import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -15,13 +18,22 @@ import java.util.function.Consumer;
  * @param hidden whether it lies in a hidden range, in which case no record remains
  * @param kept the remaining records, numbered from 0 in the order of the block
  * @param count the number of its records that are not hidden, expired ones included
- * @param removed the number of records that the filter has removed
+ * @param removed the number of records that the filter has removed or edited
+ * @param edits the remaining records whose data the filter has changed, by the same numbers
  */
 record SelectedBlock(
-        StoredBlock stored, StoredBlock plain, long from, boolean hidden, BitSet kept, int count, int removed) {
+        StoredBlock stored,
+        StoredBlock plain,
+        long from,
+        boolean hidden,
+        BitSet kept,
+        int count,
+        int removed,
+        Map<Integer, StoredRecord> edits) {
 
     static SelectedBlock of(StoredBlock stored, StoredBlock plain, long from, boolean hidden, RecordFilter filter) {
         BitSet kept = new BitSet();
+        Map<Integer, StoredRecord> edits = new HashMap<>();
         int count = 0;
         int removed = 0;
         if (!hidden && plain.header().hasRecords()) {
@@ -31,16 +43,20 @@ record SelectedBlock(
                     removed++;
                 } else if (offset >= from) {
                     kept.set(count);
+                    ByteBuffer data = filter.newData(offset, record);
+                    if (data != null) {
+                        edits.put(count, record.withData(data));
+                    }
                 }
                 count++;
             }
         }
-        return new SelectedBlock(stored, plain, from, hidden, kept, count, removed);
+        return new SelectedBlock(stored, plain, from, hidden, kept, count, removed + edits.size(), edits);
     }
 
     /** Returns whether the block stores anything that does not remain. */
     boolean shrinks() {
-        return stored.header().hasRecords() && (hidden || kept.cardinality() < count);
+        return stored.header().hasRecords() && (hidden || kept.cardinality() < count || !edits.isEmpty());
     }
 
     /** Estimates the uncompressed size of the remaining records. */
@@ -53,9 +69,10 @@ record SelectedBlock(
         if (!kept.isEmpty()) {
             int number = 0;
             for (StoredRecord record : Block.read(plain.bytes())) {
-                if (kept.get(number++)) {
-                    visitor.accept(record);
+                if (kept.get(number)) {
+                    visitor.accept(edits.getOrDefault(number, record));
                 }
+                number++;
             }
         }
     }

@@ -1,0 +1,96 @@
+package io.millrace.controller.erasure;
+
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.millrace.common.metadata.ErasureLedger;
+import io.millrace.common.metadata.ErasureLedger.Row;
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.calls.AdminCalls;
+import io.millrace.controller.command.CommandRefusals;
+import io.millrace.controller.erasure.command.ErasureCommands;
+import io.millrace.proto.api.v1.ErasureLedgerServiceGrpc;
+import io.millrace.proto.api.v1.ImportErasureRequest;
+import io.millrace.proto.api.v1.ListErasuresRequest;
+import io.millrace.proto.api.v1.ListErasuresResponse;
+import io.millrace.proto.storage.v1.ErasureCommand;
+import io.millrace.proto.storage.v1.MetadataEntry;
+import io.millrace.proto.storage.v1.RecordErasure;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** ErasureLedgerService on a controller. The leader responds, and the others forward calls to it. Handlers do not block. */
+public final class ErasureLedgerApi implements BindableService {
+    private static final int PAGE_BYTES = 1 << 20;
+
+    private final Supplier<MetadataImage> image;
+    private final AdminCalls calls;
+
+    public ErasureLedgerApi(Supplier<MetadataImage> image, AdminCalls calls) {
+        this.image = image;
+        this.calls = calls;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return calls.bind(ErasureLedgerServiceGrpc.getServiceDescriptor())
+                .read(ErasureLedgerServiceGrpc.getListErasuresMethod(), request -> list(image.get(), request))
+                .write(
+                        ErasureLedgerServiceGrpc.getFollowErasuresMethod(),
+                        follower -> ErasureCommands.entry(
+                                ErasureCommand.newBuilder().setFollow(follower)))
+                .write(
+                        ErasureLedgerServiceGrpc.getForgetErasureFollowerMethod(),
+                        request -> ErasureCommands.entry(
+                                ErasureCommand.newBuilder().setForget(request.getName())))
+                .write(ErasureLedgerServiceGrpc.getImportErasureMethod(), request -> imported(image.get(), request))
+                .build();
+    }
+
+    public static ListErasuresResponse list(MetadataImage image, ListErasuresRequest request) {
+        ErasureLedger ledger = image.erasures();
+        ListErasuresResponse.Builder response =
+                ListErasuresResponse.newBuilder().setClusterId(image.cluster().clusterId());
+        Stream<Row> rows;
+        if (request.getStreamName().isEmpty()) {
+            rows = ledger.all();
+            response.addAllFollowers(ledger.followers().values());
+            ErasureCommands.lastPlace(image).ifPresent(response::addFollowers);
+        } else {
+            long uid = uid(image, request.getStreamName());
+            rows = ledger.of(uid).stream();
+            ledger.followersOf(uid).stream()
+                    .filter(follower -> follower.getStreamUid() == uid)
+                    .forEach(response::addFollowers);
+        }
+        List<Row> later = rows.filter(row -> row.number() > request.getAfterNumber())
+                .sorted(Comparator.comparingLong(Row::number))
+                .toList();
+        for (int bytes = 0; bytes < PAGE_BYTES && response.getEntriesCount() < later.size(); ) {
+            Row row = later.get(response.getEntriesCount());
+            bytes += row.encoded().size();
+            response.addEntries(row.entry());
+        }
+        return response.setMore(response.getEntriesCount() < later.size()).build();
+    }
+
+    /** The permission was checked for the name, so the UID must belong to it. */
+    public static MetadataEntry imported(MetadataImage image, ImportErasureRequest request) {
+        if (uid(image, request.getStreamName()) != request.getStreamUid()) {
+            throw CommandRefusals.streamNotFound(request.getStreamName()).exception();
+        }
+        return ErasureCommands.entry(ErasureCommand.newBuilder()
+                .setRecord(RecordErasure.newBuilder()
+                        .setImported(true)
+                        .setErasure(request.getErasure().toBuilder()
+                                .setStreamName(request.getStreamName())
+                                .setStreamUid(request.getStreamUid()))));
+    }
+
+    private static long uid(MetadataImage image, String name) {
+        return image.stream(name)
+                .orElseThrow(() -> CommandRefusals.streamNotFound(name).exception())
+                .uid();
+    }
+}
