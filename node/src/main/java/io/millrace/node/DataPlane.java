@@ -36,8 +36,10 @@ import io.millrace.node.job.clean.AncestorLeaders;
 import io.millrace.node.job.clean.Cleaner;
 import io.millrace.node.job.clean.SweepApi;
 import io.millrace.node.job.erase.ErasureApi;
+import io.millrace.node.job.erase.ErasureParts;
 import io.millrace.node.job.erase.ErasureSteps;
 import io.millrace.node.job.erase.GroupPurger;
+import io.millrace.node.job.erase.PendingErasures;
 import io.millrace.node.job.erase.PurgeApi;
 import io.millrace.node.job.hold.HoldExpiry;
 import io.millrace.node.job.move.MoveApi;
@@ -80,6 +82,7 @@ import io.millrace.node.write.InheritedRecords;
 import io.millrace.node.write.WritePath;
 import io.millrace.proto.internal.v1.DescribeTierResponse;
 import io.prometheus.client.CollectorRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -152,6 +155,7 @@ public final class DataPlane implements AutoCloseable {
             MasterKeys masterKeys,
             RemoteBlocks remote,
             TierPlace place,
+            ErasureParts erasureParts,
             CollectorRegistry registry) {
         threads = new ServingThreads(settings.queues(), registry);
         Peers peers = new Peers(channels, settings.peerTimeout());
@@ -256,7 +260,7 @@ public final class DataPlane implements AutoCloseable {
                 registry);
         jobs.repeat(JobKind.CLEANER, threads.cleaner(), settings.cleaner().get().interval(), cleaner::step);
         sweeps = new SweepApi(view, env.time(), rewriter, auditor::isComparing, threads.sweeps());
-        purges = new PurgeApi(view, keys, env.time());
+        purges = new PurgeApi(view, keys, erasureParts.envelopes(), env.time());
         moves = new MoveApi(
                 view,
                 new MoveSteps(new FrozenPeers(view, peers), disks::hasSpareSpace, env.time(), threads.retries()),
@@ -271,6 +275,7 @@ public final class DataPlane implements AutoCloseable {
                         rewriter,
                         new GroupPurger(view, peers, purges),
                         tier,
+                        erasureParts,
                         settings.cleaner(),
                         registry),
                 threads.erasures());
@@ -279,6 +284,9 @@ public final class DataPlane implements AutoCloseable {
         HoldExpiry holds = new HoldExpiry(view, freshness, env.time(), settings.watermarks(), jobs, registry);
         jobs.every(JobKind.RETENTION, threads.retention(), settings.retentionInterval(), retention::run);
         jobs.every(JobKind.HOLDS, threads.retention(), settings.retentionInterval(), holds::run);
+        PendingErasures pending = new PendingErasures(
+                view, erasures, env.random("pending-erasures")::nextLong, jobs.failures(JobKind.ERASURES));
+        jobs.repeat(JobKind.ERASURES, threads.retention(), Duration.ofSeconds(1), pending::step);
         jobs.every(JobKind.TIER, tierThreads.task(), settings.retentionInterval(), tier::run);
         Coalesced reports =
                 new Coalesced(threads.notifications(), new OldTransactions(view, env.time(), coordinator)::report);
@@ -315,6 +323,7 @@ public final class DataPlane implements AutoCloseable {
                 masterKeys,
                 remote,
                 TierPlace.NONE,
+                ErasureParts.NONE,
                 registry);
     }
 

@@ -4,6 +4,8 @@ import io.grpc.ServerServiceDefinition;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Timers;
+import io.millrace.common.erasure.Envelopes;
+import io.millrace.common.erasure.OutputErasure;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.DataPlane;
 import io.millrace.node.api.MembershipApi;
@@ -18,6 +20,7 @@ import io.millrace.node.cluster.NodeCluster;
 import io.millrace.node.cluster.PlacementClaims;
 import io.millrace.node.cluster.RaftReplicaHost;
 import io.millrace.node.cluster.ShareCoordinator;
+import io.millrace.node.job.erase.ErasureParts;
 import io.millrace.node.job.retention.DrainedShards;
 import io.millrace.node.job.retention.HoldSource;
 import io.millrace.node.load.HotSpotMetrics;
@@ -128,6 +131,7 @@ final class NodeRole implements AutoCloseable {
                 masterKeys,
                 context.remoteBlocks(),
                 tier.place(),
+                new ErasureParts(ErasureParts.Ledger.of(controllers), Envelopes.NONE, OutputErasure.NONE),
                 context.metrics());
         context.metrics()
                 .register(

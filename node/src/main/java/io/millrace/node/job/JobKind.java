@@ -9,6 +9,7 @@ public enum JobKind {
     RETENTION("Retention", Duration.ofSeconds(1), Duration.ofSeconds(5), 3, Duration.ofMinutes(1)),
     CLEANER("The cleaner", Duration.ofSeconds(5), Duration.ofMinutes(5), 2, Duration.ZERO),
     TIER("Tiered storage", Duration.ofSeconds(1), Duration.ofSeconds(30), 3, Duration.ZERO),
+    ERASURES("The ledger of erasures", Duration.ofMillis(200), Duration.ofHours(1), 8, Duration.ofSeconds(30)),
     SHARES("The upkeep of share groups", Duration.ofSeconds(1), Duration.ofSeconds(5), 3, Duration.ofSeconds(10)),
     HOLDS("The expiry of backups' holds", Duration.ofSeconds(1), Duration.ofSeconds(5), 3, Duration.ofMinutes(1));
 

@@ -1,6 +1,10 @@
 package io.millrace.node.reader;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.log.Leadership;
+import io.millrace.common.metadata.ErasureLedger;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.encryption.DataKeys;
@@ -158,7 +162,20 @@ public final class ShardReader {
     }
 
     private Page page(long shardUid, StoredRun run, long position, ReadLimit limit) {
+        requireErased(shardUid);
         return Visibility.of(
                 limit.uncommitted() ? run.uncommitted() : run, position, limit, block -> keys.decrypt(shardUid, block));
+    }
+
+    /** A restore may have brought erased records back. */
+    private void requireErased(long shardUid) {
+        MetadataImage image = view.image();
+        for (long uid : image.erasures().restored().keySet()) {
+            image.stream(uid)
+                    .filter(stream -> stream.allShards().stream().anyMatch(shard -> shard.uid() == shardUid))
+                    .ifPresent(stream -> {
+                        throw new MillraceException(ErrorCode.UNAVAILABLE, ErasureLedger.unreadable(stream));
+                    });
+        }
     }
 }

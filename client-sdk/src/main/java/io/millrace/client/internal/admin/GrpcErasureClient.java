@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** {@link ErasureClient} over ErasureService. Holds no state. */
 public final class GrpcErasureClient implements ErasureClient {
@@ -46,7 +47,12 @@ public final class GrpcErasureClient implements ErasureClient {
                     progress.erasedRecords() + step.getErasedRecords(),
                     progress.keptAggregates() + step.getKeptAggregates(),
                     progress.searchedBytes() + step.getSearchedBytes(),
-                    step.getActivity());
+                    step.getActivity(),
+                    progress.erasedCopies() + step.getErasedCopies(),
+                    Stream.concat(progress.destinations().stream(), step.getDestinationsList().stream())
+                            .distinct()
+                            .toList(),
+                    step.getUnsavedPlacesList());
             listener.accept(progress);
             request.setContinuation(step.getContinuation());
         } while (!request.getContinuation().isEmpty());

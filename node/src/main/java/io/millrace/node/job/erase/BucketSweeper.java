@@ -1,5 +1,6 @@
 package io.millrace.node.job.erase;
 
+import io.millrace.common.erasure.ErasedRecords;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
@@ -14,7 +15,6 @@ import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.job.tier.UnusedObjects;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.StoredBlock;
-import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.internal.v1.BucketSweep;
 import io.millrace.proto.internal.v1.ErasureState;
 import io.millrace.proto.storage.v1.ObjectRow;
@@ -24,9 +24,10 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Does the last phase of an erasure, which goes through the stream's folders in the tier. Only the leader of a shard knows which of
+ * Does the phase of an erasure that goes through the stream's folders in the tier. Only the leader of a shard knows which of
  * its objects are in use, so the sweep moves from group to group. It blocks, and runs on one thread.
  */
 final class BucketSweeper {
@@ -47,7 +48,7 @@ final class BucketSweeper {
     record Step(ErasureState state, boolean done, long searchedBytes, String waitingFor) {}
 
     /** Searches about a number of bytes. */
-    Step step(GroupReplica replica, StreamInfo stream, EraseKeysRequest request, ErasureState state, long maxBytes) {
+    Step step(GroupReplica replica, StreamInfo stream, ErasedRecords records, ErasureState state, long maxBytes) {
         NavigableSet<String> folders = objects.folders(
                 DeletedStreams.publicName(stream),
                 Stream.concat(Stream.of(stream.uid()), SavedStreams.replaced(view.image(), stream))
@@ -64,7 +65,7 @@ final class BucketSweeper {
         // The client holds the state, so a folder counts only if it is one of this stream.
         if (folders.contains(sweep.getFolder())) {
             if (!sweep.getVersions()) {
-                return new Page(replica, stream.uid(), request, next).search(maxBytes);
+                return new Page(replica, stream.uid(), records, next).search(maxBytes);
             }
             Optional<String> position = objects.deleteOldVersions(
                     replica, sweep.getFolder(), sweep.getAfter(), remains -> Remains.add(next, remains));
@@ -84,17 +85,15 @@ final class BucketSweeper {
     private final class Page {
         private final GroupReplica replica;
         private final long streamUid;
-        private final boolean withAggregates;
-        private final ErasedKeys keys;
+        private final ErasedRecords records;
         private final ErasureState.Builder next;
         private long searchedBytes;
 
-        Page(GroupReplica replica, long streamUid, EraseKeysRequest request, ErasureState.Builder next) {
+        Page(GroupReplica replica, long streamUid, ErasedRecords records, ErasureState.Builder next) {
             this.replica = replica;
             this.streamUid = streamUid;
             this.next = next;
-            withAggregates = request.getWithAggregates();
-            keys = new ErasedKeys(request.getKeysList());
+            this.records = records;
         }
 
         Step search(long maxBytes) {
@@ -109,6 +108,10 @@ final class BucketSweeper {
             Map<Long, GroupId> owners = image.stream(streamUid).stream()
                     .flatMap(stream -> stream.allShards().stream())
                     .collect(Collectors.toMap(ShardInfo::uid, ShardInfo::group));
+            Map<Long, Integer> numbers = image.stream(streamUid).stream()
+                    .flatMap(stream -> stream.allShards().stream())
+                    .collect(
+                            Collectors.toMap(ShardInfo::uid, shard -> shard.id().number()));
             for (List<ObjectRow> revisions : listing.objects()) {
                 ObjectRow object = revisions.get(0);
                 GroupId owner = owners.getOrDefault(object.getShardUid(), replica.group());
@@ -125,7 +128,7 @@ final class BucketSweeper {
                 if (!used
                         && (object.getStreamUid() == streamUid
                                 || image.stream(object.getStreamUid()).isEmpty())) {
-                    objects.erase(replica, revisions, block -> edit(object, block))
+                    objects.erase(replica, revisions, block -> edit(object, numbers.get(object.getShardUid()), block))
                             .ifPresent(remains -> Remains.add(next, remains));
                 }
                 sweep.setAfter(UnusedObjects.after(object));
@@ -140,23 +143,23 @@ final class BucketSweeper {
                     .isPresent();
         }
 
-        private Optional<List<StoredBlock>> edit(ObjectRow object, StoredBlock block) {
+        /** @param shardNumber null if the shard is gone */
+        private Optional<List<StoredBlock>> edit(ObjectRow object, @Nullable Integer shardNumber, StoredBlock block) {
             searchedBytes += block.rawSize();
             if (block.header().isEncrypted() && !isKnown(BlockCipher.keyOf(block.bytes()))) {
                 throw new MillraceException(
                         ErrorCode.KEY_NOT_FOUND, "Their data key belongs to a deleted stream or to another cluster.");
             }
-            return rewriter.without(object.getShardUid(), block, (offset, record) -> {
-                ErasedKeys.Match match = keys.match(record);
-                if (match == ErasedKeys.Match.AGGREGATE && !withAggregates) {
-                    Remains.add(
-                            next,
-                            "Unused objects below " + next.getSweep().getFolder()
-                                    + " have KPL aggregates that mix a key with others. Erasing with aggregates removes those whole.");
-                    return false;
-                }
-                return match != ErasedKeys.Match.NONE;
-            });
+            ErasureFilter filter = new ErasureFilter((offset, record) ->
+                    shardNumber == null ? records.judge(record) : records.judge(shardNumber, offset, record));
+            Optional<List<StoredBlock>> edited = rewriter.without(object.getShardUid(), block, filter);
+            if (!filter.mixed().isEmpty()) {
+                Remains.add(
+                        next,
+                        "Unused objects below " + next.getSweep().getFolder()
+                                + " have KPL aggregates that mix a key with others. Erasing with aggregates removes those whole.");
+            }
+            return edited;
         }
 
         private boolean isKnown(BlockCipher.KeyId key) {

@@ -1,6 +1,5 @@
 package io.millrace.node.job.erase;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.Timers;
@@ -8,11 +7,8 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.ClusterInfo;
-import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.common.metadata.StreamStatus;
-import io.millrace.common.queue.Queues;
 import io.millrace.node.catalog.NameFences;
 import io.millrace.node.catalog.Refusals;
 import io.millrace.node.cluster.ClusterView;
@@ -28,11 +24,7 @@ import io.millrace.proto.api.v1.ErasureServiceGrpc;
 import io.millrace.proto.internal.v1.ErasureState;
 import java.time.Duration;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -73,23 +65,23 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
         Replies.send(observer, () -> route(request, OriginInterceptor.origin()));
     }
 
+    /** Does a step for this server itself. */
+    CompletableFuture<EraseKeysResponse> step(EraseKeysRequest request) {
+        return CompletableFuture.completedFuture(request).thenCompose(it -> route(it, Origin.CLIENT));
+    }
+
     private CompletableFuture<EraseKeysResponse> route(EraseKeysRequest request, Origin origin) {
         ClusterView view = context.view();
-        if (!view.image().cluster().isLoaded()) {
+        MetadataImage image = view.image();
+        if (!image.cluster().isLoaded()) {
             throw ClusterInfo.notLoaded();
         }
-        var unused = new ErasedKeys(request.getKeysList());
-        MetadataImage image = view.image();
-        NavigableMap<Long, StreamInfo> streams = streams(request.getStreamName());
-        if (streams.isEmpty()) {
-            throw Refusals.streamNotFound(request.getStreamName());
-        }
+        ErasureState state = ErasureRequests.state(image, request, ids::nextLong);
+        StreamInfo stream = ErasureRequests.target(image, request, state).stream();
         if (request.getContinuation().isEmpty()) {
             // Later steps go on only with older streams, so this one must be the newest of its name.
-            streams.lastEntry().getValue().allShards().forEach(shard -> NameFences.check(view, image, shard));
+            stream.allShards().forEach(shard -> NameFences.check(view, image, shard));
         }
-        ErasureState state = state(request, streams.navigableKeySet());
-        StreamInfo stream = Objects.requireNonNull(streams.get(state.getStreamUid()));
         EraseKeysRequest step =
                 request.toBuilder().setContinuation(state.toByteString()).build();
         CompletableFuture<EraseKeysResponse> earlier = begun.get(step);
@@ -108,34 +100,7 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
                     .map(leader -> context.peers().erase(leader, request))
                     .orElseThrow(() -> Refusals.notLeader(view, group));
         }
-        return await(step, begin(step, () -> {
-            ErasureSteps.Result result = steps.run(led.get(), stream, request, state);
-            return new ErasureSteps.Result(result.pause(), continued(request, state, result.response()));
-        }));
-    }
-
-    /** Returns the stream with a name and the deleted ones that had it, by UID. */
-    private NavigableMap<Long, StreamInfo> streams(String name) {
-        MetadataImage image = context.view().image();
-        NavigableMap<Long, StreamInfo> streams = new TreeMap<>();
-        DeletedStreams.named(image, name).forEach(stream -> streams.put(stream.uid(), stream));
-        image.stream(name)
-                .filter(stream -> stream.status() != StreamStatus.CREATING && !Queues.isOwnStream(image, name))
-                .ifPresent(stream -> streams.put(stream.uid(), stream));
-        return streams;
-    }
-
-    /** Goes on with the next older stream when one is done. */
-    private EraseKeysResponse.Builder continued(
-            EraseKeysRequest request, ErasureState state, EraseKeysResponse.Builder response) {
-        Long next = streams(request.getStreamName()).lowerKey(state.getStreamUid());
-        return next == null || !response.getContinuation().isEmpty()
-                ? response
-                : response.setContinuation(ErasureState.newBuilder()
-                        .setStreamUid(next)
-                        .setId(state.getId() + 1)
-                        .build()
-                        .toByteString());
+        return await(step, begin(step, () -> steps.run(led.get(), request, state)));
     }
 
     private CompletableFuture<EraseKeysResponse> begin(EraseKeysRequest step, Supplier<ErasureSteps.Result> work) {
@@ -174,30 +139,5 @@ public final class ErasureApi extends ErasureServiceGrpc.ErasureServiceImplBase 
                     .setActivity("Node " + context.view().self() + " is still working on this step.")
                     .build());
         });
-    }
-
-    private ErasureState state(EraseKeysRequest request, NavigableSet<Long> uids) {
-        if (request.getContinuation().isEmpty()) {
-            return ErasureState.newBuilder()
-                    .setStreamUid(uids.last())
-                    .setId(ids.nextLong())
-                    .build();
-        }
-        try {
-            ErasureState state = ErasureState.parseFrom(request.getContinuation());
-            if (uids.contains(state.getStreamUid())
-                    && state.getGroup() >= 0
-                    && state.getSweep().getGroup() >= 0
-                    && ((state.getGroup() == 0 && !state.hasSweep()) || !request.getDryRun())) {
-                return state;
-            }
-        } catch (InvalidProtocolBufferException e) {
-            throw new MillraceException(
-                    ErrorCode.VALIDATION, "The continuation is not valid; start the erasure again.", e);
-        }
-        throw new MillraceException(
-                ErrorCode.VALIDATION,
-                "The continuation belongs to another erasure, or stream " + request.getStreamName()
-                        + " was purged or created again; start the erasure again.");
     }
 }

@@ -77,7 +77,10 @@ public final class GroupPurger implements ReplicaPurger {
             startNewTerm(replica);
             return new Step(state, closing);
         }
-        request.setStart(true).addAllKeys(keys);
+        request.setStart(true)
+                .addAllKeys(keys)
+                .setFromNumber(state.getFromNumber())
+                .setMetadataVersion(view.image().version());
         return new Step(
                 state,
                 firstBusy(

@@ -1,25 +1,26 @@
 package io.millrace.node.job.erase;
 
+import io.millrace.common.erasure.Verdict;
+import io.millrace.common.record.StoredRecord;
 import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.job.tier.TierErasure;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.OffsetRange;
-import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.storage.v1.ObjectRow;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Erases keys from one object of tiered storage. One use, on one thread; it blocks. */
 final class ObjectEraser {
     private final ShardRewriter rewriter;
     private final TierErasure tier;
-    private final EraseKeysRequest request;
-    private final ErasedKeys keys;
+    private final boolean isDryRun;
+    private final BiFunction<Long, StoredRecord, Verdict> verdicts;
     private long erased;
     private long aggregates;
     private long searchedBytes;
@@ -27,11 +28,15 @@ final class ObjectEraser {
     /** What was found in the object. */
     record Result(long erasedRecords, long keptAggregates, long searchedBytes) {}
 
-    ObjectEraser(ShardRewriter rewriter, TierErasure tier, EraseKeysRequest request, ErasedKeys keys) {
+    ObjectEraser(
+            ShardRewriter rewriter,
+            TierErasure tier,
+            boolean isDryRun,
+            BiFunction<Long, StoredRecord, Verdict> verdicts) {
         this.rewriter = rewriter;
         this.tier = tier;
-        this.request = request;
-        this.keys = keys;
+        this.isDryRun = isDryRun;
+        this.verdicts = verdicts;
     }
 
     /**
@@ -45,7 +50,7 @@ final class ObjectEraser {
         long countedBelow = local < object.getToOffset() && tier.isMissing(object) ? local : object.getToOffset();
         countLocal(replica, shard, Math.max(range.from(), countedBelow), Math.min(range.to(), object.getToOffset()));
         var editor = editor(replica, shard, range, countedBelow);
-        if (request.getDryRun()) {
+        if (isDryRun) {
             tier.search(replica, object, block -> {
                 var unused = editor.apply(block);
             });
@@ -69,20 +74,15 @@ final class ObjectEraser {
     private Function<StoredBlock, Optional<List<StoredBlock>>> editor(
             GroupReplica replica, ShardView shard, OffsetRange range, long countedBelow) {
         return block -> {
-            // The filter sees a record again when the result is verified.
-            Set<Long> removed = new HashSet<>();
-            Set<Long> kept = new HashSet<>();
-            Optional<List<StoredBlock>> edited = rewriter.without(shard.uid(), block, (offset, record) -> {
-                ErasedKeys.Match match = offset < range.to() ? keys.match(record) : ErasedKeys.Match.NONE;
-                boolean keeps = match == ErasedKeys.Match.AGGREGATE && !request.getWithAggregates();
-                if (match != ErasedKeys.Match.NONE && offset >= range.from() && offset < countedBelow) {
-                    (keeps ? kept : removed).add(offset);
-                }
-                return match != ErasedKeys.Match.NONE && !keeps;
-            });
-            if (!(removed.isEmpty() && kept.isEmpty()) && !TierErasure.isHidden(replica, shard.uid(), block)) {
-                erased += removed.size();
-                aggregates += kept.size();
+            ErasureFilter filter = new ErasureFilter(
+                    (offset, record) -> offset < range.to() ? verdicts.apply(offset, record) : Verdict.KEEP);
+            Optional<List<StoredBlock>> edited = rewriter.without(shard.uid(), block, filter);
+            Predicate<Long> counts = offset -> offset >= range.from() && offset < countedBelow;
+            long removed = filter.erased().stream().filter(counts).count();
+            long kept = filter.mixed().stream().filter(counts).count();
+            if (removed + kept > 0 && !TierErasure.isHidden(replica, shard.uid(), block)) {
+                erased += removed;
+                aggregates += kept;
             }
             searchedBytes += block.rawSize();
             return edited;

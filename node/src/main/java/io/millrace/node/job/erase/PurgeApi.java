@@ -2,6 +2,9 @@ package io.millrace.node.job.erase;
 
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.erasure.Envelopes;
+import io.millrace.common.erasure.ErasedRecords;
+import io.millrace.common.erasure.ErasureBounds;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
@@ -19,6 +22,7 @@ import io.millrace.proto.internal.v1.PurgeReplicaResponse;
 import io.millrace.proto.internal.v1.PurgeServiceGrpc;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +47,7 @@ public final class PurgeApi extends PurgeServiceGrpc.PurgeServiceImplBase {
 
     private final ClusterView view;
     private final DataKeys dataKeys;
+    private final Envelopes envelopes;
     private final TimeSource time;
 
     /** Guarded by this; the least recently used comes first. */
@@ -52,7 +57,8 @@ public final class PurgeApi extends PurgeServiceGrpc.PurgeServiceImplBase {
 
     private record Purge(CompletableFuture<PurgedStore> result, AtomicReference<String> activity, long startedNanos) {}
 
-    public PurgeApi(ClusterView view, DataKeys dataKeys, TimeSource time) {
+    public PurgeApi(ClusterView view, DataKeys dataKeys, Envelopes envelopes, TimeSource time) {
+        this.envelopes = envelopes;
         this.view = view;
         this.dataKeys = dataKeys;
         this.time = time;
@@ -83,7 +89,9 @@ public final class PurgeApi extends PurgeServiceGrpc.PurgeServiceImplBase {
         return PurgeReplicaResponse.newBuilder()
                 .setAppliedIndex(log.appliedIndex())
                 .setActivity(
-                        request.getStart() && log.appliedIndex() > request.getThroughIndex()
+                        request.getStart()
+                                        && log.appliedIndex() > request.getThroughIndex()
+                                        && view.image().version() >= request.getMetadataVersion()
                                 ? advance(replica, log, request)
                                 : "is catching up")
                 .build();
@@ -122,6 +130,13 @@ public final class PurgeApi extends PurgeServiceGrpc.PurgeServiceImplBase {
         }
     }
 
+    private ErasedRecords records(PurgeReplicaRequest request) {
+        return request.getKeysCount() > 0
+                ? ErasedRecords.of(List.of(ErasureBounds.ALL), request.getKeysList(), envelopes)
+                : ErasedRecords.of(
+                        view.image().erasures().from(request.getStreamUid(), request.getFromNumber()), envelopes);
+    }
+
     private String start(Key key, GroupReplica replica, PurgeReplicaRequest request) {
         purges.remove(key);
         if (purges.size() == MAX_PURGES) {
@@ -134,8 +149,7 @@ public final class PurgeApi extends PurgeServiceGrpc.PurgeServiceImplBase {
             }
             purges.remove(oldest.get());
         }
-        UnwantedEntries unwanted =
-                new UnwantedEntries(replica, request.getStreamUid(), new ErasedKeys(request.getKeysList()), dataKeys);
+        UnwantedEntries unwanted = new UnwantedEntries(replica, request.getStreamUid(), records(request), dataKeys);
         AtomicReference<String> activity = new AtomicReference<>("is rewriting its files");
         purges.put(
                 key,

@@ -12,5 +12,6 @@ public interface ReplicaPurger {
     /** @param waitingFor a sentence, or empty if the group is purged */
     record Step(ErasureState state, String waitingFor) {}
 
+    /** @param keys empty if the ledger says what was erased */
     Step step(GroupReplica replica, List<ByteString> keys, ErasureState state);
 }

@@ -20,7 +20,7 @@ final class SavedStreams {
     private SavedStreams() {}
 
     /** Returns the streams with saved records of a stream, in the order of their UIDs. */
-    static List<StreamInfo> of(MetadataImage image, StreamInfo stream) {
+    private static List<StreamInfo> of(MetadataImage image, StreamInfo stream) {
         String prefix = DivergedStreams.prefix(DeletedStreams.publicName(stream));
         return image.streams().values().stream()
                 .filter(other -> DeletedStreams.publicName(other).startsWith(prefix)

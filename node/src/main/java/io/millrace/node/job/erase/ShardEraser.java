@@ -1,26 +1,25 @@
 package io.millrace.node.job.erase;
 
+import io.millrace.common.erasure.ErasedRecords;
+import io.millrace.common.erasure.Verdict;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.record.StoredRecord;
 import io.millrace.common.removal.Removal;
 import io.millrace.node.job.rewrite.Merging;
-import io.millrace.node.job.rewrite.RecordFilter;
 import io.millrace.node.job.rewrite.Run;
 import io.millrace.node.job.rewrite.ShardRewriter;
 import io.millrace.node.job.tier.TierErasure;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.OffsetRange;
-import io.millrace.proto.api.v1.EraseKeysRequest;
-import io.millrace.proto.internal.v1.ErasureState;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +35,9 @@ final class ShardEraser {
     /**
      * What a step has done.
      *
-     * @param state where the search of the shard continues; its offset is at the shard's end if nothing is left
+     * @param offset where the search continues
      */
-    record Step(ErasureState state, long erasedRecords, long keptAggregates, long searchedBytes) {}
+    record Step(long offset, long erasedRecords, long keptAggregates, long searchedBytes) {}
 
     ShardEraser(ShardRewriter rewriter, TierErasure tier, CollectorRegistry registry) {
         this.tier = tier;
@@ -54,12 +53,14 @@ final class ShardEraser {
             GroupReplica replica,
             StreamInfo stream,
             ShardInfo shard,
-            EraseKeysRequest request,
-            ErasureState state,
+            ErasedRecords records,
+            boolean isDryRun,
+            OffsetRange range,
             long maxBytes) {
-        ErasedKeys keys = new ErasedKeys(request.getKeysList());
-        long end = state.hasShardEnd() ? state.getShardEnd() : end(replica, shard);
-        long at = state.getOffset();
+        BiFunction<Long, StoredRecord, Verdict> verdicts = (offset, record) ->
+                offset < range.to() ? records.judge(shard.id().number(), offset, record) : Verdict.KEEP;
+        long end = range.to();
+        long at = range.from();
         long removed = 0;
         long aggregates = 0;
         long searched = 0;
@@ -67,7 +68,7 @@ final class ShardEraser {
         long stable = Math.min(end, view(replica, shard).offsets().stable());
         while (at < stable && searched < maxBytes) {
             ShardView view = view(replica, shard);
-            if (!request.getDryRun()
+            if (!isDryRun
                     && replica.holds()
                             .obstacle(Removal.REPLACE_BLOCKS, view.move())
                             .isPresent()) {
@@ -76,7 +77,7 @@ final class ShardEraser {
             long from = view.offsets().startOfRead(at);
             Optional<ObjectRow> object = replica.tier().objectAt(shard.uid(), from);
             if (object.isPresent()) {
-                ObjectEraser.Result result = new ObjectEraser(rewriter, tier, request, keys)
+                ObjectEraser.Result result = new ObjectEraser(rewriter, tier, isDryRun, verdicts)
                         .erase(replica, view, object.get(), new OffsetRange(Math.min(from, end), end));
                 at = Math.min(end, object.get().getToOffset());
                 removed += result.erasedRecords();
@@ -84,48 +85,31 @@ final class ShardEraser {
                 searched += result.searchedBytes();
                 continue;
             }
-            Set<Long> kept = new HashSet<>();
-            RecordFilter filter = (offset, record) -> {
-                ErasedKeys.Match match = keys.match(record);
-                if (match == ErasedKeys.Match.AGGREGATE && !request.getWithAggregates()) {
-                    kept.add(offset);
-                    return false;
-                }
-                return match != ErasedKeys.Match.NONE;
-            };
+            ErasureFilter filter = new ErasureFilter(verdicts);
             Optional<Run> run = rewriter.select(replica, shard.uid(), new OffsetRange(at, stable), filter);
             if (run.isEmpty()) {
                 at = stable;
                 break;
             }
             searched += run.get().rawBytes();
-            Optional<Run> affected =
-                    request.getDryRun() ? Optional.empty() : run.get().affected();
+            Optional<Run> affected = isDryRun ? Optional.empty() : run.get().affected();
             if (affected.isEmpty()
                     || rewriter.replace(replica, stream, affected.get(), filter, Merging.NONE)
                             .isPresent()) {
                 at = run.get().end();
                 removed += run.get().removed();
-                aggregates += kept.size();
+                aggregates += filter.mixed().size();
             }
         }
-        if (removed > 0 && !request.getDryRun()) {
+        if (removed > 0 && !isDryRun) {
             erased.inc((double) removed);
             LOG.info("Stream {}, {}: erased {} records", stream.name(), shard.id(), removed);
         }
-        return new Step(
-                state.toBuilder()
-                        .setShardNumber(shard.id().number())
-                        .setOffset(at)
-                        .setShardEnd(end)
-                        .build(),
-                removed,
-                aggregates,
-                searched);
+        return new Step(at, removed, aggregates, searched);
     }
 
     /** A deposed leader could miss records that were acknowledged before the erasure began. */
-    private static long end(GroupReplica replica, ShardInfo shard) {
+    static long end(GroupReplica replica, ShardInfo shard) {
         replica.log().readBarrier().join();
         return view(replica, shard).offsets().end();
     }

@@ -1,6 +1,8 @@
 package io.millrace.node.job.erase;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.erasure.ErasedRecords;
+import io.millrace.common.erasure.Verdict;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
@@ -23,10 +25,10 @@ final class UnwantedEntries implements Predicate<ByteBuffer> {
 
     private final GroupReplica replica;
     private final long streamUid;
-    private final ErasedKeys erased;
+    private final ErasedRecords erased;
     private final DataKeys dataKeys;
 
-    UnwantedEntries(GroupReplica replica, long streamUid, ErasedKeys erased, DataKeys dataKeys) {
+    UnwantedEntries(GroupReplica replica, long streamUid, ErasedRecords erased, DataKeys dataKeys) {
         this.replica = replica;
         this.streamUid = streamUid;
         this.erased = erased;
@@ -59,7 +61,7 @@ final class UnwantedEntries implements Predicate<ByteBuffer> {
         if (block.header().hasRecords()) {
             for (StoredRecord record :
                     Block.read(dataKeys.decrypt(shardUid, block).bytes())) {
-                if (erased.match(record) != ErasedKeys.Match.NONE) {
+                if (!erased.judge(record).equals(Verdict.KEEP)) {
                     return true;
                 }
             }

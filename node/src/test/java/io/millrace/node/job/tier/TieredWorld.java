@@ -44,6 +44,7 @@ import io.millrace.node.iterator.IteratorTokens;
 import io.millrace.node.job.JobRunner;
 import io.millrace.node.job.clean.CleanerSettings;
 import io.millrace.node.job.erase.ErasureApi;
+import io.millrace.node.job.erase.ErasureParts;
 import io.millrace.node.job.erase.ErasureSteps;
 import io.millrace.node.job.erase.ReplicaPurger;
 import io.millrace.node.job.rewrite.ShardRewriter;
@@ -445,6 +446,7 @@ final class TieredWorld implements AutoCloseable {
                             new ShardRewriter(keys),
                             (led, erased, state) -> new ReplicaPurger.Step(state, ""),
                             tier,
+                            ErasureParts.NONE,
                             () -> CleanerSettings.DEFAULTS,
                             registry),
                     task -> erasing.execute(task));

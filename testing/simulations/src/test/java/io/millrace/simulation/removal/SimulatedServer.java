@@ -13,12 +13,15 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
+import io.millrace.common.erasure.Envelopes;
+import io.millrace.common.erasure.OutputErasure;
 import io.millrace.common.grpc.Reply;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.limits.ShardCapacity;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.erasure.command.ErasureCommands;
 import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.cluster.MetadataFreshness;
@@ -34,7 +37,9 @@ import io.millrace.node.job.clean.Cleaner;
 import io.millrace.node.job.clean.CleanerSettings;
 import io.millrace.node.job.clean.SweepApi;
 import io.millrace.node.job.erase.ErasureApi;
+import io.millrace.node.job.erase.ErasureParts;
 import io.millrace.node.job.erase.ErasureSteps;
+import io.millrace.node.job.erase.PendingErasures;
 import io.millrace.node.job.erase.PurgeApi;
 import io.millrace.node.job.erase.ReplicaPurger;
 import io.millrace.node.job.hold.HoldExpiry;
@@ -152,9 +157,16 @@ final class SimulatedServer implements ClusterView, MetadataFreshness, Environme
                 jobs,
                 registry);
         moves = new MoveSteps(new FrozenPeers(this, peers), group -> true, time(), now);
-        purges = new PurgeApi(this, keys, time());
+        purges = new PurgeApi(this, keys, Envelopes.NONE, time());
+        ErasureParts parts = new ErasureParts(
+                command ->
+                        CompletableFuture.completedFuture(cluster.commit(ErasureCommands.entry(command.toBuilder()))),
+                Envelopes.NONE,
+                OutputErasure.NONE);
         erasures = new ErasureApi(
-                context, new ErasureSteps(context, this, rewriter, this::purge, tier, () -> CLEANER, registry), soon);
+                context,
+                new ErasureSteps(context, this, rewriter, this::purge, tier, parts, () -> CLEANER, registry),
+                soon);
 
         String name = InProcessServerBuilder.generateName();
         server = InProcessServerBuilder.forName(name)
@@ -200,6 +212,11 @@ final class SimulatedServer implements ClusterView, MetadataFreshness, Environme
                 now,
                 INTERVAL,
                 new HoldExpiry(this, this, time(), () -> DiskWatermarks.DEFAULTS, jobs, registry)::run);
+        jobs.repeat(
+                JobKind.ERASURES,
+                now,
+                INTERVAL,
+                new PendingErasures(this, erasures, cluster.random::nextLong, jobs.failures(JobKind.ERASURES))::step);
         jobs.repeat(JobKind.CLEANER, soon, INTERVAL, cleaner::step);
     }
 
