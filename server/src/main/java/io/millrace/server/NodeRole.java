@@ -4,9 +4,9 @@ import io.grpc.ServerServiceDefinition;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Timers;
-import io.millrace.common.erasure.Envelopes;
 import io.millrace.common.erasure.OutputErasure;
 import io.millrace.common.removal.RemovalRules;
+import io.millrace.functions.call.FailureEnvelopes;
 import io.millrace.node.DataPlane;
 import io.millrace.node.api.MembershipApi;
 import io.millrace.node.cluster.AssignmentReconciler;
@@ -131,7 +131,7 @@ final class NodeRole implements AutoCloseable {
                 masterKeys,
                 context.remoteBlocks(),
                 tier.place(),
-                new ErasureParts(ErasureParts.Ledger.of(controllers), Envelopes.NONE, OutputErasure.NONE),
+                new ErasureParts(ErasureParts.Ledger.of(controllers), new FailureEnvelopes(), OutputErasure.NONE),
                 context.metrics());
         context.metrics()
                 .register(

@@ -1,5 +1,6 @@
 package io.millrace.functions.call;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.functions.plan.EventRecord;
 import io.millrace.functions.plan.Step;
@@ -7,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Writes the documents for a failure destination: Lambda's description of a batch, with the event as {@code payload}. */
 public final class FailureRecords {
@@ -46,10 +48,12 @@ public final class FailureRecords {
             String payload = new String(
                     new Invocation(whole.id(), 0, some, whole.otherFields(), false).event(), StandardCharsets.UTF_8);
             int parts = (payload.length() - 1) / maxPayload + 1;
+            Optional<JsonNode> keys = parts == 1 ? Optional.empty() : keys(some);
             for (int part = 0; part < parts; part++) {
                 ObjectNode document = description(step, whole.id(), some, nowMillis);
                 if (parts > 1) {
                     document.put("part", part + 1).put("parts", parts);
+                    keys.ifPresent(list -> document.set(PartKeys.MEMBER, list));
                 }
                 int end = (int) Math.min(payload.length(), (part + 1L) * maxPayload);
                 documents.add(JsonFormat.bytes(document.put("payload", payload.substring(part * maxPayload, end))));
@@ -57,6 +61,10 @@ public final class FailureRecords {
             from = to;
         } while (from < records.size());
         return documents;
+    }
+
+    private Optional<JsonNode> keys(List<EventRecord> records) {
+        return FailureEnvelopes.streamIn(source.sourceArn()).flatMap(stream -> PartKeys.of(stream, records));
     }
 
     private ObjectNode description(Step step, String id, List<EventRecord> records, long nowMillis) {
@@ -77,17 +85,20 @@ public final class FailureRecords {
                 .put("timestamp", Instant.ofEpochMilli(nowMillis).toString());
         ObjectNode batch = document.putObject("KinesisBatchInfo").put("shardId", shardId);
         if (!records.isEmpty()) {
-            EventRecord last = records.get(records.size() - 1);
-            batch.put("startSequenceNumber", records.get(0).id())
-                    .put("endSequenceNumber", last.id())
-                    .put(
-                            "approximateArrivalOfFirstRecord",
-                            Instant.ofEpochMilli(records.get(0).arrivalMillis()).toString())
-                    .put(
-                            "approximateArrivalOfLastRecord",
-                            Instant.ofEpochMilli(last.arrivalMillis()).toString());
+            describeEnds(batch, records.getFirst(), records.getLast());
         }
         batch.put("batchSize", records.size()).put("streamArn", source.sourceArn());
         return document;
+    }
+
+    static void describeEnds(ObjectNode batch, EventRecord first, EventRecord last) {
+        batch.put("startSequenceNumber", first.id())
+                .put("endSequenceNumber", last.id())
+                .put(
+                        "approximateArrivalOfFirstRecord",
+                        Instant.ofEpochMilli(first.arrivalMillis()).toString())
+                .put(
+                        "approximateArrivalOfLastRecord",
+                        Instant.ofEpochMilli(last.arrivalMillis()).toString());
     }
 }

@@ -1,11 +1,17 @@
 package io.millrace.functions.call;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Header;
 import io.millrace.client.RecordDetails;
+import io.millrace.common.batch.BatchRecord;
+import io.millrace.common.batch.RecordHeader;
+import io.millrace.common.batch.RecordHeaders;
+import io.millrace.common.record.StoredRecord;
 import io.millrace.functions.plan.EventRecord;
 import io.millrace.functions.plan.Step;
 import io.millrace.functions.plan.Window;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +20,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +73,34 @@ public final class KinesisEvents {
         System.arraycopy(data, 0, json, start.length, data.length);
         System.arraycopy(end, 0, json, start.length + data.length, end.length);
         return new EventRecord(number, record.arrivalMillis(), json);
+    }
+
+    /**
+     * Returns the record whose member {@code kinesis} this is, with its keys, data and headers.
+     *
+     * @throws IllegalArgumentException if a member is not Base64
+     */
+    static StoredRecord decode(JsonNode fields) {
+        ByteBuffer partitionKey =
+                StandardCharsets.UTF_8.encode(fields.path("partitionKey").asText());
+        ByteBuffer data = Objects.requireNonNullElse(bytes(fields.path("data")), ByteBuffer.allocate(0));
+        RecordHeaders headers = RecordHeaders.of(fields.path("headers")
+                .valueStream()
+                .map(header -> new RecordHeader(
+                        StandardCharsets.UTF_8.encode(header.path("key").asText()), bytes(header.path("value"))))
+                .toList());
+        ByteBuffer key = fields.has("key") ? bytes(fields.path("key")) : partitionKey;
+        return new StoredRecord(0, partitionKey, null, data, new BatchRecord(key, data, headers, -1));
+    }
+
+    /** Returns the number and the time of the record whose member {@code kinesis} this is. */
+    static EventRecord withoutContents(JsonNode fields) {
+        long millis = Math.round(fields.path("approximateArrivalTimestamp").asDouble() * 1000);
+        return new EventRecord(fields.path("sequenceNumber").asText(), millis, new byte[0]);
+    }
+
+    private static @Nullable ByteBuffer bytes(JsonNode base64) {
+        return base64.isTextual() ? ByteBuffer.wrap(Base64.getDecoder().decode(base64.asText())) : null;
     }
 
     /** Returns what the partition key and the data do not tell, and what a failure record would therefore lose. */
