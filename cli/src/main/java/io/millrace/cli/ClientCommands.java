@@ -14,6 +14,7 @@ import io.millrace.cli.cluster.PlanCommand;
 import io.millrace.cli.cluster.TierCommand;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.delivery.DeliveryCommand;
+import io.millrace.cli.erasure.ErasureCommand;
 import io.millrace.cli.function.FunctionCommand;
 import io.millrace.cli.group.ConsumerCommand;
 import io.millrace.cli.group.GroupCommand;
@@ -62,6 +63,7 @@ public final class ClientCommands {
             FunctionCommand.class,
             MigrateCommand.class,
             MirrorCommand.class,
+            ErasureCommand.class,
             AccessKeyCommand.class,
             UserCommand.class,
             PolicyCommand.class,

@@ -23,7 +23,7 @@ final class CommandGroups {
                     List.of("migrate", "mirror", "agent", "delivery", "schema", "function", "sql")),
             new Group(
                     "Control access and encryption",
-                    List.of("access-key", "user", "policy", "acl", "quota", "encryption")),
+                    List.of("access-key", "user", "policy", "acl", "quota", "encryption", "erasure")),
             new Group(
                     "Run a cluster", List.of("server", "config", "run", "health", "cluster", "node", "tier", "limits")),
             new Group("Plan capacity", List.of("plan", "bench")));

@@ -381,7 +381,7 @@ public final class Controller implements AutoCloseable {
                         config.sealing()),
                 new QueueAdminApi(face, calls, env),
                 new TopicApi(face, calls, config.self(), env.time(), config.topicDefaults()),
-                new ErasureLedgerApi(face::image, calls),
+                new ErasureLedgerApi(face, calls),
                 new MirrorStreamApi(
                         face,
                         calls,

@@ -14,8 +14,12 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /** The steps of one erasure that call the cluster. Not thread-safe. */
 final class Erasure {
@@ -31,6 +35,7 @@ final class Erasure {
     private final ConnectionOptions connection;
     private final Cluster cluster;
     private final String stream;
+    private final Set<String> remains = new LinkedHashSet<>();
 
     Erasure(ConnectionOptions connection, Cluster cluster, String stream) {
         this.connection = connection;
@@ -77,20 +82,47 @@ final class Erasure {
             }
             last.add(key.array());
         }
-        long erased = 0;
-        long kept = 0;
+        ErasureClient.Progress total = new ErasureClient.Progress(0, 0, 0, "");
         try (ProgressDisplay display = connection.progress("erasing", ProgressDisplay.Unit.BYTES)) {
             for (List<byte[]> some : calls) {
-                ErasureClient.Progress result = cluster.erasure()
-                        .erase(
-                                stream,
-                                some,
-                                options,
-                                progress -> display.update(progress.searchedBytes(), 0, progress.activity()));
-                erased += result.erasedRecords();
-                kept += result.keptAggregates();
+                total = sum(total, call(some, options, display));
             }
         }
-        return new ErasureClient.Progress(erased, kept, 0, "");
+        return total;
+    }
+
+    /** Returns the servers' messages about places in which the keys may remain. */
+    Set<String> remains() {
+        return remains;
+    }
+
+    /** What remains of some keys must not keep the others from being erased. */
+    private ErasureClient.Progress call(List<byte[]> keys, Set<ErasureClient.Option> options, ProgressDisplay display) {
+        AtomicReference<ErasureClient.Progress> last = new AtomicReference<>(new ErasureClient.Progress(0, 0, 0, ""));
+        try {
+            return cluster.erasure().erase(stream, keys, options, progress -> {
+                last.set(progress);
+                display.update(progress.searchedBytes(), 0, progress.activity());
+            });
+        } catch (MillraceException e) {
+            if (e.code() != ErrorCode.RESOURCE_IN_USE || options.contains(ErasureClient.Option.DRY_RUN)) {
+                throw e;
+            }
+            remains.add(String.valueOf(e.getMessage()));
+            return Objects.requireNonNull(last.get());
+        }
+    }
+
+    private static ErasureClient.Progress sum(ErasureClient.Progress first, ErasureClient.Progress second) {
+        return new ErasureClient.Progress(
+                first.erasedRecords() + second.erasedRecords(),
+                first.keptAggregates() + second.keptAggregates(),
+                0,
+                "",
+                first.erasedCopies() + second.erasedCopies(),
+                Stream.concat(first.destinations().stream(), second.destinations().stream())
+                        .distinct()
+                        .toList(),
+                List.of());
     }
 }

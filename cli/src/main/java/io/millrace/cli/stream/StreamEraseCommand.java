@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "erase",
         description =
-                "Erase all records of some keys from a stream, and wait until their bytes have left every replica's disk.",
+                "Erase all records of some keys from a stream and its copies, and wait until their bytes have left every replica's disk.",
         footer = {
             "",
             "The command reads the whole stream before and after it erases, so give it many keys at once. It fails if a record "
@@ -56,7 +56,7 @@ import picocli.CommandLine.Option;
 final class StreamEraseCommand implements Callable<Integer> {
 
     static final String UNREACHED =
-            "An erasure does not reach the files of backups, snapshots of the disks, other streams, dead letters, or what consumers and deliveries have copied.";
+            "The bytes stay in older backups, although no restore brings them back, in snapshots of the disks, and in what consumers and destinations have received.";
 
     @Mixin
     private final ConnectionOptions connection;
@@ -156,16 +156,27 @@ final class StreamEraseCommand implements Callable<Integer> {
             failure = Optional.of("A second search still found " + Human.count(remaining, "record")
                     + " of the keys. Stop the producers that write them, and repeat the command.");
         }
-        print(result, counts, isReadable && failure.isEmpty() && (dryRun || result.keptAggregates() == 0));
+        List<String> failures = new ArrayList<>(erasure.remains());
+        failure.ifPresent(failures::add);
+        if (!isReadable && !areBytesGiven(before.notation())) {
+            failures.add(
+                    "The stream cannot be read, so the keys may remain in other spellings, or with a schema. Repeat"
+                            + " the command with the permission to read, after undeleting a deleted stream. If you mean only"
+                            + " these bytes, add --key-format and --exact.");
+        }
+        boolean isComplete = failures.isEmpty() && (dryRun || result.keptAggregates() == 0);
+        print(result, counts, isComplete);
         before.warnings().forEach(connection::warn);
-        if (!isReadable) {
-            connection.warn("The stream cannot be read, so its records were not counted by key. The keys may remain in"
-                    + " other spellings, or with a schema.");
+        if (!failures.isEmpty()) {
+            throw CommandFailure.refused(String.join("\n", failures));
         }
-        if (failure.isPresent()) {
-            throw CommandFailure.refused(failure.get());
-        }
-        return dryRun || result.keptAggregates() == 0 ? ExitCode.OK : ExitCode.REFUSED;
+        return isComplete ? ExitCode.OK : ExitCode.REFUSED;
+    }
+
+    /** Returns whether the user has ruled out all keys that only a search could find. */
+    private boolean areBytesGiven(Optional<KeyNotation> notation) {
+        return notation.filter(it -> it == KeyNotation.HEX || it == KeyNotation.BASE64 || list.isExact())
+                .isPresent();
     }
 
     private Set<ByteBuffer> bytes(KeyCensus census) {
@@ -202,9 +213,11 @@ final class StreamEraseCommand implements Callable<Integer> {
         json.put("name", stream.name());
         json.put("dryRun", dryRun);
         json.put("erasedRecords", result.erasedRecords());
+        json.put("erasedCopies", result.erasedCopies());
         json.put("keptAggregates", result.keptAggregates());
         json.put("complete", isComplete);
         json.put("recordsByKey", counts);
+        json.put("destinations", result.destinations());
         output.print(json, () -> lines(result, counts));
     }
 
@@ -218,6 +231,13 @@ final class StreamEraseCommand implements Callable<Integer> {
         if (result.keptAggregates() > 0) {
             lines.add("The keys remain in " + Human.count(result.keptAggregates(), "KPL aggregate")
                     + " with records of other keys. Add --with-aggregates to erase those records too.");
+        }
+        if (result.erasedCopies() > 0) {
+            lines.add("erased " + Human.count(result.erasedCopies(), "copy", "copies") + " from other streams");
+        }
+        if (!result.destinations().isEmpty()) {
+            lines.add("These destinations may have received the records. Erase them there yourself:");
+            result.destinations().forEach(destination -> lines.add("  " + destination));
         }
         lines.add(UNREACHED);
         return lines;

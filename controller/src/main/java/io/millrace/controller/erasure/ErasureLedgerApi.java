@@ -2,14 +2,18 @@ package io.millrace.controller.erasure;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ErasureLedger;
 import io.millrace.common.metadata.ErasureLedger.Row;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.CommandRefusals;
 import io.millrace.controller.erasure.command.ErasureCommands;
+import io.millrace.proto.api.v1.ErasureEntry;
 import io.millrace.proto.api.v1.ErasureLedgerServiceGrpc;
 import io.millrace.proto.api.v1.ImportErasureRequest;
+import io.millrace.proto.api.v1.ImportErasureResponse;
 import io.millrace.proto.api.v1.ListErasuresRequest;
 import io.millrace.proto.api.v1.ListErasuresResponse;
 import io.millrace.proto.storage.v1.ErasureCommand;
@@ -17,25 +21,26 @@ import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.RecordErasure;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** ErasureLedgerService on a controller. The leader responds, and the others forward calls to it. Handlers do not block. */
 public final class ErasureLedgerApi implements BindableService {
     private static final int PAGE_BYTES = 1 << 20;
 
-    private final Supplier<MetadataImage> image;
+    private final AdminBackend backend;
     private final AdminCalls calls;
 
-    public ErasureLedgerApi(Supplier<MetadataImage> image, AdminCalls calls) {
-        this.image = image;
+    public ErasureLedgerApi(AdminBackend backend, AdminCalls calls) {
+        this.backend = backend;
         this.calls = calls;
     }
 
     @Override
     public ServerServiceDefinition bindService() {
         return calls.bind(ErasureLedgerServiceGrpc.getServiceDescriptor())
-                .read(ErasureLedgerServiceGrpc.getListErasuresMethod(), request -> list(image.get(), request))
+                .read(ErasureLedgerServiceGrpc.getListErasuresMethod(), request -> list(backend.image(), request))
                 .write(
                         ErasureLedgerServiceGrpc.getFollowErasuresMethod(),
                         follower -> ErasureCommands.entry(
@@ -44,14 +49,15 @@ public final class ErasureLedgerApi implements BindableService {
                         ErasureLedgerServiceGrpc.getForgetErasureFollowerMethod(),
                         request -> ErasureCommands.entry(
                                 ErasureCommand.newBuilder().setForget(request.getName())))
-                .write(ErasureLedgerServiceGrpc.getImportErasureMethod(), request -> imported(image.get(), request))
+                .readLater(ErasureLedgerServiceGrpc.getImportErasureMethod(), this::importErasure)
                 .build();
     }
 
     public static ListErasuresResponse list(MetadataImage image, ListErasuresRequest request) {
         ErasureLedger ledger = image.erasures();
-        ListErasuresResponse.Builder response =
-                ListErasuresResponse.newBuilder().setClusterId(image.cluster().clusterId());
+        ListErasuresResponse.Builder response = ListErasuresResponse.newBuilder()
+                .setClusterId(image.cluster().clusterId())
+                .setHasLedger(image.cluster().allows(FeatureLevels.ERASURE_LEDGER));
         Stream<Row> rows;
         if (request.getStreamName().isEmpty()) {
             rows = ledger.all();
@@ -73,6 +79,25 @@ public final class ErasureLedgerApi implements BindableService {
             response.addEntries(row.entry());
         }
         return response.setMore(response.getEntriesCount() < later.size()).build();
+    }
+
+    /** Mirrors repeat the call until the entry is applied, so only a new one enters the log. */
+    private CompletableFuture<ImportErasureResponse> importErasure(ImportErasureRequest request) {
+        MetadataEntry command = imported(backend.image(), request);
+        return known(backend.image(), request)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(
+                        () -> backend.propose(command).thenApply(done -> ImportErasureResponse.getDefaultInstance()));
+    }
+
+    /** Returns the response for an erasure that the stream has already. */
+    public static Optional<ImportErasureResponse> known(MetadataImage image, ImportErasureRequest request) {
+        return image.erasures().of(request.getStreamUid()).stream()
+                .filter(row -> row.id() == request.getErasure().getId())
+                .findFirst()
+                .map(row -> ImportErasureResponse.newBuilder()
+                        .setApplied(row.state() == ErasureEntry.State.STATE_APPLIED)
+                        .build());
     }
 
     /** The permission was checked for the name, so the UID must belong to it. */

@@ -259,7 +259,7 @@ class CompleteErasuresIT {
     }
 
     @Test
-    void aCallerThatMayNotReadErasesPlainKeysWithAWarning() throws IOException {
+    void aCallerThatMayNotReadErasesPlainKeysAndFails() throws IOException {
         create("blind", 1);
         write("blind", "ann", "bea");
         try (CommandLineHarness blind = CommandLineHarness.connectedWithHook(() -> {
@@ -267,10 +267,22 @@ class CompleteErasuresIT {
         })) {
             assertThat(blind.run(
                             "stream", "erase", "blind", "--key", "ann", "-o", "json", "--endpoint", cluster.endpoint()))
-                    .isZero();
+                    .isEqualTo(1);
             assertThat(JSON.readTree(blind.out).path("complete").asBoolean(true))
                     .isFalse();
             assertThat(blind.err).contains("other spellings");
+            assertThat(blind.run(
+                            "stream",
+                            "erase",
+                            "blind",
+                            "--key",
+                            "ann",
+                            "--key-format",
+                            "text",
+                            "--exact",
+                            "--endpoint",
+                            cluster.endpoint()))
+                    .isZero();
             register("blind-key", "key.avsc", "\"string\"");
             assertThat(blind.run("stream", "erase", "blind", "--key", "bea", "--endpoint", cluster.endpoint()))
                     .isEqualTo(1);

@@ -809,11 +809,6 @@ class MirrorIT {
         assertThat(east.streams().texts("orders", ReaderOptions.polling())).containsExactly("a", "b", "c", "d", "e");
         assertThat(east.streams().texts("orders.diverged-1", ReaderOptions.polling()))
                 .containsExactly("never copied", "stale");
-
-        assertThatThrownBy(() -> erase(east, "orders")).hasMessageContaining("Stream orders.diverged-1");
-        assertThat(east.streams().texts("orders", ReaderOptions.polling())).isEmpty();
-        erase(east, "orders.diverged-1");
-        erase(east, "orders");
     }
 
     @Test
@@ -1246,10 +1241,6 @@ class MirrorIT {
                 .isGreaterThan(1_000_000);
         copy.ok("DELETE /subjects/renumbered");
         copy.ok("DELETE /subjects/renumbered?permanent=true");
-    }
-
-    private static void erase(TestCluster cluster, String stream) {
-        cluster.client().erasure().erase(stream, List.of("key".getBytes(UTF_8)), Set.of(), progress -> {});
     }
 
     private static void put(TestCluster cluster, String stream, String value) {

@@ -30,6 +30,8 @@ import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.coordination.CopyFences;
+import io.millrace.controller.erasure.ErasureLedgerApi;
+import io.millrace.controller.erasure.command.ErasureCommands;
 import io.millrace.controller.log.command.CommandHandlers;
 import io.millrace.controller.mirror.MirrorReports;
 import io.millrace.controller.mirror.MirrorStreamApi;
@@ -44,6 +46,7 @@ import io.millrace.proto.api.v1.DemoteStreamRequest;
 import io.millrace.proto.api.v1.DescribeImportsRequest;
 import io.millrace.proto.api.v1.DescribeImportsResponse;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
+import io.millrace.proto.api.v1.ErasureFollower;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.GetRecordsRequest;
 import io.millrace.proto.api.v1.GetRecordsResponse;
@@ -53,6 +56,7 @@ import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportBlocksResponse;
 import io.millrace.proto.api.v1.ImportState;
 import io.millrace.proto.api.v1.LayoutShard;
+import io.millrace.proto.api.v1.ListErasuresRequest;
 import io.millrace.proto.api.v1.ListMirrorsRequest;
 import io.millrace.proto.api.v1.ListMirrorsResponse;
 import io.millrace.proto.api.v1.ListStreamsRequest;
@@ -61,6 +65,7 @@ import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.api.v1.ReportMirrorRequest;
 import io.millrace.proto.api.v1.ShardIdentity;
 import io.millrace.proto.api.v1.StreamLayout;
+import io.millrace.proto.storage.v1.ErasureCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.ShardFence;
@@ -266,6 +271,10 @@ final class SimulatedSite {
         } else if (request instanceof DeleteStreamRequest it) {
             requireNamedUid(it.getStreamName(), it.getStreamUid());
             decide(MetadataCommands.deleteStream(it.getStreamName(), true));
+        } else if (request instanceof ListErasuresRequest it) {
+            return Optional.of(ErasureLedgerApi.list(image, it));
+        } else if (request instanceof ErasureFollower it) {
+            decide(ErasureCommands.entry(ErasureCommand.newBuilder().setFollow(it)));
         } else if (request instanceof ReportMirrorRequest it) {
             reports.add(image, it);
         } else if (request instanceof ListMirrorsRequest) {

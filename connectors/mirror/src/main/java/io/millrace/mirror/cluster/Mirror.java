@@ -54,6 +54,7 @@ public final class Mirror {
     final Settings settings;
     final Context context;
     final DeletionDelay delay;
+    final ErasureMirror erasures;
     private final GroupConfigMirror groupConfigs;
     private final Semaphore auditRoom = UnmatchedKeys.room();
     private final Map<String, TombstoneAudit> audits = new ConcurrentHashMap<>();
@@ -64,6 +65,7 @@ public final class Mirror {
         this.settings = settings;
         this.context = context;
         groupConfigs = new GroupConfigMirror(source, destination);
+        erasures = new ErasureMirror(source, destination, context);
         delay = new DeletionDelay(settings.deletionDelay(), context);
     }
 
@@ -146,6 +148,7 @@ public final class Mirror {
         if (!original.getSettings().getEncryptionKeyId().isEmpty()) {
             copy.ifPresent(ShardCopy::requireEncryption);
         }
+        erasures.step(original, copy);
         copy.ifPresent(own ->
                 request.setSettings(delay.apply(own.getStreamName(), original.getSettings(), own.getSettings())));
         return StreamCopy.step(

@@ -81,7 +81,7 @@ public final class MirrorRun {
         }
     }
 
-    /** Copies until each stream has caught up or has a problem, and then copies the positions. */
+    /** Copies until each stream has caught up or has a problem, then copies the positions, and waits for the erasures. */
     public Round catchUp() {
         while (true) {
             boolean wasHeld = held != null;
@@ -89,12 +89,31 @@ public final class MirrorRun {
             if (held == null
                     ? wasHeld || round.caughtUp()
                     : round.problems().keySet().containsAll(awaited) && wasHeld) {
+                followed.stream()
+                        .filter(stream -> !round.problems().containsKey(stream))
+                        .forEach(this::awaitErasures);
                 return round;
             }
             if (!round.advanced()) {
                 mirror.destination.calls().pause(Waits.PAUSE);
             }
         }
+    }
+
+    /** An erasure at the source waits until it hears that the copy has applied it, which needs the records that it covers. */
+    private void awaitErasures(String stream) {
+        var unused = new Waits(mirror.destination.calls(), this::notice)
+                .until("the servers have applied the erasures of stream " + stream, () -> {
+                    StreamLayout original = mirror.original(stream);
+                    Optional<StreamLayout> copy = mirror.destination.find(stream);
+                    if (copy.isEmpty()
+                            || !mirror.follows(original, copy)
+                            || mirror.erasures.follow(original, copy.get())) {
+                        return Optional.of(stream);
+                    }
+                    var unusedStep = mirror.step(original, copy);
+                    return Optional.empty();
+                });
     }
 
     /**

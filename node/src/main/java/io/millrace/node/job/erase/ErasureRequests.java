@@ -77,7 +77,7 @@ final class ErasureRequests {
     /**
      * Returns the stream with a name and the deleted ones that had it, the newest first.
      *
-     * @param onlyUid selects one of them for its entries in the ledger, unless it is 0
+     * @param onlyUid unless it is 0, the stream whose entries in the ledger are applied. They concern only it and older deleted ones.
      */
     private static List<StreamInfo> roots(MetadataImage image, String name, long onlyUid) {
         List<StreamInfo> roots = Stream.concat(
@@ -86,7 +86,8 @@ final class ErasureRequests {
                                 .filter(stream -> stream.status() != StreamStatus.CREATING
                                         && (onlyUid != 0 || !Queues.isOwnStream(image, name)))
                                 .stream())
-                .filter(stream -> onlyUid == 0 || stream.uid() == onlyUid)
+                .filter(stream ->
+                        onlyUid == 0 || stream.uid() == onlyUid || (stream.isDeleted() && stream.uid() < onlyUid))
                 .sorted(Comparator.comparingLong(StreamInfo::uid).reversed())
                 .toList();
         if (roots.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.millrace.node.job.erase;
 
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StreamInfo;
 import io.millrace.proto.api.v1.ErasureFollower;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,8 @@ record Followers(List<String> places, List<ErasureFollower> applying, List<Erasu
     static Followers behind(MetadataImage image, Map<Long, Long> needed) {
         List<ErasureFollower> behind = needed.entrySet().stream()
                 .flatMap(stream -> image.erasures().followersOf(stream.getKey()).stream()
-                        .filter(follower -> follower.getApplied() < stream.getValue()))
+                        .filter(follower -> follower.getApplied() < stream.getValue())
+                        .filter(follower -> follower.getStreamUid() == 0 || !isCopy(image, stream.getKey())))
                 .distinct()
                 .toList();
         List<ErasureFollower> silent = behind.stream()
@@ -31,6 +33,11 @@ record Followers(List<String> places, List<ErasureFollower> applying, List<Erasu
                         .filter(it -> it.getStreamUid() != 0 && !silent.contains(it))
                         .toList(),
                 silent);
+    }
+
+    /** The cluster that follows a mirror stream is its source, which has no records from it. */
+    private static boolean isCopy(MetadataImage image, long streamUid) {
+        return image.stream(streamUid).filter(StreamInfo::isMirror).isPresent();
     }
 
     static String waitingFor(ErasureFollower mirror) {

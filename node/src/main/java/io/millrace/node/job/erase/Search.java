@@ -29,7 +29,6 @@ record Search(Target target, List<ByteString> keys, List<Erasure> erasures) {
                     request.getKeysList(),
                     target.erasures(ErasureBounds.ALL.toBuilder()
                             .setId(state.getId())
-                            .setStreamUid(target.stream().uid())
                             .setWithAggregates(request.getWithAggregates())
                             .build()));
         }

@@ -96,7 +96,7 @@ record Target(StreamInfo stream, boolean isRoot, boolean hasRecords, List<String
                 .build();
         List<Erasure> erasures = new ArrayList<>();
         if (hasRecords) {
-            erasures.add(isRoot ? ofRoot : copiedPart(unbounded));
+            erasures.add(ofRoot.getStreamUid() == stream.uid() ? ofRoot : copiedPart(unbounded));
         }
         if (!copiedFrom.isEmpty()) {
             erasures.add(unbounded.toBuilder()
@@ -110,7 +110,7 @@ record Target(StreamInfo stream, boolean isRoot, boolean hasRecords, List<String
     /** The records that were written to a restored stream itself are no copies. */
     private Erasure copiedPart(Erasure erasure) {
         Map<Integer, Long> ends = stream.mirror().getLineage().getPromotedAtMap();
-        return stream.isMirror() || ends.isEmpty()
+        return isRoot || stream.isMirror() || ends.isEmpty()
                 ? erasure
                 : ErasureBounds.within(erasure, Collections.max(ends.keySet()) + 1, ends);
     }

@@ -1,0 +1,138 @@
+package io.millrace.kafkaclients;
+
+import static io.millrace.cli.Commands.millrace;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testkit.Await;
+import io.millrace.testkit.FileSearch;
+import io.millrace.testkit.TestSettings;
+import io.millrace.testkit.cluster.TestCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Erases keys from streams that another cluster mirrors. Each test has a stream and a mirror of its own. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(300)
+class MirroredErasuresIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    private Path directory;
+    private TestCluster east;
+    private TestCluster west;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) {
+        directory = temporary;
+        Map<String, String> settings = TestSettings.withStableLeaders(Map.of("retention.deleted-streams", "1h"));
+        east = TestCluster.builder(directory.resolve("east"))
+                .unlimited()
+                .settings(settings)
+                .start();
+        west = TestCluster.builder(directory.resolve("west"))
+                .unlimited()
+                .settings(settings)
+                .start();
+    }
+
+    @AfterAll
+    void stop() {
+        west.close();
+        east.close();
+    }
+
+    @Test
+    void anErasureEndsWhenARunningMirrorHasAppliedIt() {
+        east.streams().create("running");
+        east.streams().put("running", "ann", "RUNNING-before-the-split");
+        east.client().admin().updateShardCount("running", 2);
+        east.client().admin().awaitActive("running", LIMIT);
+        east.streams().put("running", "ann", "RUNNING-after-the-split");
+        east.streams().put("running", "bea", "kept");
+        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            var unused = thread.submit(() -> mirror(east, west, "run", "running"));
+            try {
+                Await.until(
+                        "the copy has the records",
+                        LIMIT,
+                        () -> has(west, "running", "kept"),
+                        () -> millrace(west, "mirror", "status"));
+                assertThat(FileSearch.filesWith(directory.resolve("west"), "RUNNING-"))
+                        .isNotEmpty();
+
+                assertThat(erase(east, "running")).startsWith("0:").contains("erased 2 records");
+
+                assertThat(FileSearch.filesWith(directory, "RUNNING-")).isEmpty();
+                assertThat(west.streams().texts("running")).containsExactly("kept");
+                assertThat(erase(east, "running")).startsWith("0:").contains("erased 0 records");
+            } finally {
+                thread.shutdownNow();
+            }
+        }
+    }
+
+    @Test
+    void anErasureFailsUntilAStoppedMirrorHasRunAndSparesLaterRecords() {
+        east.streams().create("stopped");
+        east.streams().put("stopped", "ann", "STOPPED-copied");
+        assertThat(mirror(east, west, "run", "stopped", "--once")).startsWith("0:");
+        east.streams().put("stopped", "ann", "STOPPED-not-copied");
+
+        assertThat(erase(east, "stopped", "-o", "json"))
+                .startsWith("1:")
+                .containsPattern("\"complete\" ?: ?false")
+                .contains("no mirror has taken this erasure there");
+        east.streams().put("stopped", "ann", "written afterward");
+        assertThat(mirror(east, west, "run", "stopped", "--once")).startsWith("0:");
+
+        assertThat(FileSearch.filesWith(directory, "STOPPED-")).isEmpty();
+        assertThat(west.streams().texts("stopped")).containsExactly("written afterward");
+        assertThat(millrace(east, "erasure", "list")).containsPattern("cluster +stopped +0");
+    }
+
+    @Test
+    void anErasureAfterAForcedPromotionReachesTheOldSourceAndItsSavedRecords() {
+        east.streams().create("forced");
+        east.streams().put("forced", "ann", "FORCED-shared");
+        assertThat(mirror(east, west, "run", "forced", "--once")).startsWith("0:");
+        east.streams().put("forced", "ann", "FORCED-diverged");
+        east.streams().put("forced", "bea", "saved");
+        assertThat(millrace(west, "mirror", "promote", "forced", "--force")).startsWith("0:");
+
+        assertThat(erase(west, "forced")).startsWith("1:").contains("has the records of stream forced");
+        west.streams().put("forced", "ann", "written afterward");
+        assertThat(mirror(west, east, "rejoin", "forced")).startsWith("0:").contains("forced.diverged-1");
+        assertThat(mirror(west, east, "run", "forced", "--once")).startsWith("0:");
+
+        assertThat(FileSearch.filesWith(directory, "FORCED-")).isEmpty();
+        assertThat(east.streams().texts("forced")).containsExactly("written afterward");
+        assertThat(east.streams().texts("forced.diverged-1")).containsExactly("saved");
+    }
+
+    private static boolean has(TestCluster cluster, String stream, String text) {
+        return millrace(cluster, "get", stream).contains(text);
+    }
+
+    private static String erase(TestCluster cluster, String stream, String... more) {
+        return run(cluster, List.of("stream", "erase", stream, "--key", "ann"), more);
+    }
+
+    private static String mirror(TestCluster from, TestCluster to, String command, String name, String... more) {
+        return run(to, List.of("mirror", command, name, "--streams", name, "--from", from.endpoint()), more);
+    }
+
+    private static String run(TestCluster cluster, List<String> arguments, String... more) {
+        return millrace(
+                cluster, Stream.concat(arguments.stream(), Stream.of(more)).toArray(String[]::new));
+    }
+}
