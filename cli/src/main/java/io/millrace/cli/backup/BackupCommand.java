@@ -171,6 +171,7 @@ public final class BackupCommand implements Callable<Integer> {
             try {
                 if (keep != null) {
                     prune(made, keep, narrator);
+                    job.updateLedger(made);
                 }
                 pruningFailed = false;
             } finally {
@@ -231,7 +232,7 @@ public final class BackupCommand implements Callable<Integer> {
                     .setStartedMillis(Instant.parse(made.manifest().created()).toEpochMilli())
                     .setSizeBytes(
                             made.files().stream().mapToLong(StoredFile::bytes).sum())
-                    .setPlace(made.location())
+                    .setPlace(made.place().name().replaceFirst("/?$", "/") + made.folder())
                     .setPruningFailed(pruningFailed)
                     .build())) {
                 narrator.say("warning: the cluster has not recorded this backup as its last one");

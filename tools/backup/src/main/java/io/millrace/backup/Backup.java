@@ -237,6 +237,11 @@ public record Backup(BackupPlace place, String folder, BackupManifest manifest, 
         return place.locate(folder);
     }
 
+    /** Returns the place that has its folder. It is open as long as {@link #place}. */
+    public BackupPlace home() {
+        return folder.isEmpty() ? place.parent() : place;
+    }
+
     /** Where its manifest is, for a person. */
     String manifestLocation() {
         return location(BackupManifest.FILE);

@@ -97,17 +97,42 @@ public final class BackupJob {
     public Backup run(Options options) throws IOException {
         NextBackup next = new NextBackup(place, options, cluster.stoppedAt().isEmpty(), narrator);
         MetadataImage image = cluster.recentImage();
-        return next.add(next.name(began, image.cluster().featureLevel(), image.version()), this::write);
+        Backup made = next.add(
+                next.name(began, image.cluster().featureLevel(), image.version()), (draft, before, reusable) -> {
+                    before.ifPresent(backup -> checkCluster(backup, image));
+                    saveLedger(image.cluster().featureLevel());
+                    cluster.savedLedger().ifPresent(ledger -> ledger.copyTo(place));
+                    write(draft, reusable);
+                });
+        updateLedger(made);
+        return made;
     }
 
-    private void write(BackupDraft draft, Optional<Backup> before, Reusable reusable) throws IOException {
+    /** From then on, an erasure fails unless it is saved in the place. */
+    private void saveLedger(int featureLevel) throws IOException {
+        Optional<LedgerCalls> ledger = cluster.ledger();
+        if (ledger.isPresent() && featureLevel >= FeatureLevels.ERASURE_LEDGER) {
+            new LedgerSaver(ledger.get()).saveInOwn(place);
+        }
+    }
+
+    /** Saves the latest erasures, and tells the cluster how old the place's backups are. A finished backup is good even if that fails. */
+    public void updateLedger(Backup made) throws IOException {
+        try {
+            saveLedger(made.manifest().featureLevel());
+        } catch (CommandFailure | MillraceException e) {
+            narrator.say("warning: the erasures since the start of this backup were not saved: " + e.getMessage());
+        }
+    }
+
+    private void write(BackupDraft draft, Reusable reusable) throws IOException {
         try (BackupLease lease = new BackupLease(cluster, narrator)) {
             currentLease = lease;
             if (isStopped) {
                 lease.abort();
             }
             lease.check();
-            BackupManifest manifest = copy(draft, lease, before, reusable);
+            BackupManifest manifest = copy(draft, lease, reusable);
             lease.confirm();
             Backup.finish(draft, manifest);
         }
@@ -127,8 +152,7 @@ public final class BackupJob {
         }
     }
 
-    private BackupManifest copy(BackupDraft draft, BackupLease lease, Optional<Backup> before, Reusable reusable)
-            throws IOException {
+    private BackupManifest copy(BackupDraft draft, BackupLease lease, Reusable reusable) throws IOException {
         List<StoredFile> files = new ArrayList<>();
         Metadata cut = metadata(draft, CUT);
         int level = cut.image().cluster().featureLevel();
@@ -140,7 +164,6 @@ public final class BackupJob {
         }
         files.addAll(keep(draft, CUT, cut));
         MetadataImage image = cut.image();
-        before.ifPresent(backup -> checkCluster(backup, image));
         narrator.say("metadata: version " + image.version() + ", "
                 + Human.count(image.streams().size(), "stream") + ", "
                 + Human.count(image.openShardCount(), "open shard"));

@@ -21,6 +21,16 @@ public interface BackupSource {
         return Optional.empty();
     }
 
+    /** Returns the ledger of erasures of a cluster that runs. */
+    default Optional<LedgerCalls> ledger() {
+        return Optional.empty();
+    }
+
+    /** Returns, for a cluster that no longer runs, the erasures that were saved with its earlier backups. */
+    default Optional<SavedLedger> savedLedger() {
+        return Optional.empty();
+    }
+
     /** Returns the metadata, which may be out of date. */
     MetadataImage recentImage() throws IOException;
 

@@ -13,6 +13,11 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.NodeInfo;
 import io.millrace.node.cluster.ImageDownload;
+import io.millrace.proto.api.v1.ErasureFollower;
+import io.millrace.proto.api.v1.ErasureLedgerServiceGrpc;
+import io.millrace.proto.api.v1.ErasureLedgerServiceGrpc.ErasureLedgerServiceBlockingStub;
+import io.millrace.proto.api.v1.ListErasuresRequest;
+import io.millrace.proto.api.v1.ListErasuresResponse;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.MetadataVersionRequest;
 import io.millrace.proto.internal.v1.NodeServiceGrpc;
@@ -34,10 +39,11 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A cluster that is reached through the internal services of its servers. */
-public final class GrpcBackupSource implements BackupSource {
+public final class GrpcBackupSource implements BackupSource, LedgerCalls {
 
     private static final long CALL_TIMEOUT_SECONDS = 15;
     private static final Duration CATCH_UP = Duration.ofSeconds(15);
@@ -87,6 +93,32 @@ public final class GrpcBackupSource implements BackupSource {
                 if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                     throw BackupJob.tooOld("servers that do not know holds for backups");
                 }
+                throw GrpcErrors.fromStatus(e);
+            }
+        });
+    }
+
+    @Override
+    public Optional<LedgerCalls> ledger() {
+        return Optional.of(this);
+    }
+
+    @Override
+    public ListErasuresResponse list(ListErasuresRequest request) throws IOException {
+        return callLedger(stub -> stub.listErasures(request));
+    }
+
+    @Override
+    public void follow(ErasureFollower follower) throws IOException {
+        var unused = callLedger(stub -> stub.followErasures(follower));
+    }
+
+    private <T> T callLedger(Function<ErasureLedgerServiceBlockingStub, T> call) throws IOException {
+        return leaders.call(GroupId.METADATA, controllers, "provided the ledger of erasures", (endpoint, channel) -> {
+            try {
+                return call.apply(ErasureLedgerServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            } catch (StatusRuntimeException e) {
                 throw GrpcErrors.fromStatus(e);
             }
         });

@@ -270,9 +270,13 @@ public final class PruneJob {
         if (!dryRun) {
             deleteShared(shared, locked);
         }
+        SavedLedger erasures = SavedLedger.in(place);
+        if (!dryRun) {
+            erasures.prune();
+        }
         OldVersions.Swept versions = dryRun || kept.size() < keep
                 ? OldVersions.Swept.NOTHING
-                : place.oldVersions().sweep(file -> isUnwanted(file, kept.get(0), named));
+                : place.oldVersions().sweep(file -> isUnwanted(file, kept.get(0), named) || erasures.isReplaced(file));
         return new Result(
                 deleted,
                 deletedUnfinished,

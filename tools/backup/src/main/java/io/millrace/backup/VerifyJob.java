@@ -28,6 +28,7 @@ public record VerifyJob(Optional<Place> tierPlace, boolean readTier, boolean mar
 
     /** Throws a {@link CommandFailure} that names the first file or object that is missing or corrupt. */
     public void run(Backup backup) throws IOException {
+        var unused = SavedLedger.of(backup);
         verify(backup, backup.files(), true);
     }
 

@@ -54,7 +54,7 @@ public final class TestBackups {
         finish(draft, files, metadataVersion, "", "");
     }
 
-    private static void finish(
+    static void finish(
             BackupDraft draft, List<StoredFile> files, long metadataVersion, String clusterId, String created)
             throws IOException {
         Backup.finish(

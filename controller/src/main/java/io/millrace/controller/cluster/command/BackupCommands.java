@@ -42,6 +42,16 @@ public final class BackupCommands {
                 : Optional.empty();
     }
 
+    /** Returns the name of the place that has a backup's folder, or nothing if it was forgotten. */
+    public static String placeOf(SuccessfulBackup backup) {
+        return backup.getPlace().replaceFirst("(?<=.)/\\d{8}T\\d{6}Z[^/]*$|(?<=^/)\\d{8}T\\d{6}Z[^/]*$", "");
+    }
+
+    /** Returns whether a backup was made to the place with a name. */
+    public static boolean isIn(SuccessfulBackup backup, String place) {
+        return !place.isEmpty() && placeOf(backup).equals(printable(place));
+    }
+
     /** The caller should send no credentials. The parts of a URL that could hold some are dropped all the same. */
     private static String printable(String place) {
         String text = place.replaceAll("\\p{Cntrl}", " ");

@@ -12,6 +12,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.controller.cluster.command.BackupCommands;
 import io.millrace.controller.command.CommandRefusals;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Stamp;
@@ -38,7 +39,11 @@ public final class ErasureCommands {
     public static final Duration MIN_AGE = Duration.ofDays(7);
 
     private static final int MAX_KEYS = 10_000;
-    private static final int MAX_FOLLOWERS = 32;
+    private static final int MAX_MIRRORS = 32;
+
+    /** A backup to a further place fails, and some schedules use a new one every day. */
+    private static final int MAX_PLACES = 1000;
+
     private static final int MAX_NAME = 512;
     private static final int MAX_EXPIRED = 10_000;
 
@@ -146,10 +151,11 @@ public final class ErasureCommands {
         return image.cluster()
                 .backupHistory()
                 .last()
-                .map(backup ->
-                        ErasureFollower.newBuilder().setName(backup.getPlace()).build())
-                .filter(place -> !place.getName().isEmpty()
-                        && !image.erasures().followers().containsKey(ErasureLedger.key(place)));
+                .filter(backup -> image.erasures().followersOf(0).stream()
+                        .noneMatch(place -> BackupCommands.isIn(backup, place.getName())))
+                .map(BackupCommands::placeOf)
+                .filter(name -> !name.isEmpty())
+                .map(name -> ErasureFollower.newBuilder().setName(name).build());
     }
 
     private static Outcome advance(MetadataImage image, AdvanceErasures command) {
@@ -183,12 +189,21 @@ public final class ErasureCommands {
             return CommandRefusals.validation("A follower cannot have applied entry " + follower.getApplied()
                     + " and received entry " + follower.getReceived() + "; list the erasures again.");
         }
+        if (Math.max(follower.getStore().length(), follower.getClusterId().length()) > MAX_NAME) {
+            return CommandRefusals.validation(
+                    "The store and the cluster ID of a follower may have at most " + MAX_NAME + " characters.");
+        }
+        if (uid == 0 && before != null && follower.getApplied() < before.getApplied()) {
+            // Several commands may save the ledger in a place at once.
+            return Outcome.UNCHANGED;
+        }
+        int limit = uid == 0 ? MAX_PLACES : MAX_MIRRORS;
         if (before == null
                 && image.erasures().followersOf(uid).stream()
                                 .filter(other -> other.getStreamUid() == uid)
                                 .count()
-                        >= MAX_FOLLOWERS) {
-            return CommandRefusals.inUse("The erasures already have " + MAX_FOLLOWERS
+                        >= limit) {
+            return CommandRefusals.inUse("The erasures already have " + limit
                     + (uid == 0 ? " places of backups" : " mirrors of stream " + follower.getStreamName())
                     + " as followers. Remove those that no longer exist with 'millrace erasure forget'.");
         }
@@ -203,7 +218,7 @@ public final class ErasureCommands {
                 .toList());
         BackupHistory history = image.cluster().backupHistory();
         history.last()
-                .filter(backup -> !name.isEmpty() && backup.getPlace().equals(name))
+                .filter(backup -> BackupCommands.isIn(backup, name))
                 .map(backup -> new BackupHistory(
                         Optional.of(backup.toBuilder().clearPlace().build()), history.expectedMillis()))
                 .ifPresent(without ->

@@ -27,7 +27,7 @@ final class ErasureLedgerActions {
             harmless(ErasureLedgerServiceGrpc.getFollowErasuresMethod())
                     .needsComputed(List.of(READ, MANAGE), (it, names) -> follow(it.getStreamName(), names))
                     .since(FeatureLevels.ERASURE_LEDGER, FEATURE)
-                    .logs("stream_name name received applied !stream_uid !oldest_backup_millis"),
+                    .logs("stream_name name received applied store cluster_id !stream_uid !oldest_backup_millis"),
             harmless(ErasureLedgerServiceGrpc.getForgetErasureFollowerMethod())
                     .needsOnCluster(MANAGE)
                     .since(FeatureLevels.ERASURE_LEDGER, FEATURE)

@@ -5,6 +5,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -67,6 +68,11 @@ public final class BackupName {
 
     public static boolean isBefore(String folder, String other) {
         return ORDER.compare(folder, other) < 0;
+    }
+
+    /** Returns the time with which the name of a backup or its draft begins. */
+    public static Optional<Instant> began(String folder) {
+        return isBackupOrDraft(folder) ? Optional.of(time(folder.split("\\.", 2)[0])) : Optional.empty();
     }
 
     /** Returns the time of a name without a number. */

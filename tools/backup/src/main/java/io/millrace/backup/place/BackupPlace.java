@@ -43,6 +43,9 @@ public abstract class BackupPlace implements AutoCloseable {
     /** The prefix of the files that the backups of an incremental series share. */
     public static final String SHARED = "shared-records/";
 
+    /** The folder that has the ledger of erasures. */
+    public static final String ERASURES = "erasures";
+
     private final ObjectStore store;
     private final String prefix;
 
@@ -54,6 +57,44 @@ public abstract class BackupPlace implements AutoCloseable {
 
     /** Returns the path or URL of a file or folder, or of the place itself if the name is empty. */
     public abstract String locate(String name);
+
+    /** Returns the name by which a cluster knows the place. It has no options, and is the same for every spelling. */
+    public String name() {
+        return locate("");
+    }
+
+    /** Returns whether a name that a cluster has stands for this place. */
+    public boolean isNamed(String name) {
+        return name().equals(name);
+    }
+
+    /** Names the service that has the bucket, without credentials. It is empty for a directory. */
+    public String store() {
+        return "";
+    }
+
+    /** Returns false for a directory that does not exist. */
+    public boolean isPresent() {
+        return true;
+    }
+
+    /** Returns the place of which this one is a folder. Like the next two views, it is open as long as this one, and is not closed. */
+    public BackupPlace parent() {
+        return this;
+    }
+
+    /** Returns the place itself or, if it is read as of a time, a view that also has the files that were written since. */
+    public BackupPlace latest() {
+        return this;
+    }
+
+    /** If this is such a view, returns the place as of that time. */
+    public Optional<BackupPlace> earlier() {
+        return Optional.empty();
+    }
+
+    /** Creates a folder, if the store has such things, that only the owner of the backups can read. */
+    public void makePrivate(String folder) {}
 
     /**
      * Starts a backup.
@@ -110,7 +151,7 @@ public abstract class BackupPlace implements AutoCloseable {
     /** Returns the folders directly in this place, in {@link BackupName#ORDER}. Not all of them need to be backups. */
     public List<String> folders() throws IOException {
         return translate(() -> store.folders(prefix)).stream()
-                .filter(folder -> !folder.equals(BackupName.GUARD))
+                .filter(folder -> !folder.equals(BackupName.GUARD) && !folder.equals(ERASURES))
                 .sorted(BackupName.ORDER)
                 .toList();
     }

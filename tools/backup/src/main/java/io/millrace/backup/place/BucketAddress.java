@@ -93,6 +93,21 @@ record BucketAddress(String store, String bucket, String prefix, String options,
         return asOf.<ObjectStore>map(time -> new PastStore(current, time)).orElse(current);
     }
 
+    /** Returns the address of the folder that has this one. */
+    BucketAddress parent() {
+        return new BucketAddress(store, bucket, prefix.replaceFirst("[^/]*/$", ""), options, asOf);
+    }
+
+    /** Returns the address of the last version of every file, deleted or not. */
+    BucketAddress withAllVersions() {
+        return new BucketAddress(store, bucket, prefix, options, Optional.of(Instant.MAX));
+    }
+
+    /** Returns the address without options. */
+    String name() {
+        return new BucketAddress(store, bucket, prefix, "", Optional.empty()).locate("");
+    }
+
     /** Key of the object of that name. */
     String key(String name) {
         return prefix + name;
@@ -101,7 +116,8 @@ record BucketAddress(String store, String bucket, String prefix, String options,
     /** Address of the object of that name; without one its own. */
     String locate(String name) {
         return withoutTime(name)
-                + asOf.map(time -> (options.isEmpty() ? "?" : "&") + "as-of=" + time)
+                + asOf.filter(time -> !time.equals(Instant.MAX))
+                        .map(time -> (options.isEmpty() ? "?" : "&") + "as-of=" + time)
                         .orElse("");
     }
 

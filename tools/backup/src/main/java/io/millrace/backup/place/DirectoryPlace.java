@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,14 +23,68 @@ final class DirectoryPlace extends BackupPlace {
     private final Path root;
 
     DirectoryPlace(Path root) {
-        // Each draft has a directory of its own, so writers need no distinct ids.
-        super(new DirectoryObjectStore(root.toAbsolutePath().normalize(), "", () -> 0, problem -> ""), "");
+        super(
+                new DirectoryObjectStore(
+                        root.toAbsolutePath().normalize(), "", DirectoryPlace::writerId, problem -> ""),
+                "");
         this.root = root.toAbsolutePath().normalize();
     }
 
     @Override
     public String locate(String name) {
         return root.resolve(name).toString();
+    }
+
+    /** Several commands may save the same erasures at once. */
+    private static long writerId() {
+        return (ProcessHandle.current().pid() << 32) + Thread.currentThread().threadId();
+    }
+
+    @Override
+    public String name() {
+        return real().toString();
+    }
+
+    private Path real() {
+        try {
+            return root.toRealPath();
+        } catch (IOException missingOrDenied) {
+            return root;
+        }
+    }
+
+    @Override
+    public boolean isNamed(String name) {
+        return name.startsWith("/") && new DirectoryPlace(Path.of(name)).name().equals(name());
+    }
+
+    @Override
+    public boolean isPresent() {
+        return Files.isDirectory(root);
+    }
+
+    /** A link such as {@code latest} may lie anywhere. */
+    @Override
+    public BackupPlace parent() {
+        return new DirectoryPlace(real().resolve(".."));
+    }
+
+    @Override
+    public void makePrivate(String folder) {
+        Path directory = root.resolve(folder);
+        try {
+            Optional<String> backup =
+                    folders().stream().filter(BackupName::isBackup).findFirst();
+            Files.createDirectory(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            DurableFiles.sync(root);
+            // The superuser must not lock the next backup out.
+            if (backup.isPresent()) {
+                Files.setOwner(directory, Files.getOwner(root.resolve(backup.get())));
+            }
+        } catch (IOException | UnsupportedOperationException existsOrHasNoOwners) {
+            // The write that follows reports any failure that matters.
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.backup.place;
 
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.objectstore.AzureAccount;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.Problem;
 import io.millrace.objectstore.RetryingStore;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -102,10 +104,29 @@ public final class PlaceOptions {
         }
         BucketAddress address = BucketAddress.parse(location);
         return address.account()
-                .map(account ->
-                        new BucketPlace(account.connect(), PlaceOptions::azureRemedy, address, scratch, retries))
-                .orElseGet(() ->
-                        new BucketPlace(new S3Connection(s3.settings()), S3Options::remedy, address, scratch, retries));
+                .map(account -> new BucketPlace(
+                        account.connect(), PlaceOptions::azureRemedy, address, scratch, retries, storeOf(location)))
+                .orElseGet(() -> new BucketPlace(
+                        new S3Connection(s3.settings()),
+                        S3Options::remedy,
+                        address,
+                        scratch,
+                        retries,
+                        storeOf(location)));
+    }
+
+    /** Returns the {@linkplain BackupPlace#store store} that {@link #open} would use, without contacting it. */
+    public String storeOf(String location) {
+        return !isBucket(location)
+                ? ""
+                : BucketAddress.parse(location)
+                        .account()
+                        .map(AzureAccount::endpoint)
+                        .or(() -> s3.settings().endpoint())
+                        .map(url -> String.valueOf(url.getAuthority())
+                                .replaceFirst(".*@", "")
+                                .toLowerCase(Locale.ROOT))
+                        .orElse("Amazon S3");
     }
 
     /** Returns whether a location is in an object store, and not a directory. */

@@ -4,6 +4,7 @@ import io.millrace.backup.Backup;
 import io.millrace.backup.BackupSource;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.RestoreJob;
+import io.millrace.backup.SavedLedger;
 import io.millrace.backup.place.ScratchDirectory;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
@@ -193,7 +194,10 @@ public final class Salvage implements AutoCloseable {
                 new MetadataSnapshot(
                         image, found.coordination().with(transactions), found.registry(), found.position()),
                 groups,
-                Collections.min(times));
+                Collections.min(times),
+                remains.base().isPresent()
+                        ? Optional.of(SavedLedger.of(remains.base().get()))
+                        : Optional.empty());
     }
 
     /**

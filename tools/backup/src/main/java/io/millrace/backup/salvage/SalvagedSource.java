@@ -1,6 +1,7 @@
 package io.millrace.backup.salvage;
 
 import io.millrace.backup.BackupSource;
+import io.millrace.backup.SavedLedger;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.file.DurableFiles;
 import io.millrace.common.id.GroupId;
@@ -29,7 +30,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Offers reconciled remains to a backup as if they were a cluster that stands still. One thread. */
-record SalvagedSource(MetadataSnapshot metadata, Map<GroupId, SalvagedGroup> groups, Instant time)
+record SalvagedSource(
+        MetadataSnapshot metadata, Map<GroupId, SalvagedGroup> groups, Instant time, Optional<SavedLedger> savedLedger)
         implements BackupSource {
     @Override
     public Optional<Instant> stoppedAt() {
