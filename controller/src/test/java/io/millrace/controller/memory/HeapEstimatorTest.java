@@ -2,12 +2,22 @@ package io.millrace.controller.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.millrace.common.erasure.KeyHashes;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.metadata.ErasureLedger;
+import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.World;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.memory.FullMetadata.Kind;
+import io.millrace.proto.api.v1.Erasure;
+import io.millrace.proto.api.v1.ErasureEntry;
+import io.millrace.proto.storage.v1.MetadataRecord;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +49,43 @@ class HeapEstimatorTest {
         long all = (long) ((before.estimated() - Sizes.of(base).estimated()) / SHARE);
         System.out.println("All limits: " + (all >> 20) + " MiB");
         assertThat(all).isLessThan(new MemoryLimit(4L << 30, Optional.empty()).bytes());
+    }
+
+    /** An entry takes the most memory for each key if it has only one. */
+    @Test
+    void aHundredThousandKeysThatWereErasedOneByOneTakeAQuarterOfTheBudgetOfOneGibibyte() {
+        int count = 2000;
+        Erasure erasure = Erasure.newBuilder()
+                .setId(-1)
+                .setStreamName("customers")
+                .setStreamUid(1000)
+                .setStreamCreatedMillis(world.nowMillis())
+                .setOrigin("0".repeat(32) + "/1000")
+                .setRecordedMillis(world.nowMillis())
+                .setSalt(ByteString.copyFrom(new byte[KeyHashes.BYTES]))
+                .setKeyHashes(ByteString.copyFrom(new byte[KeyHashes.BYTES]))
+                .setNextShardNumber(4)
+                .addAllOpenShards(List.of(0, 1, 2, 3))
+                .addAllEnds(Collections.nCopies(4, 1L << 30))
+                .build();
+        List<MetadataRecord> entries = LongStream.range(1000, 1000 + count)
+                .mapToObj(number -> ErasureLedger.recordOf(ErasureEntry.newBuilder()
+                        .setNumber(number)
+                        .setNeededNumber(number)
+                        .setState(ErasureEntry.State.STATE_APPLIED)
+                        .setErasure(erasure)
+                        .build()))
+                .toList();
+        Sizes before = Sizes.of(base);
+        Sizes after = Sizes.of(new MetadataSnapshot(
+                MetadataDelta.next(base.image(), base.image().version() + 1, entries),
+                CoordinationState.EMPTY,
+                LogPosition.NONE));
+
+        compare("ERASURE", count, before, after);
+        softly.assertAll();
+        assertThat((after.estimated() - before.estimated()) * (100_000 / count))
+                .isLessThan(new MemoryLimit(1L << 30, Optional.empty()).bytes() / 4);
     }
 
     private void compare(String kind, int count, Sizes before, Sizes after) {
