@@ -194,6 +194,8 @@ final class MirrorWorld {
         hasReader = true;
         run.calmly(() -> {
             run.resumeAll();
+            // A reshard that is under way could keep the order from being written, and the reader from getting ahead.
+            east.site.settle();
             produce(east);
             copy(east, west);
             while (west.consumer.consume(order -> {})) {
