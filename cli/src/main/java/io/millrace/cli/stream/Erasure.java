@@ -1,5 +1,6 @@
 package io.millrace.cli.stream;
 
+import io.millrace.cli.backup.ErasurePlaces;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.record.StreamScan;
@@ -102,6 +103,7 @@ final class Erasure {
         try {
             return cluster.erasure().erase(stream, keys, options, progress -> {
                 last.set(progress);
+                progress.unsavedPlaces().forEach(this::save);
                 display.update(progress.searchedBytes(), 0, progress.activity());
             });
         } catch (MillraceException e) {
@@ -110,6 +112,15 @@ final class Erasure {
             }
             remains.add(String.valueOf(e.getMessage()));
             return Objects.requireNonNull(last.get());
+        }
+    }
+
+    /** If this fails, so does the erasure, and the servers name the place. */
+    private void save(String place) {
+        try {
+            ErasurePlaces.save(cluster, place);
+        } catch (CommandFailure e) {
+            connection.warn(String.valueOf(e.getMessage()));
         }
     }
 
