@@ -68,11 +68,16 @@ final class BatchLane {
         LaneProgress.Builder stored = LaneProgress.newBuilder()
                 .setFinished(finished.stored())
                 .setFailingSinceMillis(failingSinceMillis)
-                .setFailure(failure)
+                .setFailure(withoutResponse())
                 .setFailureStatus(failureStatus);
         retries.forEach(retry -> stored.addBatches(
                 FailedBatch.newBuilder().setEnd(retry.end().stored()).setAttempts(retry.attempts())));
         return stored.build();
+    }
+
+    /** A handler's response may quote a record, and no erasure reaches the metadata. It follows the first colon. */
+    private String withoutResponse() {
+        return failureStatus == 0 ? failure : failure.replaceFirst("(?s): .*", "");
     }
 
     int attempts() {
