@@ -14,9 +14,11 @@ import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.delivery.DeliveryEngine;
+import io.millrace.delivery.DeliveryErasures;
 import io.millrace.delivery.sink.Places;
 import io.millrace.delivery.sink.ReservedFolders;
 import io.millrace.functions.FunctionEngine;
+import io.millrace.functions.call.FailureEnvelopes;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.FailureDestination;
 import io.millrace.proto.api.v1.FunctionServiceGrpc;
@@ -34,7 +36,9 @@ import io.millrace.proto.api.v1.UpdateQueueRequest;
 import io.millrace.proto.storage.v1.SuccessfulBackup;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.config.TlsConfig;
+import io.millrace.server.erasure.OutputSearch;
 import io.millrace.server.grpc.ClusterSecret;
+import io.millrace.workers.WorkInProgress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -52,6 +56,7 @@ final class DeliveryRole implements AutoCloseable {
     private final DeliveryEngine engine;
     private final Places places;
     private final FunctionEngine functions;
+    private final OutputSearch outputs;
     private @Nullable MillraceClient client;
 
     /**
@@ -75,6 +80,7 @@ final class DeliveryRole implements AutoCloseable {
         Supplier<ReservedFolders> reserved = ReservedFolders.following(
                 config.tier().place(),
                 () -> image.get().cluster().backupHistory().last().map(SuccessfulBackup::getPlace));
+        WorkInProgress work = new WorkInProgress();
         engine = new DeliveryEngine(
                 new DeliveryEngine.Settings(
                         config.delivery().places(),
@@ -98,7 +104,8 @@ final class DeliveryRole implements AutoCloseable {
                                 .map(stream -> stream.mirror().getLineage())
                                 .orElseGet(Lineage::getDefaultInstance),
                         reserved,
-                        level -> image.get().cluster().allows(level)),
+                        level -> image.get().cluster().allows(level),
+                        new DeliveryErasures(image, new FailureEnvelopes(), work)),
                 this::client,
                 context.environment(),
                 context.metrics());
@@ -116,9 +123,16 @@ final class DeliveryRole implements AutoCloseable {
                         image,
                         report -> reportFunction(channels, report),
                         (destination, keyId) -> encrypt(channels, destination, keyId),
-                        this::client),
+                        this::client,
+                        work),
                 context.environment(),
                 context.metrics());
+        outputs = new OutputSearch(
+                image, work, delivery -> engine.sweeps(secrets.withUrl(delivery)), places::sink, context.environment());
+    }
+
+    OutputSearch outputs() {
+        return outputs;
     }
 
     private ReportFunctionResponse reportFunction(Channels channels, ReportFunctionRequest report) {
@@ -220,6 +234,7 @@ final class DeliveryRole implements AutoCloseable {
 
     @Override
     public void close() {
+        outputs.close();
         functions.close();
         places.close();
         engine.close();

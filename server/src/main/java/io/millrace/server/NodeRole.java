@@ -4,7 +4,6 @@ import io.grpc.ServerServiceDefinition;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Timers;
-import io.millrace.common.erasure.OutputErasure;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.functions.call.FailureEnvelopes;
 import io.millrace.node.DataPlane;
@@ -30,11 +29,13 @@ import io.millrace.node.store.files.Disk;
 import io.millrace.node.store.index.RocksShared;
 import io.millrace.node.store.reclaim.Reclaiming;
 import io.millrace.raft.RaftHost;
+import io.millrace.server.config.ControllerAddress;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
 import io.millrace.server.data.DataDisk;
 import io.millrace.server.data.DiskMetrics;
 import io.millrace.server.data.DiskSampler;
+import io.millrace.server.erasure.OutputErasures;
 import io.millrace.server.grpc.ServerChannels;
 import io.millrace.server.health.HeapWatch;
 import io.millrace.server.health.NodeReadiness;
@@ -46,6 +47,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,7 +133,17 @@ final class NodeRole implements AutoCloseable {
                 masterKeys,
                 context.remoteBlocks(),
                 tier.place(),
-                new ErasureParts(ErasureParts.Ledger.of(controllers), new FailureEnvelopes(), OutputErasure.NONE),
+                new ErasureParts(
+                        ErasureParts.Ledger.of(controllers),
+                        new FailureEnvelopes(),
+                        new OutputErasures(
+                                cluster::image,
+                                config.cluster().controllers().stream()
+                                        .collect(Collectors.toMap(
+                                                it -> it.id().value(), ControllerAddress::grpcEndpoint)),
+                                config.advertisedEndpoint(),
+                                channels,
+                                environment.time())),
                 context.metrics());
         context.metrics()
                 .register(

@@ -20,6 +20,7 @@ import io.millrace.server.config.ServerConfig;
 import io.millrace.server.data.DataDirectory;
 import io.millrace.server.data.DataDisk;
 import io.millrace.server.encryption.KeyServices;
+import io.millrace.server.erasure.OutputErasureApi;
 import io.millrace.server.grpc.GrpcEndpoint;
 import io.millrace.server.grpc.GrpcExecutor;
 import io.millrace.server.grpc.ServerChannels;
@@ -205,6 +206,8 @@ public final class Server implements AutoCloseable {
                 new DiagnosticsApi(Version.current(), live, this::readiness, context.metrics(), roles.image(cluster))
                         .bindService());
         internal.add(new IdentityApi(identity).bindService());
+        OutputErasureApi outputs = new OutputErasureApi(config.has(Role.DELIVERY));
+        internal.add(outputs.bindService());
         internal.replaceAll(service -> ServerInterceptors.intercept(service, calls));
         roles.node().ifPresent(role -> closing.push(role::close));
         List<ServerServiceDefinition> open = roles.openServices(controllers, channels);
@@ -274,6 +277,7 @@ public final class Server implements AutoCloseable {
                     new DeliveryRole(config, context, channels, live::sealing, roles.usableImage(cluster));
             closing.push(deliveries::close);
             deliveryErrors.begin(deliveries);
+            outputs.begin(deliveries.outputs());
         }
         closing.push(() -> leave(raft, roles));
         closing.push(standard::publishHealth);

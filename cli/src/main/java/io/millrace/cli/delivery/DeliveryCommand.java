@@ -505,7 +505,9 @@ public final class DeliveryCommand {
                             () -> Optional.of(ending).filter(it -> isGone(cluster, it)));
             return output.print(
                     Map.of("name", ending.name(), "status", "DELETED"),
-                    () -> List.of("delivery " + ending.name() + " is deleted; the data that it wrote is kept"));
+                    () -> List.of(
+                            "delivery " + ending.name()
+                                    + " is deleted; the data that it wrote is kept, and erasures no longer reach its error output"));
         });
     }
 

@@ -212,7 +212,13 @@ public final class FunctionCommand {
                                             .noneMatch(other -> other.id().equals(it.id()))));
             return output.print(
                     Map.of("name", ending.name(), "status", "DELETED"),
-                    () -> List.of("function " + ending.name() + " is deleted"));
+                    () -> List.of("function " + ending.name() + " is deleted"
+                            + (ending.settings()
+                                            .onFailure()
+                                            .filter(it -> it.kind() == FunctionSettings.OnFailure.Kind.BUCKET)
+                                            .isPresent()
+                                    ? "; erasures no longer reach its failure records"
+                                    : "")));
         });
     }
 

@@ -31,6 +31,7 @@ import io.millrace.delivery.shard.Target;
 import io.millrace.delivery.sink.Places;
 import io.millrace.delivery.sink.ReservedFolders;
 import io.millrace.objectstore.ObjectStore;
+import io.millrace.objectstore.ObjectSweep;
 import io.millrace.objectstore.Place;
 import io.millrace.proto.api.v1.Decoding;
 import io.millrace.proto.api.v1.Delivery;
@@ -41,6 +42,7 @@ import io.millrace.proto.api.v1.ReportDeliveryRequest;
 import io.millrace.proto.api.v1.SchemaSpec;
 import io.millrace.query.Query;
 import io.millrace.workers.PeriodicTask;
+import io.millrace.workers.WorkInProgress;
 import io.millrace.workers.Worker;
 import io.millrace.workers.WorkerRunner;
 import io.millrace.workers.WorkerThreads;
@@ -121,6 +123,7 @@ public final class DeliveryEngine implements AutoCloseable {
      * @param lineages returns the lineage of a stream, which is empty for an unknown one
      * @param reserved returns the folders that deliveries must leave alone
      * @param allows returns whether the cluster has reached a feature level
+     * @param erasures knows which records are erased
      */
     public record Cluster(
             Supplier<List<Delivery>> deliveries,
@@ -129,7 +132,8 @@ public final class DeliveryEngine implements AutoCloseable {
             Supplier<RestoreInfo> restore,
             Function<String, Lineage> lineages,
             Supplier<ReservedFolders> reserved,
-            IntPredicate allows) {}
+            IntPredicate allows,
+            DeliveryErasures erasures) {}
 
     /** A worker is replaced when any of these changes. */
     private record Revision(String id, long version, SchemaSpec schema, DeliveryDecoding.Revision subject) {}
@@ -151,6 +155,10 @@ public final class DeliveryEngine implements AutoCloseable {
     private final PeriodicTask reconciler;
     private final PeriodicTask reporter;
     private final Semaphore listings = new Semaphore(MAX_LISTINGS);
+
+    /** That of the latest worker of each delivery. Only the reconciler uses it. */
+    private final Map<String, WorkInProgress.Work> lastWork = new HashMap<>();
+
     private volatile boolean closing;
 
     /**
@@ -241,6 +249,7 @@ public final class DeliveryEngine implements AutoCloseable {
             }
         }
         workers.reconcile(active);
+        lastWork.keySet().retainAll(active.keySet());
         decodings.retain(cluster.deliveries().get());
         unchecked.forEach(delivery -> workers.check(delivery.getName(), writers, () -> check(delivery)));
         for (Delivery delivery : cluster.deliveries().get()) {
@@ -263,10 +272,25 @@ public final class DeliveryEngine implements AutoCloseable {
     }
 
     private Worker start(Delivery delivery) {
+        WorkInProgress.Work work = cluster.erasures().begin(delivery);
+        try {
+            WorkInProgress.Work previous = lastWork.get(delivery.getName());
+            Worker worker = start(delivery, work, previous != null && previous.isOutdated());
+            lastWork.put(delivery.getName(), work);
+            return worker;
+        } catch (RuntimeException e) {
+            work.close();
+            throw e;
+        }
+    }
+
+    private Worker start(Delivery delivery, WorkInProgress.Work work, boolean isSuccessor) {
         String stream = delivery.getSpec().getStreamName();
+        Target target = target(delivery);
+        DeliveryErasures erasures = cluster.erasures();
         return DeliveryWorker.start(
                 parts,
-                target(delivery),
+                target,
                 new DeliveryWorker.Source(
                         Deliveries.group(delivery.getName()),
                         stream,
@@ -278,7 +302,12 @@ public final class DeliveryEngine implements AutoCloseable {
                         () -> cluster.columnLists()
                                 .apply(delivery.getSpec().getSchemaName())
                                 .filter(columns -> !columns.equals(delivery.getSchema()))
-                                .isPresent()));
+                                .isPresent()),
+                new DeliveryWorker.Erasures(
+                        erasures.safeguards(target, stream),
+                        work,
+                        isSuccessor,
+                        erasures.withoutErased(target, stream)));
     }
 
     private Target target(Delivery delivery) {
@@ -332,7 +361,7 @@ public final class DeliveryEngine implements AutoCloseable {
                 sink.write(object.key(), new ObjectBytes(), target.route().traits());
                 var unused = sink.deleteUnlessLocked(object.key());
             }
-            parts.table(target, delivery.getSpec().getStreamName()).ifPresent(TableSink::create);
+            table(target, delivery.getSpec().getStreamName()).ifPresent(TableSink::create);
             report.setStatus(DeliveryStatus.DELIVERY_ACTIVE)
                     .setReason(QuotedText.shortened(prepared.notice(), LONGEST_REASON));
             defaultMessage = prepared.defaultMessage();
@@ -371,16 +400,50 @@ public final class DeliveryEngine implements AutoCloseable {
                             .findFirst()
                             .orElseThrow(() -> new IllegalArgumentException("there is no delivery " + name));
                     ErrorSource source = source(delivery);
-                    return decodings.withTarget(
-                            delivery,
-                            this::targetWithoutDecoding,
-                            target -> new ErrorRetry(
-                                            parts.forRetry(target, source.stream()),
-                                            parts.table(target, source.stream()),
-                                            source.createdMillis())
-                                    .next(source.stream(), after));
+                    WorkInProgress.Work work = cluster.erasures().begin(delivery);
+                    try (work) {
+                        return decodings.withTarget(
+                                delivery,
+                                this::targetWithoutDecoding,
+                                target -> new ErrorRetry(
+                                                parts.forRetry(
+                                                        target,
+                                                        source.stream(),
+                                                        cluster.erasures().safeguards(target, source.stream())),
+                                                table(target, source.stream()),
+                                                source.createdMillis())
+                                        .next(source.stream(), after));
+                    }
                 },
                 callers);
+    }
+
+    private Optional<TableSink> table(Target target, String stream) {
+        return parts.table(target, stream, cluster.erasures().withoutErased(target, stream));
+    }
+
+    /**
+     * Returns the sweeps that remove the erased records from what a delivery has stored, whatever its status. It blocks.
+     *
+     * @throws RuntimeException if the delivery's places cannot be told
+     */
+    public List<ObjectSweep> sweeps(Delivery delivery) {
+        String stream = delivery.getSpec().getStreamName();
+        return DeliveryErasures.hasRun(delivery, parts.client())
+                ? cluster.erasures()
+                        .sweeps(forNames(delivery), stream, cluster.lineages().apply(stream), parts)
+                : List.of();
+    }
+
+    /** The names of objects do not depend on the columns, whose schema may be gone. */
+    private Target forNames(Delivery delivery) {
+        try {
+            return target(delivery);
+        } catch (RuntimeException e) {
+            return targetWithoutDecoding(delivery.toBuilder()
+                    .setSchema(SchemaSpec.newBuilder().setColumns("id int"))
+                    .build());
+        }
     }
 
     /** Returns the latest entries of a delivery's error output. The future fails with a {@link MillraceException}. */

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.MillraceClient;
 import io.millrace.common.env.SystemEnvironment;
+import io.millrace.common.erasure.Envelopes;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.sink.ReservedFolders;
@@ -21,6 +23,7 @@ import io.millrace.proto.api.v1.RecordFormat;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestPorts;
+import io.millrace.workers.WorkInProgress;
 import io.millrace.workers.http.AllowedHost;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
@@ -107,7 +110,8 @@ class DeliveryEngineTest {
                                 () -> RestoreInfo.NONE,
                                 stream -> Lineage.getDefaultInstance(),
                                 () -> ReservedFolders.NONE,
-                                level -> true),
+                                level -> true,
+                                new DeliveryErasures(() -> MetadataImage.EMPTY, Envelopes.NONE, new WorkInProgress())),
                         () -> client,
                         environment,
                         new CollectorRegistry())) {
@@ -162,7 +166,8 @@ class DeliveryEngineTest {
                                 () -> RestoreInfo.NONE,
                                 stream -> Lineage.getDefaultInstance(),
                                 () -> ReservedFolders.NONE,
-                                level -> true),
+                                level -> true,
+                                new DeliveryErasures(() -> MetadataImage.EMPTY, Envelopes.NONE, new WorkInProgress())),
                         () -> {
                             throw new MillraceException(ErrorCode.UNAVAILABLE, "no server answers");
                         },

@@ -6,6 +6,7 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.queue.Queues;
 import io.millrace.formats.registry.ClusterRegistry;
 import io.millrace.functions.call.EncryptedCopies;
 import io.millrace.functions.call.EventSource;
@@ -23,10 +24,12 @@ import io.millrace.proto.api.v1.FunctionSpec;
 import io.millrace.proto.api.v1.FunctionStatus;
 import io.millrace.proto.api.v1.ReportFunctionRequest;
 import io.millrace.proto.api.v1.ReportFunctionResponse;
+import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.workers.PeriodicTask;
 import io.millrace.workers.Registries;
 import io.millrace.workers.Stall;
 import io.millrace.workers.WatchedRegistry;
+import io.millrace.workers.WorkInProgress;
 import io.millrace.workers.Worker;
 import io.millrace.workers.WorkerRunner;
 import io.millrace.workers.WorkerThreads;
@@ -83,12 +86,14 @@ public final class FunctionEngine implements AutoCloseable {
      * @param reports calls the controllers, or throws MillraceException
      * @param encrypter encrypts a failure stream or queue with a master key, or throws MillraceException
      * @param client first called when a function starts; the caller closes the client after the engine
+     * @param work gets the workers
      */
     public record Cluster(
             Supplier<MetadataImage> image,
             Function<ReportFunctionRequest, ReportFunctionResponse> reports,
             BiConsumer<FailureDestination, String> encrypter,
-            Supplier<MillraceClient> client) {}
+            Supplier<MillraceClient> client,
+            WorkInProgress work) {}
 
     private final Settings settings;
     private final Cluster cluster;
@@ -101,6 +106,10 @@ public final class FunctionEngine implements AutoCloseable {
     private final ExecutorService closers = WorkerThreads.pool("millrace-function-stop-", Definitions.MAX_OF_A_KIND);
     private final PeriodicTask reconciler;
     private final PeriodicTask reporter;
+
+    /** That of the latest worker of each function. Only the reconciler uses it. */
+    private final Map<String, WorkInProgress.Work> lastWork = new HashMap<>();
+
     private volatile boolean closing;
 
     /** Starts the engine. */
@@ -155,6 +164,7 @@ public final class FunctionEngine implements AutoCloseable {
             }
         }
         runner.reconcile(active);
+        lastWork.keySet().retainAll(active.keySet());
     }
 
     private Optional<WatchedRegistry> registry(FunctionInfo function) {
@@ -164,6 +174,27 @@ public final class FunctionEngine implements AutoCloseable {
     }
 
     private Worker start(FunctionInfo function) {
+        WorkInProgress.Work work =
+                cluster.work().begin(source(cluster.image().get(), function), "function " + function.getName());
+        try {
+            return start(function, work);
+        } catch (RuntimeException e) {
+            work.close();
+            throw e;
+        }
+    }
+
+    /** Returns the stream whose records a function gets, directly or through a queue. */
+    public static String source(MetadataImage image, FunctionInfo function) {
+        FunctionSpec spec = function.getSpec();
+        return spec.getQueueName().isEmpty()
+                ? spec.getStreamName()
+                : Queues.find(image.definitions(), spec.getQueueName())
+                        .map(DefinitionState::getStreamName)
+                        .orElse("");
+    }
+
+    private Worker start(FunctionInfo function, WorkInProgress.Work work) {
         Optional<WatchedRegistry> registry = registry(function);
         MillraceClient client = cluster.client().get();
         WorkerContext context = new WorkerContext(
@@ -185,6 +216,10 @@ public final class FunctionEngine implements AutoCloseable {
                 ? new StreamWorker(context, client, registry)
                 : new QueueWorker(context, client.queues(), cluster.reports());
         workers.put(function.getName(), worker);
+        WorkInProgress.Work previous = lastWork.put(function.getName(), work);
+        if (previous != null && previous.isOutdated()) {
+            worker.succeedOutdated();
+        }
         return new Worker() {
             @Override
             public Optional<String> failure() {
@@ -196,11 +231,23 @@ public final class FunctionEngine implements AutoCloseable {
                 return worker.stall();
             }
 
+            @Override
+            public boolean isOutdated() {
+                return work.isOutdated();
+            }
+
             /** The consumer group keeps the successor away from a shard until this worker has released it. */
             @Override
             public void close() {
                 workers.remove(function.getName(), worker);
-                closers.execute(worker::close);
+                closers.execute(() -> {
+                    try (work) {
+                        worker.close();
+                        if (!closing) {
+                            worker.awaitCalls();
+                        }
+                    }
+                });
             }
         };
     }

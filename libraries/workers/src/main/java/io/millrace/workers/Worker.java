@@ -11,6 +11,11 @@ public interface Worker extends AutoCloseable {
     /** Returns what keeps the worker from making progress, or empty if nothing does. */
     Optional<Stall> stall();
 
+    /** Returns whether the worker must be replaced although nothing is wrong with it. */
+    default boolean isOutdated() {
+        return false;
+    }
+
     /** Stops the worker and hands its shards over to other servers. It may block. */
     @Override
     void close();

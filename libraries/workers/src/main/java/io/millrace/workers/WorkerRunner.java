@@ -80,7 +80,10 @@ public final class WorkerRunner {
 
     private void review(String name, Running one, @Nullable Definition wanted) {
         Optional<String> failure = one.worker().failure();
-        if (wanted == null || !wanted.revision().equals(one.revision()) || failure.isPresent()) {
+        if (wanted == null
+                || !wanted.revision().equals(one.revision())
+                || failure.isPresent()
+                || one.worker().isOutdated()) {
             running.remove(name);
             one.worker().close();
         }

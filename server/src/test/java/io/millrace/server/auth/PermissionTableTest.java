@@ -31,6 +31,7 @@ import io.millrace.proto.internal.v1.IdentityServiceGrpc;
 import io.millrace.proto.internal.v1.MembershipServiceGrpc;
 import io.millrace.proto.internal.v1.MoveServiceGrpc;
 import io.millrace.proto.internal.v1.NodeServiceGrpc;
+import io.millrace.proto.internal.v1.OutputErasureServiceGrpc;
 import io.millrace.proto.internal.v1.PurgeServiceGrpc;
 import io.millrace.proto.internal.v1.QueueTransferServiceGrpc;
 import io.millrace.proto.internal.v1.SettingsServiceGrpc;
@@ -65,6 +66,7 @@ class PermissionTableTest {
             ControllerServiceGrpc.getServiceDescriptor(),
             MembershipServiceGrpc.getServiceDescriptor(),
             NodeServiceGrpc.getServiceDescriptor(),
+            OutputErasureServiceGrpc.getServiceDescriptor(),
             PurgeServiceGrpc.getServiceDescriptor(),
             SweepServiceGrpc.getServiceDescriptor(),
             MoveServiceGrpc.getServiceDescriptor(),

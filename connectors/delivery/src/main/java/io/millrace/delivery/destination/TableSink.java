@@ -11,7 +11,9 @@ import io.millrace.delivery.sink.Stores;
 import io.millrace.workers.http.EndpointCalls;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -29,6 +31,7 @@ public interface TableSink {
      *
      * @param catalog used by deliveries that name none
      * @param shardIds returns the shards of the stream that have not expired
+     * @param withoutErased removes the erased records from the contents of the error file or receipt with a key
      */
     record Context(
             Stores places,
@@ -36,7 +39,8 @@ public interface TableSink {
             CatalogSettings catalog,
             Environment environment,
             DeliveryMetrics.Series series,
-            Supplier<Set<String>> shardIds) {}
+            Supplier<Set<String>> shardIds,
+            BiFunction<String, ObjectBytes, ObjectBytes> withoutErased) {}
 
     /** A row, or a line for the error output, with the position of its record. */
     @SuppressWarnings("ArrayRecordComponent") // Entries are never compared.
@@ -123,6 +127,15 @@ public interface TableSink {
      * @return the error lines of those that do not fit
      */
     ObjectBytes redeliver(String object, Supplier<Retry> read);
+
+    /** Returns the table's folder in which the errors of this delivery wait for their commit, unless the error output has them. */
+    Optional<Stores.Located> pendingFolder();
+
+    /** Returns whether a key is that of such errors. Their first line is their later key. */
+    static boolean isPending(String key, String deliveryId) {
+        return key.contains(deliveryId)
+                && key.substring(key.lastIndexOf('/') + 1).matches(".*([-.]errors|retried-\\p{XDigit}+)");
+    }
 
     /** Deletes files of this delivery that the table does not use and never will. */
     void deleteOrphans();

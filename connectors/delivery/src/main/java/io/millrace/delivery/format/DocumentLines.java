@@ -9,7 +9,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
- * JSON objects for a remote destination. While they are gathered each is a line, {@code ARRIVAL ID JSON}: requests can be made of it as
+ * JSON objects for a remote destination. While they are gathered each is a line, {@code ORIGIN ID JSON}: requests can be made of it as
  * well as lines for those who look after what was not indexed.
  */
 public final class DocumentLines {
@@ -26,7 +26,7 @@ public final class DocumentLines {
      * @param json of one object; line feeds stand only between its tokens, where any white space will do
      */
     static byte[] line(ConsumerRecord record, int number, byte[] json) {
-        byte[] begin = (record.arrivalMillis() + " " + id(record, number) + " ").getBytes(BYTES);
+        byte[] begin = (BufferedOrigin.of(record, number).text() + " " + id(record, number) + " ").getBytes(BYTES);
         byte[] line = new byte[begin.length + json.length + 1];
         System.arraycopy(begin, 0, line, 0, begin.length);
         for (int i = 0; i < json.length; i++) {
@@ -53,14 +53,18 @@ public final class DocumentLines {
     }
 
     /** A buffered document. Its strings hold bytes, decoded with {@link #BYTES}. */
-    public record Line(String written, long arrivalMillis, String id, String json) {
+    public record Line(String written, BufferedOrigin origin, String id, String json) {
+
+        public long arrivalMillis() {
+            return origin.arrivalMillis();
+        }
 
         static Line of(String written) {
             int first = written.indexOf(' ');
             int second = written.indexOf(' ', first + 1);
             return new Line(
                     written,
-                    Long.parseLong(written, 0, first, 10),
+                    new BufferedOrigin(written.substring(0, first)),
                     written.substring(first + 1, second),
                     written.substring(second + 1));
         }

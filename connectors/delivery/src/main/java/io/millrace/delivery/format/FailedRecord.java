@@ -4,8 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.RecordDetails;
+import io.millrace.common.hash.MessageDigests;
 import io.millrace.common.record.SequenceNumber;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +36,7 @@ public record FailedRecord(ConsumerRecord record, int number, Stage stage, Optio
         FINISHED
     }
 
-    private static final JsonMapper JSON =
-            JsonMapper.builder(RecordFormat.DOCUMENTS).build();
+    static final JsonMapper JSON = JsonMapper.builder(RecordFormat.DOCUMENTS).build();
 
     /** What {@link DocumentLines} and {@link WaitingRecords} make: sequence number, number in an aggregated record, number in the record. */
     private static final Pattern ORIGIN = Pattern.compile("(?:(.*)-)?(\\d+)-(\\d+)-(\\d+)");
@@ -86,7 +89,7 @@ public record FailedRecord(ConsumerRecord record, int number, Stage stage, Optio
             ConsumerRecord record = new ConsumerRecord(
                     isKnown && known.group(1) != null ? known.group(1) : stream,
                     shard,
-                    isKnown ? SequenceNumber.parse(known.group(2)) : new SequenceNumber(1, 0, place),
+                    isKnown ? SequenceNumber.parse(known.group(2)) : madeUp(place),
                     isKnown ? Integer.parseInt(known.group(3)) : 0,
                     key,
                     Optional.empty(),
@@ -101,6 +104,17 @@ public record FailedRecord(ConsumerRecord record, int number, Stage stage, Optio
         } catch (IOException e) {
             throw new IllegalArgumentException("it is not JSON: " + e.getMessage(), e);
         }
+    }
+
+    static SequenceNumber madeUp(int place) {
+        return new SequenceNumber(1, 0, place);
+    }
+
+    /** Returns a hash of its arrival time and its payload. */
+    public long fingerprint() {
+        MessageDigest hash = MessageDigests.sha256();
+        hash.update((record.arrivalMillis() + "/").getBytes(StandardCharsets.UTF_8));
+        return ByteBuffer.wrap(hash.digest(record.data())).getLong();
     }
 
     /** What a line says of its failure. */

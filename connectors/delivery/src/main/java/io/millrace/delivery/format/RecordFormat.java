@@ -59,7 +59,7 @@ public enum RecordFormat implements PayloadFormat {
 
         @Override
         List<byte[]> framed(byte[] payload, ConsumerRecord record, int number) {
-            return List.of(RequestRecords.line(record.arrivalMillis(), payload));
+            return List.of(RequestRecords.line(BufferedOrigin.of(record, number), payload));
         }
     },
     /** A JSON object each, which will be a document of OpenSearch or Elasticsearch. */

@@ -6,10 +6,9 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Map;
 
 /**
- * Records of any bytes for a remote destination. While they are gathered each is a line, {@code ARRIVAL BASE64}: the body of a request can be made of it as well as lines
+ * Records of any bytes for a remote destination. While they are gathered each is a line, {@code ORIGIN BASE64}: the body of a request can be made of it as well as lines
  * for those who look after what was not delivered.
  */
 public final class RequestRecords {
@@ -20,9 +19,9 @@ public final class RequestRecords {
     private RequestRecords() {}
 
     /** One record while it waits. */
-    static byte[] line(long arrivalMillis, byte[] payload) {
+    static byte[] line(BufferedOrigin origin, byte[] payload) {
         byte[] data = Base64.getEncoder().encode(payload);
-        byte[] arrival = ascii(arrivalMillis + " ");
+        byte[] arrival = ascii(origin.text() + " ");
         byte[] line = new byte[arrival.length + data.length + 1];
         System.arraycopy(arrival, 0, line, 0, arrival.length);
         System.arraycopy(data, 0, line, arrival.length, data.length);
@@ -34,7 +33,10 @@ public final class RequestRecords {
     public static ObjectBytes failed(ObjectBytes lines, Failure failure) {
         ObjectBytes failed = new ObjectBytes();
         try {
-            each(lines, (arrivalMillis, data) -> UndeliveredLine.write(failed, failure, arrivalMillis, data, Map.of()));
+            each(
+                    lines,
+                    (origin, data) ->
+                            UndeliveredLine.write(failed, failure, origin.arrivalMillis(), data, origin.members()));
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be read", e);
         }
@@ -44,7 +46,7 @@ public final class RequestRecords {
     /** Receives buffered records in order. */
     public interface Visitor {
         /** @param data payload, in base64 */
-        void visit(long arrivalMillis, String data) throws IOException;
+        void visit(BufferedOrigin origin, String data) throws IOException;
     }
 
     /** Reads buffered records, which stay unchanged. */
@@ -53,7 +55,7 @@ public final class RequestRecords {
                 new BufferedReader(new InputStreamReader(lines.open(), StandardCharsets.ISO_8859_1))) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 int space = line.indexOf(' ');
-                visitor.visit(Long.parseLong(line, 0, space, 10), line.substring(space + 1));
+                visitor.visit(new BufferedOrigin(line.substring(0, space)), line.substring(space + 1));
             }
         }
     }

@@ -55,16 +55,17 @@ final class EarlierRetries {
         return parts.store().list(prefix, "", ObjectStore.UNLIMITED).stream()
                 .filter(key -> key.endsWith(".copy"))
                 .max(String::compareTo)
-                .flatMap(key -> RangeOutcome.read(parts.store(), key).map(copy -> {
-                    String compression = key.substring(prefix.length(), key.indexOf('-', prefix.length()));
-                    return with(
-                            RetryReceipt.none(),
-                            file.lines(),
-                            "",
-                            Compression.valueOf(compression.toUpperCase(Locale.ROOT)),
-                            copy.partitions(),
-                            copy.deadLetters());
-                }));
+                .flatMap(key -> RangeOutcome.read(parts.store(), key, parts.safeguards())
+                        .map(copy -> {
+                            String compression = key.substring(prefix.length(), key.indexOf('-', prefix.length()));
+                            return with(
+                                    RetryReceipt.none(),
+                                    file.lines(),
+                                    "",
+                                    Compression.valueOf(compression.toUpperCase(Locale.ROOT)),
+                                    copy.partitions(),
+                                    copy.deadLetters());
+                        }));
     }
 
     /** The object has the ID of a load whose manifest exists, its compression, and the error lines that it leaves. */

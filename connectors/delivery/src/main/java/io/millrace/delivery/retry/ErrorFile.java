@@ -34,8 +34,10 @@ record ErrorFile(String name, ErrorSource source, String hash, List<ErrorLine> l
         } catch (IOException e) {
             throw new ObjectStoreException("cannot read the object " + name + ": " + e.getMessage(), e);
         }
-        try (InputStream plain =
-                Compression.of(stored, parts.target().errorCompression()).plain(stored.open())) {
+        Compression compression = Compression.of(stored, parts.target().errorCompression());
+        // An erasure may not have come to this file yet, or may be unable to change it.
+        ObjectBytes rest = ErrorEraser.withoutErased(stored, compression, parts.safeguards());
+        try (InputStream plain = rest.length() == 0 ? rest.open() : compression.plain(rest.open())) {
             return Optional.of(new ErrorFile(name, source, stored.hash(), ErrorLine.parse(plain, source)));
         } catch (IOException | IllegalArgumentException e) {
             throw new ErrorLine.UnreadableException(1, e);

@@ -1,6 +1,6 @@
 package io.millrace.delivery.retry;
 
-import io.millrace.common.hash.MessageDigests;
+import io.millrace.delivery.format.ErasedLines;
 import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.FailedRecord;
 import io.millrace.delivery.format.ObjectBytes;
@@ -8,9 +8,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -73,8 +71,6 @@ record ErrorLine(String text, FailedRecord failed) {
 
     /** Identifies the record within its file, whatever the line says of its failure. Not every line has a sequence number. */
     long fingerprint() {
-        MessageDigest hash = MessageDigests.sha256();
-        hash.update((failed.record().arrivalMillis() + "/").getBytes(StandardCharsets.UTF_8));
-        return ByteBuffer.wrap(hash.digest(failed.record().data())).getLong();
+        return ErasedLines.formerFingerprint(text).orElseGet(failed::fingerprint);
     }
 }

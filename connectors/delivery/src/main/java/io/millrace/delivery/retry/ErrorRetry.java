@@ -4,6 +4,7 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.destination.TableSink;
+import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
@@ -19,8 +20,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Delivers again what stands among the errors of a delivery, one object at a time, as the delivery is defined now. An object is never
- * changed: its {@link RetryReceipt} says which records are done, and it is deleted once all are. An interrupted run does no harm, because
+ * Delivers again what stands among the errors of a delivery, one object at a time, as the delivery is defined now. It never changes an
+ * object: its {@link RetryReceipt} says which records are done, and it is deleted once all are. An interrupted run does no harm, because
  * the next one completes it. One thread; calls block.
  *
  * <p>A server does this, because the user who runs the command has neither the bucket's address nor its credentials. It reads each object
@@ -127,7 +128,11 @@ public final class ErrorRetry {
     }
 
     private RetryLease lease(String file) {
-        return new RetryLease(parts.store(), parts.target().route().traits().bucketOwner(), file);
+        return new RetryLease(
+                parts.store(),
+                parts.target().route().traits().bucketOwner(),
+                file,
+                lines -> ErrorEraser.withoutErased(lines, Compression.NONE, parts.safeguards()));
     }
 
     private Outcome publish(ErrorFile file, RetryLease lease, long open) {

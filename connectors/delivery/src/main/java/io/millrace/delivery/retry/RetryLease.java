@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The lease of one error file, which stores its {@link RetryReceipt}. It is kept in the bucket beside the file, because the lease of a
@@ -32,6 +33,7 @@ public final class RetryLease {
     private final ObjectStore store;
     private final ObjectStore.Traits traits;
     private final String folder;
+    private final UnaryOperator<ObjectBytes> withoutErased;
 
     /** The names in the latest listing. */
     private List<String> names = List.of();
@@ -40,6 +42,12 @@ public final class RetryLease {
 
     /** @param bucketOwner the account that must own the bucket, or empty */
     RetryLease(ObjectStore store, String bucketOwner, String errorFile) {
+        this(store, bucketOwner, errorFile, UnaryOperator.identity());
+    }
+
+    /** @param withoutErased is applied to the lines of each receipt that is read */
+    RetryLease(ObjectStore store, String bucketOwner, String errorFile, UnaryOperator<ObjectBytes> withoutErased) {
+        this.withoutErased = withoutErased;
         this.store = store;
         traits = new ObjectStore.Traits(bucketOwner, "");
         folder = ReceiptNames.folder(errorFile);
@@ -57,7 +65,7 @@ public final class RetryLease {
 
     /** Returns the last receipt, if there is one. */
     Optional<RetryReceipt> read() {
-        return read(Long.MAX_VALUE);
+        return read(Long.MAX_VALUE).map(receipt -> receipt.withLines(withoutErased));
     }
 
     /** The same, with only so many bytes of its lines and files. */

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -89,6 +90,22 @@ record RetryReceipt(Set<Long> taken, ObjectBytes left, List<StagedRange> staged)
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be read", e);
         }
+    }
+
+    /** Returns whether it has staged files, from which no record can be removed. */
+    boolean hasFiles() {
+        return staged.stream().anyMatch(range -> !range.files().isEmpty());
+    }
+
+    /** Returns the receipt in which a function has replaced the lines. A staged request keeps its ID. */
+    RetryReceipt withLines(UnaryOperator<ObjectBytes> change) {
+        List<StagedRange> ranges = staged.stream()
+                .map(range -> range.lines().length() == 0
+                        ? range
+                        : StagedRange.request(range.id(), change.apply(range.lines())))
+                .filter(range -> range.records() > 0)
+                .toList();
+        return new RetryReceipt(taken, change.apply(left), ranges);
     }
 
     ObjectBytes toBytes() {

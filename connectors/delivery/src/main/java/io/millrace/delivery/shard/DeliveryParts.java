@@ -21,6 +21,7 @@ import java.util.function.Function;
  * @param series the metrics of the delivery
  * @param overlap the records that may have been delivered before a restore
  * @param loads has the ranges that wait for a warehouse
+ * @param safeguards seals what is staged, and knows what is erased
  */
 public record DeliveryParts(
         Target target,
@@ -32,11 +33,12 @@ public record DeliveryParts(
         Executor writers,
         DeliveryMetrics.Series series,
         Overlap overlap,
-        LoadQueue loads) {
+        LoadQueue loads,
+        Safeguards safeguards) {
 
     DeliveryParts with(Overlap other) {
         return new DeliveryParts(
-                target, sinks, endpoints, functions, memory, environment, writers, series, other, loads);
+                target, sinks, endpoints, functions, memory, environment, writers, series, other, loads, safeguards);
     }
 
     /** Returns the store of the bucket to which the delivery now writes its objects and errors. */

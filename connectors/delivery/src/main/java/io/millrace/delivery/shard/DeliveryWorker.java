@@ -20,10 +20,12 @@ import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.TableSink;
+import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.sink.Places;
 import io.millrace.workers.Stall;
+import io.millrace.workers.WorkInProgress;
 import io.millrace.workers.Worker;
 import io.millrace.workers.http.EndpointCalls;
 import java.time.Duration;
@@ -34,6 +36,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -53,6 +56,9 @@ public final class DeliveryWorker implements Worker {
             .withAttempts(Integer.MAX_VALUE)
             .withPauses(Duration.ofMillis(50), Duration.ofSeconds(2));
 
+    /** How long the successor of an outdated worker reads before it writes. Frequent erasures would otherwise starve a delivery. */
+    private static final Duration CATCHING_UP = Duration.ofSeconds(1);
+
     private final Parts parts;
     private final DeliveryMetrics.Series series;
     private final Set<ShardOutput> shards = ConcurrentHashMap.newKeySet();
@@ -66,6 +72,7 @@ public final class DeliveryWorker implements Worker {
 
     private final SharingCheck sharing;
     private final BooleanSupplier hasNewColumns;
+    private final Erasures erasures;
 
     private volatile Optional<String> stopped = Optional.empty();
     private volatile @Nullable ConsumerGroup group;
@@ -96,7 +103,7 @@ public final class DeliveryWorker implements Worker {
             String server) {
 
         /** Returns the parts for a retry of a delivery's errors, which asks nobody twice. */
-        public DeliveryParts forRetry(Target target, String stream) {
+        public DeliveryParts forRetry(Target target, String stream, Safeguards safeguards) {
             return new DeliveryParts(
                     target.once(),
                     places::sink,
@@ -107,11 +114,13 @@ public final class DeliveryWorker implements Worker {
                     callers,
                     metrics.of(target.name(), stream),
                     Overlap.NONE,
-                    new LoadQueue(callers, environment.timers(), Duration.ZERO));
+                    new LoadQueue(callers, environment.timers(), Duration.ZERO),
+                    safeguards);
         }
 
         /** Returns a new sink for a delivery's table without contacting it, or empty if it has another destination. */
-        public Optional<TableSink> table(Target target, String stream) {
+        public Optional<TableSink> table(
+                Target target, String stream, BiFunction<String, ObjectBytes, ObjectBytes> withoutErased) {
             if (!(target.output() instanceof Output.Table table)) {
                 return Optional.empty();
             }
@@ -127,7 +136,8 @@ public final class DeliveryWorker implements Worker {
                                     catalog,
                                     environment,
                                     metrics.of(target.name(), stream),
-                                    shardIds)));
+                                    shardIds,
+                                    withoutErased)));
         }
     }
 
@@ -148,11 +158,25 @@ public final class DeliveryWorker implements Worker {
             BooleanSupplier allowsPositionRows,
             BooleanSupplier hasNewColumns) {}
 
-    private DeliveryWorker(Parts parts, Target target, Source source) {
+    /**
+     * How a worker heeds erasures.
+     *
+     * @param work ends with the worker's last task
+     * @param isSuccessor whether the previous worker has dropped its records, which have then waited long enough
+     * @param withoutErased see {@link TableSink.Context#withoutErased}
+     */
+    public record Erasures(
+            Safeguards safeguards,
+            WorkInProgress.Work work,
+            boolean isSuccessor,
+            BiFunction<String, ObjectBytes, ObjectBytes> withoutErased) {}
+
+    private DeliveryWorker(Parts parts, Target target, Source source, Erasures erasures) {
+        this.erasures = erasures;
         this.parts = parts;
         hasNewColumns = source.hasNewColumns();
         reads = new ReadWatch(parts.environment().time());
-        Optional<TableSink> sink = parts.table(target, source.stream());
+        Optional<TableSink> sink = parts.table(target, source.stream(), erasures.withoutErased());
         series = parts.metrics().begin(target.name(), source.stream(), this::ageMillis);
         shardParts = new DeliveryParts(
                 target,
@@ -161,14 +185,15 @@ public final class DeliveryWorker implements Worker {
                 parts.functions(),
                 parts.memory(),
                 parts.environment(),
-                target.calls() ? parts.callers() : parts.writers(),
+                erasures.work().including(target.calls() ? parts.callers() : parts.writers()),
                 series,
                 source.overlap(),
                 // A warehouse runs one load at a time, so more threads would only wait for its lock.
                 new LoadQueue(
                         MoreExecutors.newSequentialExecutor(parts.callers()),
                         parts.environment().timers(),
-                        LoadQueue.LINGER));
+                        LoadQueue.LINGER),
+                erasures.safeguards());
         table = sink.map(it -> new TableWriter(it, shardParts, parts.writers()));
         guard = PositionGuard.of(
                 shardParts,
@@ -177,7 +202,7 @@ public final class DeliveryWorker implements Worker {
                         source.start(),
                         () -> parts.client().get().admin().listShards(source.stream()),
                         () -> parts.client().get().shardSetReader(source.stream(), parts.readAhead())),
-                () -> parts.table(target, source.stream()),
+                () -> parts.table(target, source.stream(), erasures.withoutErased()),
                 source.allowsPositionRows());
         sharing = new SharingCheck(
                 parts.server(),
@@ -196,8 +221,8 @@ public final class DeliveryWorker implements Worker {
      *
      * @throws MillraceException when the servers do not take the worker in
      */
-    public static DeliveryWorker start(Parts parts, Target target, Source source) {
-        DeliveryWorker worker = new DeliveryWorker(parts, target, source);
+    public static DeliveryWorker start(Parts parts, Target target, Source source, Erasures erasures) {
+        DeliveryWorker worker = new DeliveryWorker(parts, target, source, erasures);
         try {
             worker.group = parts.client().get().consumerGroup(source.group()).stream(source.stream(), source.start())
                     .definitionId(target.id())
@@ -263,11 +288,16 @@ public final class DeliveryWorker implements Worker {
                 held.stream().mapToLong(HeldShard::millisBehindLatest).max().orElse(0));
     }
 
-    /** Writes what the store takes now, and gives the shards to others. */
+    @Override
+    public boolean isOutdated() {
+        return erasures.work().isOutdated();
+    }
+
+    /** Writes what the store takes now, unless it may have been erased, and gives the shards to others. */
     @Override
     public void close() {
         sharing.close();
-        shards.forEach(ShardOutput::hurry);
+        shards.forEach(isOutdated() ? ShardOutput::abandon : ShardOutput::hurry);
         ConsumerGroup joined = group;
         if (joined != null) {
             joined.close();
@@ -276,6 +306,7 @@ public final class DeliveryWorker implements Worker {
         shards.forEach(ShardOutput::abandon);
         table.ifPresent(TableWriter::close);
         series.close();
+        erasures.work().close();
     }
 
     /** There is no room for the record now. */
@@ -294,6 +325,7 @@ public final class DeliveryWorker implements Worker {
         private final GroupLease lease = new GroupLease();
         private @Nullable ShardOutput delivery;
         private Optional<Mark> checkpoint = Optional.empty();
+        private boolean isLate = erasures.isSuccessor();
 
         @Override
         public void resumesAfter(SequenceNumber record, OptionalInt subSequenceNumber) {
@@ -339,6 +371,10 @@ public final class DeliveryWorker implements Worker {
             for (ConsumerRecord record : records) {
                 if (!sharing.allowsWrites() || !delivery().take(record)) {
                     throw new NoRoomException();
+                }
+                if (isLate) {
+                    isLate = false;
+                    var unused = parts.environment().timers().after(CATCHING_UP, delivery()::cutEarly);
                 }
             }
         }

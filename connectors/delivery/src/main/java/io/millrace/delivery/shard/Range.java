@@ -1,6 +1,7 @@
 package io.millrace.delivery.shard;
 
 import io.millrace.client.ConsumerRecord;
+import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.format.DocumentLines;
 import io.millrace.delivery.format.ErrorSource;
 import io.millrace.delivery.format.ObjectBytes;
@@ -31,6 +32,7 @@ final class Range {
 
     private RangePlan plan;
     private final long firstArrival;
+    private final SequenceNumber first;
     private ObjectBytes records = new ObjectBytes();
     private ObjectBytes deadLetters = new ObjectBytes();
     private ObjectBytes refused = new ObjectBytes();
@@ -65,6 +67,7 @@ final class Range {
     Range(RangePlan plan, ConsumerRecord first) {
         this.plan = plan;
         this.firstArrival = first.arrivalMillis();
+        this.first = first.sequenceNumber();
         this.last = first.withData(NO_DATA);
     }
 
@@ -352,6 +355,10 @@ final class Range {
     /** All records as they came in; empty unless the plan has a backup. */
     ObjectBytes originals() {
         return originals;
+    }
+
+    SequenceNumber first() {
+        return first;
     }
 
     /** The last record, without its data. */

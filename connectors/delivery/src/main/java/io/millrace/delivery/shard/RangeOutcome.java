@@ -65,15 +65,15 @@ public record RangeOutcome(
         return new Joined(parts);
     }
 
-    /** Reads an object with what {@link #toContent} has returned, or returns empty if it is missing. */
-    public static Optional<RangeOutcome> read(ObjectStore store, String key) {
+    /** Reads a staged copy, or returns empty if it is missing. */
+    public static Optional<RangeOutcome> read(ObjectStore store, String key, Safeguards safeguards) {
         // Without the permission to list, S3 denies reading a missing object.
         Optional<InputStream> copy = store.exists(key) ? store.read(key) : Optional.empty();
         if (copy.isEmpty()) {
             return Optional.empty();
         }
         try (InputStream in = copy.get()) {
-            return Optional.of(read(in));
+            return Optional.of(StagedCopy.read(in, safeguards));
         } catch (IOException e) {
             throw new ObjectStoreException("The object " + key + " cannot be read: " + e, e);
         }

@@ -1,6 +1,8 @@
 package io.millrace.delivery.shard;
 
 import io.millrace.common.env.RandomSource;
+import io.millrace.delivery.format.BufferedOrigin;
+import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
@@ -66,7 +68,7 @@ final class RangeStager {
     }
 
     private Optional<RangeOutcome> read(Range range, String key) {
-        Optional<RangeOutcome> copy = RangeOutcome.read(store(range), key);
+        Optional<RangeOutcome> copy = RangeOutcome.read(store(range), key, parts.safeguards());
         if (copy.isEmpty()) {
             requireReadable(range, key + "-probe");
             LOG.warn("The staged copy {} is missing, so its contents are made again.", key);
@@ -98,7 +100,7 @@ final class RangeStager {
         Staging staging = newStaging(range);
         range.stagedRequest(staging);
         prepare.run();
-        write(range, staging.key(range.plan()), range.outcome().toContent());
+        write(range, staging.key(range.plan()), requestCopy(range));
         range.stagedRequest(staging.withRequest(staging.id()));
         prepare.run();
     }
@@ -121,10 +123,44 @@ final class RangeStager {
             // The lease names the copy before it exists, so that the next holder can delete it if this one gets no
             // further.
             prepare.run();
-            write(range, staging.key(range.plan()), range.outcome().toContent());
+            write(range, staging.key(range.plan()), outcomeCopy(range));
             range.staged(staging.completed());
             prepare.run();
         }
+    }
+
+    private Content requestCopy(Range range) {
+        RangeOutcome request = range.outcome();
+        return parts.safeguards().seals()
+                ? sealed(range, StagedCopy.Kind.REQUEST, Compression.NONE)
+                : new RangeOutcome(
+                                BufferedOrigin.removedFrom(request.records()),
+                                request.deadLetters(),
+                                request.partitions(),
+                                request.deadLetterCount(),
+                                request.droppedCount())
+                        .toContent();
+    }
+
+    private Content outcomeCopy(Range range) {
+        RangePlan plan = range.plan();
+        return parts.safeguards().seals()
+                ? sealed(
+                        range,
+                        plan.requestId() == null ? StagedCopy.Kind.FILES : StagedCopy.Kind.ERRORS,
+                        plan.columns() == null ? plan.compression() : Compression.NONE)
+                : range.outcome().toContent();
+    }
+
+    private Content sealed(Range range, StagedCopy.Kind kind, Compression compression) {
+        StagedCopy.Label label = new StagedCopy.Label(
+                range.last().stream(),
+                parts.target().id(),
+                range.first(),
+                range.last().sequenceNumber().offset(),
+                kind,
+                compression);
+        return new StagedCopy(label, range.outcome()).sealed(parts.safeguards().secret(), random);
     }
 
     private void write(Range range, String key, Content content) {

@@ -23,6 +23,9 @@ interface ShardOutput {
      */
     boolean finish() throws InterruptedException;
 
+    /** Begins to write the buffered records, without waiting for more. */
+    void cutEarly();
+
     /** Signals that the server is stopping, so that {@link #finish} no longer waits for an unavailable destination. */
     void hurry();
 

@@ -455,6 +455,11 @@ final class TableWriter implements DeliveryMemory.Holder {
             }
         }
 
+        @Override
+        public void cutEarly() {
+            TableWriter.this.cutEarly();
+        }
+
         private void flush() {
             if (last != null) {
                 cut();

@@ -62,6 +62,28 @@ record OutputStore(ObjectStore store, Function<String, Optional<String>> owners)
     }
 
     @Override
+    public boolean mayKeepVersions() {
+        return store.mayKeepVersions();
+    }
+
+    @Override
+    public VersionPage versions(String prefix, String position) {
+        return store.versions(free(prefix), position);
+    }
+
+    @Override
+    public Optional<InputStream> readVersion(Version version, long offset, long length) {
+        var unused = free(version.key());
+        return store.readVersion(version, offset, length);
+    }
+
+    @Override
+    public void deleteVersion(Version version) {
+        var unused = free(version.key());
+        store.deleteVersion(version);
+    }
+
+    @Override
     public void deleteEmptyFolders(String prefix) {
         store.deleteEmptyFolders(free(prefix));
     }

@@ -277,7 +277,8 @@ final class DeliveryWorld {
                 tasks,
                 SERIES,
                 overlap,
-                new LoadQueue(tasks, environment.timers(), Duration.ZERO));
+                new LoadQueue(tasks, environment.timers(), Duration.ZERO),
+                new TestSafeguards());
     }
 
     Optional<TableSink> table(DeliveryParts parts) {
@@ -285,7 +286,13 @@ final class DeliveryWorld {
             return Optional.empty();
         }
         TableSink.Context context = new TableSink.Context(
-                bucket, destination, CatalogSettings.NONE, parts.environment(), SERIES, cluster::shardIds);
+                bucket,
+                destination,
+                CatalogSettings.NONE,
+                parts.environment(),
+                SERIES,
+                cluster::shardIds,
+                (key, contents) -> contents);
         return Optional.of(table.sinks().apply(parts.target().route(), context));
     }
 

@@ -53,7 +53,7 @@ class ErrorRetryTest {
         delivery.cutEarly();
     }
 
-    private static Target as(RecordFormat format) {
+    static Target as(RecordFormat format) {
         Target json = TestShard.target(Compression.GZIP);
         return new Target(
                 json.name(),
@@ -304,7 +304,7 @@ class ErrorRetryTest {
         assertThat(shard.endpoint.payloads()).isEqualTo(shard.payloads());
     }
 
-    private static Target firehoseEndpoint(List<RecordStep> steps) {
+    static Target firehoseEndpoint(List<RecordStep> steps) {
         Target plain = TestShard.endpointTarget(Duration.ZERO);
         return new Target(
                 plain.name(),

@@ -18,6 +18,7 @@ import io.millrace.delivery.destination.iceberg.IcebergDestination;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.parquet.ParquetContents;
+import io.millrace.delivery.retry.ErrorEraser;
 import io.millrace.delivery.retry.ErrorRetry;
 import io.millrace.delivery.sink.Stores;
 import io.millrace.objectstore.Content;
@@ -74,6 +75,7 @@ final class TestLake {
     static final Duration FRESHNESS = Duration.ofSeconds(10);
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    final TestSafeguards safeguards = new TestSafeguards();
     final MemoryCatalog catalog = new MemoryCatalog();
     final NavigableMap<String, byte[]> objects = new TreeMap<>();
     final CollectorRegistry registry = new CollectorRegistry();
@@ -151,9 +153,16 @@ final class TestLake {
                 threads,
                 series,
                 overlap,
-                new LoadQueue(threads, environment.timers(), Duration.ZERO));
-        TableSink.Context context =
-                new TableSink.Context(stores, calls, serversCatalog, environment, series, () -> shardIds);
+                new LoadQueue(threads, environment.timers(), Duration.ZERO),
+                safeguards);
+        TableSink.Context context = new TableSink.Context(
+                stores,
+                calls,
+                serversCatalog,
+                environment,
+                series,
+                () -> shardIds,
+                (key, contents) -> ErrorEraser.withoutErased(key, contents, route.compression(), safeguards));
         return new Server(parts, ((Output.Table) route.output()).sinks().apply(route, context));
     }
 

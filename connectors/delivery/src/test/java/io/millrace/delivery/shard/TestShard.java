@@ -80,6 +80,8 @@ public final class TestShard {
 
     Overlap overlap = Overlap.NONE;
 
+    final TestSafeguards safeguards = new TestSafeguards();
+
     /** Shared with other shards, or null if the shard loads alone. */
     @Nullable LoadQueue loads;
 
@@ -272,7 +274,8 @@ public final class TestShard {
                 Runnable::run,
                 series,
                 overlap,
-                loads != null ? loads : new LoadQueue(Runnable::run, environment.timers(), Duration.ZERO));
+                loads != null ? loads : new LoadQueue(Runnable::run, environment.timers(), Duration.ZERO),
+                safeguards);
     }
 
     /** Sees each call to the group or the store before and after it is done. */

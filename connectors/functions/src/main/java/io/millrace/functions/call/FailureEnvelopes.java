@@ -17,6 +17,7 @@ import java.time.DateTimeException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Opens the SDK's dead letters and the failure records of functions. An envelope that loses a record also loses the error message and
@@ -38,7 +39,9 @@ public final class FailureEnvelopes implements Envelopes {
             if (startsWith(envelope.data(), DEAD_LETTER)) {
                 return deadLetter(envelope, contents);
             }
-            return startsWith(envelope.data(), FAILURE_RECORD) ? failureRecord(envelope, contents) : Verdict.KEEP;
+            return startsWith(envelope.data(), FAILURE_RECORD)
+                    ? failureRecord(envelope.dataBytes(), number -> contents)
+                    : Verdict.KEEP;
         } catch (IOException | IllegalArgumentException | ArithmeticException | DateTimeException garbage) {
             // Any producer can write a record that begins like an envelope.
             return Verdict.KEEP;
@@ -78,8 +81,14 @@ public final class FailureEnvelopes implements Envelopes {
                 .flip());
     }
 
-    private static Verdict failureRecord(StoredRecord envelope, Contents contents) throws IOException {
-        if (!(READER.readTree(envelope.dataBytes()) instanceof ObjectNode document)
+    /**
+     * Judges a failure record.
+     *
+     * @param judges returns the judge of the record with a sequence number, which is empty for a part
+     * @throws IOException if it is not JSON
+     */
+    public static Verdict failureRecord(byte[] bytes, Function<String, Contents> judges) throws IOException {
+        if (!(READER.readTree(bytes) instanceof ObjectNode document)
                 || !(document.path("KinesisBatchInfo") instanceof ObjectNode batch)) {
             return Verdict.KEEP;
         }
@@ -88,7 +97,7 @@ public final class FailureEnvelopes implements Envelopes {
             return Verdict.KEEP;
         }
         if (document.has("parts")) {
-            return PartKeys.judge(document, stream.get(), contents);
+            return PartKeys.judge(document, stream.get(), judges.apply(""));
         }
         if (!(READER.readTree(document.path("payload").asText()) instanceof ObjectNode event)) {
             return Verdict.KEEP;
@@ -99,7 +108,8 @@ public final class FailureEnvelopes implements Envelopes {
             if (!(record.path("kinesis") instanceof ObjectNode fields)) {
                 return Verdict.KEEP;
             }
-            Verdict verdict = contents.judge(stream.get(), KinesisEvents.decode(fields));
+            Verdict verdict = judges.apply(fields.path("sequenceNumber").asText())
+                    .judge(stream.get(), KinesisEvents.decode(fields));
             if (verdict.equals(Verdict.MIXED)) {
                 return verdict;
             }

@@ -11,6 +11,12 @@ public interface FunctionWorker extends Worker {
     /** Returns everything that is stalled. It is called about once a second, by one thread. */
     List<Stall> stalls();
 
+    /** Notes that its predecessor has dropped the records that it had collected. Frequent erasures must not keep those waiting. */
+    default void succeedOutdated() {}
+
+    /** Waits for the calls that {@link #close} has interrupted. */
+    default void awaitCalls() {}
+
     /** Functions report each shard through {@link #stalls}. */
     @Override
     default Optional<Stall> stall() {

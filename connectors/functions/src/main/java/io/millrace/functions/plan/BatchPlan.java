@@ -59,6 +59,7 @@ public final class BatchPlan {
     private long lastArrivalMillis;
     private long bytes;
     private long maxBytes = Long.MAX_VALUE;
+    private long overdueMillis = Long.MIN_VALUE;
     private boolean caughtUp;
     private boolean ended;
     private @Nullable Window window;
@@ -95,6 +96,11 @@ public final class BatchPlan {
     /** Sets how many bytes of JSON the plan should hold. */
     public void limit(long limit) {
         maxBytes = limit;
+    }
+
+    /** Lets the records that arrived before a time skip the batch window. */
+    public void overdue(long beforeMillis) {
+        overdueMillis = beforeMillis;
     }
 
     public boolean isFull() {
@@ -273,6 +279,7 @@ public final class BatchPlan {
                 && moreMayCome
                 && canGrow
                 && rules.batchWindowMillis() > 0
+                && first.record.arrivalMillis() >= overdueMillis
                 && Math.abs(nowMillis - first.takenMillis) < rules.batchWindowMillis()) {
             return null;
         }

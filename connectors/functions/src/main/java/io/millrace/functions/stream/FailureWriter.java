@@ -110,7 +110,7 @@ final class FailureWriter {
         String name = step.records().isEmpty()
                 ? "window-" + millis
                 : step.records().get(0).id() + "-" + step.first().subSequence();
-        return "aws/lambda/" + context.function().getId() + "/" + shardId + "/"
+        return FailureObjects.prefix(context.function()) + shardId + "/"
                 + DAY.format(Instant.ofEpochMilli(millis)) + "/" + name + "-"
                 + events.invocation(step).id() + ".json";
     }

@@ -195,6 +195,10 @@ final class ShardRunner implements ShardProcessor {
         advance();
     }
 
+    synchronized void overdue(long beforeMillis) {
+        plan.overdue(beforeMillis);
+    }
+
     synchronized void caughtUp(boolean atEnd) {
         plan.caughtUp(atEnd);
     }

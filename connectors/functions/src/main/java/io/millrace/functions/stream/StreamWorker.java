@@ -68,6 +68,7 @@ public final class StreamWorker implements FunctionWorker {
     private final ConsumerGroup group;
     private final Timers.Timer ticks;
     private Map<String, Silence> silences = Map.of();
+    private volatile long overdueMillis = Long.MIN_VALUE;
     private volatile Optional<String> stopped = Optional.empty();
 
     /**
@@ -116,7 +117,20 @@ public final class StreamWorker implements FunctionWorker {
     private void tick() {
         shards.values().removeIf(ShardRunner::isReleased);
         long share = share();
-        shards.values().forEach(shard -> shard.tick(share));
+        shards.values().forEach(shard -> {
+            shard.overdue(overdueMillis);
+            shard.tick(share);
+        });
+    }
+
+    @Override
+    public void succeedOutdated() {
+        overdueMillis = context.nowMillis();
+    }
+
+    @Override
+    public void awaitCalls() {
+        WorkerThreads.stop(calls);
     }
 
     private long share() {

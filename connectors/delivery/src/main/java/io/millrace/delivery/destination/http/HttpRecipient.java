@@ -105,7 +105,7 @@ public record HttpRecipient(Endpoint endpoint) implements Recipient {
             byte[][] separator = {ascii("{\"data\":\""), ascii(",{\"data\":\"")};
             byte[] end = ascii("\"}");
             int[] count = {0};
-            RequestRecords.each(batch.lines(), (arrivalMillis, data) -> {
+            RequestRecords.each(batch.lines(), (origin, data) -> {
                 out.write(separator[Math.min(1, count[0]++)]);
                 out.write(ascii(data));
                 out.write(end);

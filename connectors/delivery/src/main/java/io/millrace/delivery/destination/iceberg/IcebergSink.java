@@ -15,6 +15,7 @@ import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.parquet.ParquetFile;
+import io.millrace.delivery.sink.Stores;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -92,7 +93,7 @@ final class IcebergSink implements TableSink {
         this.context = context;
         files = new TableFiles(context.places(), definition.deliveryId(), isManaged);
         setup = new TableSetup(definition, catalog, files);
-        errors = new PendingErrors(files, route, context.places(), definition.deliveryId());
+        errors = new PendingErrors(files, route, context.places(), definition.deliveryId(), context.withoutErased());
         orphans = new OrphanFiles(files);
         random = context.environment().random("iceberg");
     }
@@ -396,6 +397,16 @@ final class IcebergSink implements TableSink {
                         .ifPresent(name -> errors.ofDelivery(id).publishIfReceiptOf(table, name, errorFile));
             }
         }
+    }
+
+    @Override
+    public Optional<Stores.Located> pendingFolder() {
+        if (files.isManaged()) {
+            return Optional.empty();
+        }
+        boolean isTyped = definition.delivery().getSpec().getTypedTables();
+        return catalog.load()
+                .map(table -> files.locate(isTyped ? files.ownDataFolder(table) : files.ownMetadataFolder(table)));
     }
 
     @Override

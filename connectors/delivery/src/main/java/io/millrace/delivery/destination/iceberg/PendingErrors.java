@@ -19,6 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.iceberg.TableMetadata;
@@ -47,11 +48,18 @@ final class PendingErrors {
     private final TableFiles files;
     private final Route route;
     private final Stores places;
+    private final BiFunction<String, ObjectBytes, ObjectBytes> withoutErased;
 
     /** Begins the name of a file in the error output. Query engines ignore names that begin with a dot. */
     private final String ownPrefix;
 
-    PendingErrors(TableFiles files, Route route, Stores places, String deliveryId) {
+    PendingErrors(
+            TableFiles files,
+            Route route,
+            Stores places,
+            String deliveryId,
+            BiFunction<String, ObjectBytes, ObjectBytes> withoutErased) {
+        this.withoutErased = withoutErased;
         ownPrefix = ".staged-" + deliveryId + "-";
         this.files = files;
         this.route = route;
@@ -60,7 +68,7 @@ final class PendingErrors {
 
     /** Returns the same for another delivery to this table. */
     PendingErrors ofDelivery(String id) {
-        return new PendingErrors(new TableFiles(places, id, files.isManaged()), route, places, id);
+        return new PendingErrors(new TableFiles(places, id, files.isManaged()), route, places, id, withoutErased);
     }
 
     /** Returns a new key in the error output. */
@@ -186,10 +194,12 @@ final class PendingErrors {
     private void apply(String key, byte[] staged) {
         int start = Bytes.indexOf(staged, (byte) '\n') + 1;
         ObjectStore errors = places.sink(route.bucket());
-        if (start == staged.length) {
+        ObjectBytes contents =
+                withoutErased.apply(key, ObjectBytes.of(Arrays.copyOfRange(staged, start, staged.length)));
+        if (contents.length() == 0) {
             errors.delete(key);
         } else {
-            errors.write(key, Content.of(Arrays.copyOfRange(staged, start, staged.length)), route.traits());
+            errors.write(key, contents, route.traits());
         }
     }
 

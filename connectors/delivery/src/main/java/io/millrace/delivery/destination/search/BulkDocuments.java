@@ -127,7 +127,7 @@ final class BulkDocuments {
     }
 
     private static void write(OutputStream out, Line line, SearchIndex index, Failure failure) throws IOException {
-        Map<String, String> document = new LinkedHashMap<>();
+        Map<String, String> document = new LinkedHashMap<>(line.origin().members());
         if (index.hasIds()) {
             document.put("esDocumentId", line.id());
         }

@@ -193,7 +193,12 @@ final class Attempt {
     private void reject(Payload payload, String code, String message) {
         try {
             Failure failure = new Failure(number, code, message, clock.getAsLong());
-            UndeliveredLine.write(rejected, failure, payload.arrivalMillis(), payload.data(), Map.of());
+            UndeliveredLine.write(
+                    rejected,
+                    failure,
+                    payload.origin().arrivalMillis(),
+                    payload.data(),
+                    payload.origin().members());
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be written", e);
         }

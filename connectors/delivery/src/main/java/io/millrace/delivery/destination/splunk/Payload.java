@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.millrace.delivery.format.BufferedOrigin;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.RequestRecords;
 import io.millrace.workers.http.EndpointAnswer;
@@ -24,7 +25,7 @@ import java.util.stream.IntStream;
  * @param events the number of events in the record; 1 for the raw endpoint
  * @param problem why Splunk would reject the record, or an empty string
  */
-record Payload(long arrivalMillis, String data, long offset, int length, int events, String problem) {
+record Payload(BufferedOrigin origin, String data, long offset, int length, int events, String problem) {
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -36,7 +37,7 @@ record Payload(long arrivalMillis, String data, long offset, int length, int eve
     /** Concatenates the records. Each ends with a line feed, or the raw endpoint would merge them into one event. */
     static ObjectBytes encode(ObjectBytes lines) {
         ObjectBytes body = new ObjectBytes();
-        each(lines, (arrivalMillis, data) -> body.write(bytes(data)));
+        each(lines, (origin, data) -> body.write(bytes(data)));
         return body;
     }
 
@@ -44,7 +45,7 @@ record Payload(long arrivalMillis, String data, long offset, int length, int eve
     static List<Payload> list(ObjectBytes lines, boolean areEvents) {
         List<Payload> payloads = new ArrayList<>();
         long[] offset = {0};
-        each(lines, (arrivalMillis, data) -> {
+        each(lines, (origin, data) -> {
             byte[] bytes = bytes(data);
             int events = 1;
             String problem = "";
@@ -59,7 +60,7 @@ record Payload(long arrivalMillis, String data, long offset, int length, int eve
                 problem = "the event endpoint needs JSON like {\"event\": ...}, and the raw endpoint accepts any text: "
                         + EndpointAnswer.shown(String.valueOf(cause));
             }
-            payloads.add(new Payload(arrivalMillis, data, offset[0], bytes.length, events, problem));
+            payloads.add(new Payload(origin, data, offset[0], bytes.length, events, problem));
             offset[0] += bytes.length;
         });
         return payloads;
@@ -123,6 +124,6 @@ record Payload(long arrivalMillis, String data, long offset, int length, int eve
 
     /** Returns the record as it is buffered. */
     byte[] line() {
-        return (arrivalMillis + " " + data + "\n").getBytes(StandardCharsets.ISO_8859_1);
+        return (origin.text() + " " + data + "\n").getBytes(StandardCharsets.ISO_8859_1);
     }
 }
