@@ -56,6 +56,7 @@ import io.millrace.controller.memory.MetadataBudget;
 import io.millrace.controller.mirror.MirrorMetrics;
 import io.millrace.controller.mirror.MirrorReports;
 import io.millrace.controller.mirror.MirrorStreamApi;
+import io.millrace.controller.origin.MirroredOrigins;
 import io.millrace.controller.origin.OriginApi;
 import io.millrace.controller.position.GrpcOffsetSearch;
 import io.millrace.controller.position.GrpcShardMeter;
@@ -350,6 +351,7 @@ public final class Controller implements AutoCloseable {
             DataKeyKeeper keys,
             EncryptingProposer commands) {
         AdminCalls calls = new AdminCalls(face, new Forwarding(channels));
+        MirroredOrigins origins = new MirroredOrigins(config.arns());
         Stream<BindableService> handlers = Stream.of(
                 new AdminApi(face, calls, env, config.limits(), report, holds),
                 new AccessApi(face, calls, config.sealing(), env.random("identities")),
@@ -387,8 +389,9 @@ public final class Controller implements AutoCloseable {
                         calls,
                         this::quotas,
                         mirrors,
-                        new CheckpointImports(coordination, this::quotas, env.time())),
-                new OriginApi(face, calls),
+                        new CheckpointImports(coordination, this::quotas, env.time()),
+                        origins),
+                new OriginApi(face, calls, origins),
                 new OperationsApi(
                         face,
                         calls,

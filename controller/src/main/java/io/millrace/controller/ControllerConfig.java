@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import io.millrace.access.ArnScope;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  * @param sealing keys that seal the secrets of access keys, asked again and again; those of the leader count
  * @param topicDefaults the valid topic configs that new topics take as their defaults; those of the leader count
  * @param settings how it works
+ * @param arns the region and the account for which policies are written
  */
 public record ControllerConfig(
         NodeId self,
@@ -30,7 +32,8 @@ public record ControllerConfig(
         Supplier<SealingKeys> sealing,
         ControllerSettings settings,
         Optional<EncryptionSettings> encryption,
-        Map<String, String> topicDefaults) {
+        Map<String, String> topicDefaults,
+        ArnScope arns) {
 
     public ControllerConfig {
         members = Map.copyOf(new TreeMap<>(members));
@@ -51,6 +54,6 @@ public record ControllerConfig(
             Supplier<Limits> limits,
             Supplier<SealingKeys> sealing,
             ControllerSettings settings) {
-        this(self, members, directory, limits, sealing, settings, Optional.empty(), Map.of());
+        this(self, members, directory, limits, sealing, settings, Optional.empty(), Map.of(), ArnScope.DEFAULT);
     }
 }

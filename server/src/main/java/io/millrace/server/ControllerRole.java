@@ -1,6 +1,7 @@
 package io.millrace.server;
 
 import io.grpc.ServerServiceDefinition;
+import io.millrace.access.ArnScope;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
@@ -58,7 +59,8 @@ final class ControllerRole implements AutoCloseable {
                         live::sealing,
                         settings(config, live),
                         Optional.of(new EncryptionSettings(masterKeys, live::encryptsNewStreams)),
-                        config.kafka().topicConfigs()),
+                        config.kafka().topicConfigs(),
+                        new ArnScope(config.gateway().region(), config.gateway().accountId())),
                 context.environment(),
                 channels,
                 context.metrics());

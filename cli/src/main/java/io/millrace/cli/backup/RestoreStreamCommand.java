@@ -131,7 +131,7 @@ public final class RestoreStreamCommand implements Callable<Integer> {
 
     @Option(
             names = "--without-policy",
-            description = "Restore a stream whose resource policy had a Deny. That policy is never restored.")
+            description = "Below feature level 11, restore a stream without the Denies of its resource policy.")
     private boolean withoutPolicy;
 
     @Option(

@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
             StreamCreateCommand.class,
             StreamDeleteCommand.class,
             StreamUndeleteCommand.class,
+            StreamOriginsCommand.class,
             RestoreStreamCommand.class,
             StreamPurgeCommand.class,
             StreamScaleCommand.class,

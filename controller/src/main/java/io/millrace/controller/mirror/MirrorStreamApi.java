@@ -22,6 +22,7 @@ import io.millrace.controller.command.Stamp;
 import io.millrace.controller.group.CheckpointImports;
 import io.millrace.controller.mirror.command.FollowSourceHandler;
 import io.millrace.controller.mirror.command.MirrorSettings;
+import io.millrace.controller.origin.MirroredOrigins;
 import io.millrace.controller.origin.OriginApi;
 import io.millrace.controller.origin.command.OriginCommands;
 import io.millrace.proto.api.v1.FollowSourceRequest;
@@ -49,18 +50,21 @@ public final class MirrorStreamApi implements BindableService {
     private final Supplier<Quotas> quotas;
     private final MirrorReports reports;
     private final CheckpointImports checkpoints;
+    private final MirroredOrigins origins;
 
     public MirrorStreamApi(
             AdminBackend backend,
             AdminCalls calls,
             Supplier<Quotas> quotas,
             MirrorReports reports,
-            CheckpointImports checkpoints) {
+            CheckpointImports checkpoints,
+            MirroredOrigins origins) {
         this.backend = backend;
         this.calls = calls;
         this.quotas = quotas;
         this.reports = reports;
         this.checkpoints = checkpoints;
+        this.origins = origins;
     }
 
     @Override
@@ -68,7 +72,7 @@ public final class MirrorStreamApi implements BindableService {
         return calls.bind(MirrorStreamServiceGrpc.getServiceDescriptor())
                 .read(
                         MirrorStreamServiceGrpc.getDescribeLayoutMethod(),
-                        request -> layout(backend.image(), request.getStreamName()))
+                        request -> describe(backend.image(), request.getStreamName()))
                 .readLater(MirrorStreamServiceGrpc.getFollowSourceMethod(), this::follow)
                 .later(MirrorStreamServiceGrpc.getPromoteStreamMethod(), this::promote)
                 .later(
@@ -79,6 +83,12 @@ public final class MirrorStreamApi implements BindableService {
                 .readLater(MirrorStreamServiceGrpc.getImportCheckpointsMethod(), checkpoints::store)
                 .read(MirrorStreamServiceGrpc.getReportMirrorMethod(), this::reportMirror)
                 .read(MirrorStreamServiceGrpc.getListMirrorsMethod(), request -> list(request.getStreamName()))
+                .build();
+    }
+
+    private StreamLayout describe(MetadataImage image, String name) {
+        return layout(image, name).toBuilder()
+                .setOriginsDigest(origins.digest(image, image.stream(name).orElseThrow()))
                 .build();
     }
 
@@ -106,7 +116,7 @@ public final class MirrorStreamApi implements BindableService {
                 checked.getSettingsBuilder().clearPlacement();
             }
         }
-        request.getOrigins().getOriginsList().forEach(it -> OriginApi.check(it.getKind(), it.getStreamName()));
+        OriginApi.check(request.getStreamName(), request.getOrigins());
         if (!image.cluster().allows(FeatureLevels.COPY_ORIGINS)) {
             checked.clearOrigins();
         }
@@ -163,7 +173,7 @@ public final class MirrorStreamApi implements BindableService {
                         .orElseThrow(() -> CommandRefusals.streamNotFound(name).exception()));
     }
 
-    /** Describes a stream of an image, which may be a deleted one. */
+    /** Describes a stream of an image, which may be a deleted one. Only DescribeLayout fills in the digest of its origins. */
     public static StreamLayout layout(MetadataImage image, StreamInfo stream) {
         StreamLayout.Builder layout = StreamLayout.newBuilder()
                 .setStreamName(stream.name())
@@ -175,6 +185,8 @@ public final class MirrorStreamApi implements BindableService {
                 .setSettings(MirrorSettings.of(stream))
                 .setNextShardNumber(stream.nextShardNumber())
                 .setNextUid(image.cluster().nextUid())
+                .setOriginsDigest("")
+                .setMirroredOriginsDigest(stream.options().origins().getDigest())
                 .setClusterId(image.cluster().clusterId());
         Map<ShardId, LayoutShard.Builder> shards = new LinkedHashMap<>();
         stream.allShards().forEach(shard -> shards.put(shard.id(), shard(shard)));

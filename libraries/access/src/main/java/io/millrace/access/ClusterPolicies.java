@@ -34,6 +34,11 @@ public final class ClusterPolicies {
     private static final PolicyDocument TRUSTS_NOBODY = PolicyDocument.parse(
             PolicyType.TRUST, "{\"Statement\": {\"Effect\": \"Deny\", \"Principal\": \"*\", \"Action\": \"*\"}}");
 
+    /** What a warning says of a document that cannot be read. */
+    public static final String NO_EFFECT = " is invalid and has no effect. ";
+
+    private static final int FEW_DECISIONS = 32;
+
     private final String account;
     private final AccessRules rules;
     private final PolicyEngine engine;
@@ -66,6 +71,16 @@ public final class ClusterPolicies {
      * @param resourcePolicies JSON by ARN of the resource
      */
     public static ClusterPolicies of(String account, AccessRules rules, Map<String, String> resourcePolicies) {
+        return of(account, rules, resourcePolicies, PolicyEngine.PLACES);
+    }
+
+    /** Compiles rules that decide about one resource, and therefore remember few decisions. */
+    public static ClusterPolicies ofOneResource(String account, AccessRules rules, Map<String, String> resourcePolicy) {
+        return of(account, rules, resourcePolicy, FEW_DECISIONS);
+    }
+
+    private static ClusterPolicies of(
+            String account, AccessRules rules, Map<String, String> resourcePolicies, int decisions) {
         Map<String, Policy> policies = new HashMap<>();
         List<String> warnings = new ArrayList<>();
         rules.policies()
@@ -111,7 +126,8 @@ public final class ClusterPolicies {
                 byPrincipal,
                 ofResources,
                 request -> acls.applyingTo(
-                        request, groups.getOrDefault(request.principal().arn(), List.of())));
+                        request, groups.getOrDefault(request.principal().arn(), List.of())),
+                decisions);
         return new ClusterPolicies(account, rules, engine, acls, groups, warnings);
     }
 
@@ -121,7 +137,7 @@ public final class ClusterPolicies {
             document.warnings().forEach(warning -> warnings.add(name + " does not work as written. " + warning));
             return Optional.of(document);
         } catch (MillraceException e) {
-            warnings.add(name + " is invalid and has no effect. " + e.getMessage());
+            warnings.add(name + NO_EFFECT + e.getMessage());
             return Optional.empty();
         }
     }

@@ -168,6 +168,7 @@ class BuiltInPolicyTest {
             "millrace:DrainNode",
             "millrace:EndSession",
             "millrace:FinalizeUpgrade",
+            "millrace:ForgetOrigin",
             "millrace:ImportRecords",
             "millrace:JoinGroup",
             "millrace:PauseDelivery",

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.millrace.access.ArnScope;
 import io.millrace.access.ClusterPolicies;
 import io.millrace.access.DeliveryResources;
 import io.millrace.access.Permission;
@@ -28,6 +29,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.queue.Queues;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.storage.v1.RoleSession;
 import io.millrace.server.config.GatewayConfig;
@@ -67,6 +69,7 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
     private final TimeSource time;
     private final Counter wouldBeDenied;
     private final LastingCalls lasting;
+    private final OriginDenies origins;
 
     /**
      * Decides calls.
@@ -88,6 +91,8 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
         policies = new PoliciesInForce(image, names);
         metrics.register(policies);
         this.ofResources = ofResources;
+        origins = new OriginDenies(
+                image, names, () -> ofResources.get() != ResourcePolicyRule.REPORT, time, this::direct);
         lasting = new LastingCalls(environment.timers());
         wouldBeDenied = Counter.build(
                         "millrace_resource_policy_denials_total",
@@ -206,10 +211,22 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
 
     /** Returns whether a Deny keeps a caller from the records of a stream. */
     public boolean isDeniedReading(Caller caller, String stream) {
-        Permission reading = Permission.unlessDenied(Effect.READS.actions().get(0), names.get().stream(stream));
-        return !Callers.isServer(caller)
-                && refusal(caller, reading, TagContext.of(image.get(), reading, RequestTags.NONE), UNREPORTED)
-                        .isPresent();
+        return readingDenial(caller, stream).isPresent();
+    }
+
+    /** Returns the Deny that keeps a caller from the records of a stream, or from the messages of the queue that it stores. */
+    public Optional<String> readingDenial(Caller caller, String stream) {
+        MetadataImage now = image.get();
+        Permission reading = Permission.unlessDenied(
+                ArnScope.readActions(Queues.isOwnStream(now, stream)).getFirst(),
+                QueueResources.policyTarget(now, stream, names.get()));
+        return Callers.isServer(caller)
+                ? Optional.empty()
+                : direct(caller, reading).or(() -> origins.refusal(caller, reading));
+    }
+
+    private Optional<String> direct(Caller caller, Permission permission) {
+        return refusal(caller, permission, TagContext.of(image.get(), permission, RequestTags.NONE), UNREPORTED);
     }
 
     /**
@@ -270,12 +287,14 @@ public final class CallerAuthorization implements ServerInterceptor, AutoCloseab
      */
     private Optional<String> refusal(Caller caller, String method, Message message, Consumer<String> unenforced) {
         Optional<String> reserved = reserved(method, message);
-        if (reserved.isPresent()
-                || (!Callers.isKnown(caller) && image.get().access().acls().size() == 0)) {
+        if (reserved.isPresent() || (!Callers.isKnown(caller) && !policies.hasAcls())) {
             return reserved;
         }
         for (Permission permission : PublicServices.neededBy(method, message, names.get())) {
-            Optional<String> refusal = refusal(caller, permission, context(permission, method, message), unenforced);
+            Optional<String> refusal = refusal(caller, permission, context(permission, method, message), unenforced)
+                    .or(() -> PublicServices.heedsOrigins(method, message)
+                            ? origins.refusal(caller, permission)
+                            : Optional.empty());
             if (refusal.isPresent()) {
                 return refusal;
             }

@@ -5,6 +5,7 @@ import io.millrace.access.QueueResources;
 import io.millrace.access.ResourceNames;
 import io.millrace.common.error.SafeText;
 import io.millrace.common.metadata.AccessRules;
+import io.millrace.common.metadata.CopyOrigins;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.prometheus.client.Collector;
@@ -32,7 +33,8 @@ final class PoliciesInForce extends Collector {
             Object streams,
             Map<String, String> resources,
             ClusterPolicies own,
-            ClusterPolicies all) {}
+            ClusterPolicies all,
+            boolean hasAcls) {}
 
     /** @param names of what the policies of resources are about */
     PoliciesInForce(Supplier<MetadataImage> image, Supplier<ResourceNames> names) {
@@ -48,6 +50,18 @@ final class PoliciesInForce extends Collector {
     /** Those and the policies of streams and consumers. */
     ClusterPolicies all() {
         return current().all();
+    }
+
+    /** Returns whether the cluster has ACLs, or a stream keeps those of an origin. */
+    boolean hasAcls() {
+        return current().hasAcls();
+    }
+
+    private static boolean hasAcls(MetadataImage image) {
+        return image.access().acls().size() > 0
+                || image.streams().values().stream()
+                        .flatMap(stream -> CopyOrigins.stored(stream).stream())
+                        .anyMatch(origin -> origin.getKept().getAclsCount() > 0);
     }
 
     /** Reading the metric also compiles, so that a stored policy is reported before a caller depends on it. */
@@ -78,7 +92,7 @@ final class PoliciesInForce extends Collector {
         if (known != null
                 && known.rules().hasSamePolicies(now.access())
                 && known.resources().equals(resources)) {
-            next = new Compiled(now.access(), now.streams(), resources, known.own(), known.all());
+            next = new Compiled(now.access(), now.streams(), resources, known.own(), known.all(), hasAcls(now));
         } else {
             ClusterPolicies own = ClusterPolicies.of(account, now.access(), Map.of());
             ClusterPolicies all = resources.isEmpty() ? own : ClusterPolicies.of(account, now.access(), resources);
@@ -86,7 +100,7 @@ final class PoliciesInForce extends Collector {
                     .forEach(warning -> LOG.warn(
                             "{}",
                             new SafeText(warning, "A policy does not work as written; see 'millrace policy list'.")));
-            next = new Compiled(now.access(), now.streams(), resources, own, all);
+            next = new Compiled(now.access(), now.streams(), resources, own, all, hasAcls(now));
         }
         latest = next;
         return next;

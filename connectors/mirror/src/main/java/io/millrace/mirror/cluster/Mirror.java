@@ -1,15 +1,20 @@
 package io.millrace.mirror.cluster;
 
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.MirrorName;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.UnmatchedKeys;
 import io.millrace.mirror.schemas.ClusterSource;
 import io.millrace.mirror.schemas.SchemaCopy;
+import io.millrace.proto.api.v1.DescribeOriginsRequest;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
+import io.millrace.proto.api.v1.OriginServiceGrpc;
 import io.millrace.proto.api.v1.StreamLayout;
+import io.millrace.proto.api.v1.StreamOrigins;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -148,6 +153,7 @@ public final class Mirror {
         if (!original.getSettings().getEncryptionKeyId().isEmpty()) {
             copy.ifPresent(ShardCopy::requireEncryption);
         }
+        addDenies(original, copy, request);
         erasures.step(original, copy);
         copy.ifPresent(own ->
                 request.setSettings(delay.apply(own.getStreamName(), original.getSettings(), own.getSettings())));
@@ -164,6 +170,36 @@ public final class Mirror {
                         copy,
                         request.build())
                 .map(this::audit);
+    }
+
+    /** Adds the Denies on the source unless the copy has them. No record is copied while they cannot be read. */
+    private void addDenies(StreamLayout original, Optional<StreamLayout> copy, FollowSourceRequest.Builder request) {
+        String stream = original.getStreamName();
+        if (!original.hasOriginsDigest()) {
+            throw new MirrorException(
+                    "The source cannot tell who is denied reading stream " + stream + ". Upgrade its servers.");
+        }
+        if (original.getOriginsDigest()
+                .equals(copy.map(StreamLayout::getMirroredOriginsDigest).orElse(""))) {
+            return;
+        }
+        try {
+            request.setOrigins(
+                    original.getOriginsDigest().isEmpty()
+                            ? StreamOrigins.newBuilder().setDigest("").build()
+                            : source.calls()
+                                    .call(
+                                            OriginServiceGrpc.getDescribeOriginsMethod(),
+                                            DescribeOriginsRequest.newBuilder()
+                                                    .setStreamName(stream)
+                                                    .setForMirror(true)
+                                                    .build()));
+        } catch (MillraceException e) {
+            throw e.code() == ErrorCode.ACCESS_DENIED
+                    ? new MirrorException("The Denies on stream " + stream + " must be copied before its records. Allow"
+                            + " the mirror's user millrace:DescribeOrigins at the source. " + e.getMessage())
+                    : e;
+        }
     }
 
     /** Works on the doubt of a copy that has caught up. Once that is settled, the next step finds the copy without it. */

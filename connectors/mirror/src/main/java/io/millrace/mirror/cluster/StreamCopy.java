@@ -139,7 +139,8 @@ final class StreamCopy {
 
     /** Spares a call in most rounds, and its line in the access log. */
     private static boolean matches(StreamLayout copy, FollowSourceRequest request) {
-        return copy.getOwner().equals(request.getOwner())
+        return !request.hasOrigins()
+                && copy.getOwner().equals(request.getOwner())
                 && copy.getLineage().equals(request.getLineage())
                 && copy.getSettings()
                         .equals(request.getSettings().toBuilder()
@@ -150,6 +151,12 @@ final class StreamCopy {
     }
 
     private static StreamLayout follow(Route route, FollowSourceRequest request) {
-        return route.to().calls().call(MirrorStreamServiceGrpc.getFollowSourceMethod(), request);
+        StreamLayout copy = route.to().calls().call(MirrorStreamServiceGrpc.getFollowSourceMethod(), request);
+        if (!request.getOrigins().getDigest().isEmpty()
+                && copy.getMirroredOriginsDigest().isEmpty()) {
+            throw new MirrorException("This cluster cannot keep the Denies on the source of stream "
+                    + copy.getStreamName() + ". Upgrade it, and run 'millrace cluster finalize-upgrade'.");
+        }
+        return copy;
     }
 }

@@ -147,6 +147,7 @@ public final class CommandHandlers {
             case PROMOTE_STREAM -> MirrorSwitches.promote(image, stamp, entry.getPromoteStream());
             case DEMOTE_STREAM -> MirrorSwitches.demote(image, stamp, entry.getDemoteStream());
             case RECORD_ORIGIN -> OriginCommands.handleRecord(image, entry.getRecordOrigin());
+            case FORGET_ORIGIN -> OriginCommands.handleForget(image, entry.getForgetOrigin());
             case COORDINATION -> throw new IllegalArgumentException("a consumer group command cannot be applied here");
             case REGISTRY -> throw new IllegalArgumentException("a registry command cannot be applied here");
             case COMMAND_NOT_SET ->

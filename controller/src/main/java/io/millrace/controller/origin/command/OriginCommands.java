@@ -1,5 +1,6 @@
 package io.millrace.controller.origin.command;
 
+import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.function.Functions;
 import io.millrace.common.metadata.CopyOrigins;
@@ -12,6 +13,8 @@ import io.millrace.common.queue.Queues;
 import io.millrace.controller.command.CommandRefusals;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Response;
+import io.millrace.proto.api.v1.ForgetOriginRequest;
+import io.millrace.proto.api.v1.KeptRules;
 import io.millrace.proto.api.v1.RecordOriginRequest;
 import io.millrace.proto.api.v1.StreamOrigin;
 import io.millrace.proto.api.v1.StreamOrigins;
@@ -19,6 +22,7 @@ import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Decides what streams remember of their {@link CopyOrigins}. Pure. */
 public final class OriginCommands {
@@ -52,6 +56,30 @@ public final class OriginCommands {
                                 .setQueue(name.startsWith(Queues.OWN_STREAM_PREFIX))
                                 .build()));
         return edits.overflow().<Outcome>map(it -> it).orElseGet(() -> edits.after(NOTHING));
+    }
+
+    /** A mirror that still runs finds its digest gone, and gives the origins again. */
+    public static Outcome handleForget(MetadataImage image, ForgetOriginRequest command) {
+        StreamInfo copy = image.stream(command.getStreamName()).orElse(null);
+        if (copy == null) {
+            return CommandRefusals.streamNotFound(command.getStreamName());
+        }
+        Predicate<StreamOrigin> isMeant = origin -> origin.getStreamName().equals(command.getOriginName());
+        OriginEdits edits = new OriginEdits(image);
+        if (edits.of(copy).stream().filter(isMeant).anyMatch(StreamOrigin::getMirrored)) {
+            edits.setDigest(copy, "");
+        }
+        if (!edits.of(copy).removeIf(isMeant)) {
+            return new Outcome.Refused(
+                    ErrorCode.RESOURCE_NOT_FOUND,
+                    "Stream " + copy.name() + " has no origin " + command.getOriginName()
+                            + ". `millrace stream origins " + copy.name() + "` lists its origins.");
+        }
+        new ImpliedOrigins(image, edits).ofFunctions();
+        return edits.of(copy).stream().anyMatch(isMeant)
+                ? CommandRefusals.inUse("Stream " + copy.name() + " is the failure destination of a function on "
+                        + command.getOriginName() + ". Update or delete that function first.")
+                : edits.after(NOTHING);
     }
 
     /** Adds the changes of origins that the outcome of any command implies, so that no copy can be written before them. */
@@ -110,12 +138,22 @@ public final class OriginCommands {
                 : record.getDefinition().getKind().equals(Functions.KIND);
     }
 
+    /** The identities, policies and ACLs of this cluster count as they are now, and not as a backup or a mirror brings them back. */
     private static void take(MetadataImage image, StreamInfo copy, StreamOrigins given, OriginEdits edits) {
+        if (given.hasDigest()) {
+            edits.of(copy).removeIf(StreamOrigin::getMirrored);
+            edits.setDigest(copy, given.getDigest());
+        }
         for (StreamOrigin origin : given.getOriginsList()) {
             edits.add(
                     copy,
                     origin.getClusterId().equals(image.cluster().clusterId())
-                            ? origin.toBuilder().clearClusterId().build()
+                            ? origin.toBuilder()
+                                    .clearClusterId()
+                                    .setKept(KeptRules.newBuilder()
+                                            .putAllTags(origin.getKept().getTagsMap())
+                                            .setResourcePolicy(origin.getKept().getResourcePolicy()))
+                                    .build()
                             : origin);
         }
     }

@@ -67,10 +67,11 @@ final class OriginEdits {
         byCopy.forEach((uid, origins) -> {
             StreamInfo copy = image.stream(uid).orElseThrow();
             StreamOrigins before = copy.options().origins();
-            StreamOrigins next = StreamOrigins.newBuilder()
-                    .addAllOrigins(origins)
-                    .setDigest(digests.getOrDefault(uid, before.getDigest()))
-                    .build();
+            StreamOrigins.Builder changed = StreamOrigins.newBuilder().addAllOrigins(origins);
+            Optional.of(digests.getOrDefault(uid, before.getDigest()))
+                    .filter(digest -> !digest.isEmpty())
+                    .ifPresent(changed::setDigest);
+            StreamOrigins next = changed.build();
             if (!next.equals(before)) {
                 records.add(MetadataRecords.options(uid, copy.options().withOrigins(next)));
             }

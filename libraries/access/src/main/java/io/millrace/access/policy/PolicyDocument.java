@@ -3,6 +3,7 @@ package io.millrace.access.policy;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /** A policy, read and compiled: patterns, values and variables are parsed once, here. Immutable. */
@@ -77,6 +78,21 @@ public final class PolicyDocument {
         return statement.effect() == Statement.Effect.DENY
                 && ConditionKeys.isOfUsersAtAmazon(key)
                 && statement.conditions().all().stream().anyMatch(it -> it.key().equals(key) && !it.whenMissing());
+    }
+
+    /** Returns whether a Deny covers one of some actions on a resource, for some principal or under some condition. */
+    public boolean mayDeny(List<String> actions, String resource) {
+        AccessRequest anybody = new AccessRequest(Principal.of("", ""), "", List.of(resource), key -> List.of());
+        return statements.stream()
+                .filter(statement -> statement.effect() == Statement.Effect.DENY)
+                .filter(statement ->
+                        actions.stream().anyMatch(action -> statement.actions().match(action.toLowerCase(Locale.ROOT))))
+                .map(Statement::resources)
+                .anyMatch(resources -> resources.match(anybody)
+                        || resources.patterns().stream()
+                                .flatMap(Template::variables)
+                                .findAny()
+                                .isPresent());
     }
 
     /** Returns whether a Principal element names an identity such as {@code user/alice}, in any account. */

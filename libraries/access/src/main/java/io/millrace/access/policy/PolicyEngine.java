@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyEngine {
 
     /** Decisions that are remembered, a power of two. One takes the place of another that falls on the same one. */
-    private static final int PLACES = 1 << 14;
+    public static final int PLACES = 1 << 14;
 
     private record Remembered(
             Principal principal, String action, List<String> resources, AccessRequest.AclView acl, Decision decision) {
@@ -33,7 +33,7 @@ public final class PolicyEngine {
     private final Map<String, List<Policy>> identityPolicies;
     private final Map<String, PolicyDocument> resourcePolicies;
     private final Function<AccessRequest, List<Policy>> acls;
-    private final AtomicReferenceArray<@Nullable Remembered> remembered = new AtomicReferenceArray<>(PLACES);
+    private final AtomicReferenceArray<@Nullable Remembered> remembered;
 
     /**
      * Of compiled policies.
@@ -42,14 +42,21 @@ public final class PolicyEngine {
      * @param resourcePolicies by ARN of the resource
      */
     public PolicyEngine(Map<String, List<Policy>> identityPolicies, Map<String, PolicyDocument> resourcePolicies) {
-        this(identityPolicies, resourcePolicies, request -> List.of());
+        this(identityPolicies, resourcePolicies, request -> List.of(), PLACES);
     }
 
-    /** @param acls returns further policies of the principal for a request, without reading its context */
+    /**
+     * Creates an engine with ACLs.
+     *
+     * @param acls returns further policies of the principal for a request, without reading its context
+     * @param places the number of decisions that are remembered, a power of two
+     */
     public PolicyEngine(
             Map<String, List<Policy>> identityPolicies,
             Map<String, PolicyDocument> resourcePolicies,
-            Function<AccessRequest, List<Policy>> acls) {
+            Function<AccessRequest, List<Policy>> acls,
+            int places) {
+        remembered = new AtomicReferenceArray<>(places);
         this.acls = acls;
         this.identityPolicies = Map.copyOf(identityPolicies);
         this.resourcePolicies = Map.copyOf(resourcePolicies);
@@ -115,13 +122,13 @@ public final class PolicyEngine {
         return null;
     }
 
-    private static int place(AccessRequest request) {
+    private int place(AccessRequest request) {
         int hash = 31
                         * (31 * request.principal().arn().hashCode()
                                 + request.action().hashCode())
                 + request.resources().hashCode()
                 + 31 * request.acl().accessKeyId().hashCode();
         // Names differ in their last letters, which are the lowest bits; the upper ones decide as well.
-        return (hash ^ (hash >>> 16)) & (PLACES - 1);
+        return (hash ^ (hash >>> 16)) & (remembered.length() - 1);
     }
 }

@@ -54,6 +54,7 @@ final class Call<M extends Message> {
     private @Nullable Level level;
     private boolean isData;
     private boolean isRoutine;
+    private Predicate<M> ignoresOrigins = request -> false;
 
     private Call(MethodDescriptor<M, ?> method, Set<Effect> effects) {
         this.method = method;
@@ -88,6 +89,20 @@ final class Call<M extends Message> {
     Call<M> affectingThoseOf(Reach<M> streams) {
         reach = streams;
         return this;
+    }
+
+    /** The call shows no record, so only the Denies on the stream itself count, and not those on its origins. */
+    Call<M> ignoringOrigins() {
+        return ignoringOriginsIf(request -> true);
+    }
+
+    Call<M> ignoringOriginsIf(Predicate<M> showsNothing) {
+        ignoresOrigins = showsNothing;
+        return this;
+    }
+
+    boolean ignoresOrigins(Message request) {
+        return ignoresOrigins.test(typed(request));
     }
 
     /** Every authenticated caller may make the call. */

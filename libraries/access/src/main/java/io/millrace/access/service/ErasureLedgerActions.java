@@ -22,10 +22,12 @@ final class ErasureLedgerActions {
     private static final List<Call<?>> CALLS = List.of(
             harmless(ErasureLedgerServiceGrpc.getListErasuresMethod())
                     .needsComputed(List.of(READ, MANAGE), (it, names) -> follow(it.getStreamName(), names))
+                    .ignoringOriginsIf(it -> it.getAfterNumber() == Long.MAX_VALUE)
                     .routine()
                     .logs("stream_name !after_number"),
             harmless(ErasureLedgerServiceGrpc.getFollowErasuresMethod())
                     .needsComputed(List.of(READ, MANAGE), (it, names) -> follow(it.getStreamName(), names))
+                    .ignoringOrigins()
                     .since(FeatureLevels.ERASURE_LEDGER, FEATURE)
                     .logs("stream_name name received applied store cluster_id !stream_uid !oldest_backup_millis"),
             harmless(ErasureLedgerServiceGrpc.getForgetErasureFollowerMethod())

@@ -23,6 +23,11 @@ final class MirrorStreamActions {
             // name.
             call(MirrorStreamServiceGrpc.getFollowSourceMethod(), Effect.READS, Effect.DESTROYS)
                     .needsOnStream(MIRROR, it -> it.getStreamName())
+                    .needsSome(
+                            List.of(OriginActions.FORGET),
+                            it -> it.getOrigins().hasDigest() ? List.of(OriginActions.FORGET) : List.of(),
+                            (it, names) -> names.stream(it.getStreamName()))
+                    .ignoringOrigins()
                     .needsToTakeName(it -> it.getStreamName())
                     .settingTags(it -> it.getSettings().getTagsMap())
                     .logs("stream_name partition_count !owner !copied_shards !idle_partitions !next_shard_number")
@@ -42,6 +47,7 @@ final class MirrorStreamActions {
                     .logsIn("LayoutShard", "!base_offset !shard_uid"),
             call(MirrorStreamServiceGrpc.getDemoteStreamMethod(), Effect.READS)
                     .needsOnStream("millrace:DemoteStream", it -> it.getStreamName())
+                    .ignoringOrigins()
                     .needsOnOwner(UPDATE_DESTINATION, it -> it.getStreamName())
                     .logs("stream_name promotions successor !owner !origin"),
             harmless(MirrorStreamServiceGrpc.getPromoteStreamMethod())

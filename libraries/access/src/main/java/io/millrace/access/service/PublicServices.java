@@ -114,6 +114,11 @@ public final class PublicServices {
         return call(method).neededBy(request, names);
     }
 
+    /** Returns whether the Denies on the origins of the streams that a public call reads keep a caller from it. */
+    public static boolean heedsOrigins(String method, Message request) {
+        return !call(method).ignoresOrigins(request);
+    }
+
     /** Returns the ARNs of the streams whose tags a public call changes. */
     public static List<String> retaggedBy(String method, Message request, ResourceNames names) {
         return call(method).retaggedBy(request, names);

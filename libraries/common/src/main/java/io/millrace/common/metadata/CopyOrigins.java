@@ -9,6 +9,7 @@ import io.millrace.proto.api.v1.StreamOrigin;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -157,14 +158,26 @@ public final class CopyOrigins {
         return all;
     }
 
-    /** Returns the origins of a copy of a stream that cannot rely on this image: each has its rules, once for each of its names. */
+    /**
+     * Returns the origins of a copy of a stream that cannot rely on this image. Each has its rules, and is followed by the stream that
+     * has taken its name, if any.
+     */
     public static List<StreamOrigin> detached(MetadataImage image, Kind kind, StreamInfo stream) {
-        return withAncestors(image, List.of(entry(image, kind, stream))).stream()
-                .flatMap(origin -> image.stream(localUid(origin))
-                        .map(present -> withRules(image, origin, present))
-                        .orElseGet(() -> Stream.of(origin)))
-                .distinct()
-                .toList();
+        Set<StreamOrigin> all = new LinkedHashSet<>();
+        for (StreamOrigin origin : withAncestors(image, List.of(entry(image, kind, stream)))) {
+            image.stream(localUid(origin))
+                    .map(present -> withRules(image, origin, present))
+                    .orElseGet(() -> Stream.of(origin))
+                    .forEach(all::add);
+            image.stream(origin.getStreamName())
+                    .filter(named -> named.uid() != localUid(origin) && named.uid() != stream.uid())
+                    .ifPresent(named -> all.add(origin.toBuilder()
+                            .clearClusterId()
+                            .clearStreamUid()
+                            .setKept(rules(image, named))
+                            .build()));
+        }
+        return List.copyOf(all);
     }
 
     /** Returns an origin with the rules that it has now, under each of its names. Rules that were kept before stay. */

@@ -19,7 +19,8 @@ enum Deny {
     private static final String ALL_BUT_ACCESS = """
             {"Effect": "Allow", "Resource": "*", "NotAction": ["kinesis:DeleteResourcePolicy", "kinesis:PutResourcePolicy",
              "millrace:CreateAccessKey", "millrace:CreateAcls", "millrace:CreateAdministratorKey", "millrace:DeleteAccessKey",
-             "millrace:DeleteAcls", "millrace:DeleteIdentity", "millrace:DeletePolicy", "millrace:PutIdentity", "millrace:PutPolicy"]}""";
+             "millrace:DeleteAcls", "millrace:DeleteIdentity", "millrace:DeletePolicy", "millrace:ForgetOrigin",
+             "millrace:PutIdentity", "millrace:PutPolicy"]}""";
 
     /** Creates a user with every permission except the administration of access, and with this Deny. */
     NewAccessKey user(TestCluster cluster, String user, String prefix) {

@@ -35,6 +35,10 @@ import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
+import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.kinesis.KinesisClient;
@@ -136,27 +140,66 @@ final class Intruder implements AutoCloseable {
                 .build();
     }
 
+    /** Calls an operation of an AWS API in its JSON protocol. */
+    HttpResponse<String> aws(String service, String target, String body) {
+        SdkHttpRequest signed = AwsV4HttpSigner.create()
+                .sign(it -> it.identity(AwsBasicCredentials.create(key.key().id(), key.secret()))
+                        .request(SdkHttpRequest.builder()
+                                .method(SdkHttpMethod.POST)
+                                .uri(cluster.gateway(0))
+                                .putHeader("X-Amz-Target", target)
+                                .putHeader(
+                                        "Content-Type",
+                                        "application/x-amz-json-" + (service.equals("sqs") ? "1.0" : "1.1"))
+                                .build())
+                        .payload(ContentStreamProvider.fromUtf8String(body))
+                        .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
+                        .putProperty(
+                                AwsV4HttpSigner.REGION_NAME,
+                                cluster.config(0).gateway().region()))
+                .request();
+        HttpRequest.Builder request = HttpRequest.newBuilder(cluster.gateway(0)).timeout(Await.LIMIT);
+        signed.forEachHeader((name, values) -> {
+            if (!name.equalsIgnoreCase("Host")) {
+                request.header(name, values.getFirst());
+            }
+        });
+        return send(request.POST(HttpRequest.BodyPublishers.ofString(body)));
+    }
+
+    /** Posts a request of the console's pages. */
+    HttpResponse<String> post(String page, String json) {
+        return send(request(page)
+                .header("Cookie", signIn())
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(json)));
+    }
+
     /** Opens pages of the console, which has its own copy of the cluster's state, and returns the last. */
     String browse(String... pages) {
-        String signature = CallSignature.of(
-                        key.key().id(),
-                        key.secret(),
-                        "millrace.console/SignIn",
-                        cluster.environment().time().wallMillis() / 1000)
-                .text();
-        String cookie = send(request("sign-in")
-                        .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString("{\"signature\":\"" + signature + "\"}")))
-                .headers()
-                .firstValue("set-cookie")
-                .orElseThrow()
-                .replaceFirst(";.*", "");
+        String cookie = signIn();
         String body = "";
         for (String page : pages) {
             body = send(request(page).header("Cookie", cookie)).body();
             see(body);
         }
         return body;
+    }
+
+    private String signIn() {
+        String signature = CallSignature.of(
+                        key.key().id(),
+                        key.secret(),
+                        "millrace.console/SignIn",
+                        cluster.environment().time().wallMillis() / 1000)
+                .text();
+        return send(request("sign-in")
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString("{\"signature\":\"" + signature + "\"}")))
+                .headers()
+                .firstValue("set-cookie")
+                .orElseThrow()
+                .replaceFirst(";.*", "");
     }
 
     private HttpRequest.Builder request(String page) {

@@ -713,7 +713,6 @@ class StreamRestoreIT {
         assertThat(restore("ledger", place, "--as", "copy", "--uid", "999999"))
                 .startsWith("1: ")
                 .contains("Choose one");
-        assertThat(restore("ledger", place, "--as", "copy")).startsWith("1: ").contains("Deny", "--without-policy");
         assertThat(restore(
                         "ledger",
                         place,
@@ -724,7 +723,7 @@ class StreamRestoreIT {
                         key.key().id() + ":" + key.secret()))
                 .startsWith("1: ")
                 .contains("clerk");
-        assertThat(restore("ledger", place, "--as", "copy", "--without-policy", "--dry-run"))
+        assertThat(restore("ledger", place, "--as", "copy", "--dry-run"))
                 .startsWith("0: ")
                 .contains("shardId-000000000000", "Nothing was changed");
 

@@ -1,12 +1,12 @@
 package io.millrace.backup.stream;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.access.KeptDenies;
 import io.millrace.backup.Backup;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.NearestName;
 import io.millrace.common.feature.FeatureLevels;
-import io.millrace.common.metadata.CopyOrigins;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MirrorStreams;
@@ -89,13 +89,8 @@ record BackedUpStream(
                 metadata.latest().registry(),
                 named.stream().filter(other -> other.uid() != stream.uid()).toList(),
                 StreamOrigins.newBuilder()
-                        .addAllOrigins(CopyOrigins.detached(image, CopyOrigins.Kind.RESTORE, stream).stream()
-                                .map(origin -> origin.getClusterId().isEmpty()
-                                        ? origin.toBuilder()
-                                                .setClusterId(backup.manifest().clusterId())
-                                                .build()
-                                        : origin)
-                                .toList())
+                        .addAllOrigins(
+                                KeptDenies.ofBackup(image, backup.manifest().clusterId(), stream))
                         .build());
     }
 

@@ -71,7 +71,7 @@ record RestorePlan(BackedUpStream stream, List<SourceShard> shards, String name,
                     + stream.name() + "' does not protect the restored records.");
         }
         if (!stream.info().options().policy().isEmpty()) {
-            warnings.add("The stream's resource policy is not restored: "
+            warnings.add("The stream's resource policy is not restored, but its Denies of reading apply: "
                     + stream.info().options().policy());
         }
         return warnings;

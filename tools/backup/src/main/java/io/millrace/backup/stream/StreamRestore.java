@@ -177,9 +177,9 @@ public final class StreamRestore {
     }
 
     private void requirePolicyDecision(BackedUpStream stream) throws IOException {
-        if (stream.hasDeny() && !has(Option.WITHOUT_POLICY)) {
+        if (stream.hasDeny() && !has(Option.WITHOUT_POLICY) && !target.keepsDenies()) {
             throw CommandFailure.refused("Stream '" + stream.name()
-                    + "' had a resource policy with a Deny, which is not restored:\n"
+                    + "' had a resource policy with a Deny, which this cluster cannot keep until its upgrade is finalized:\n"
                     + stream.info().options().policy() + "\nDeny the same access to '" + target.name()
                     + "' in the policies of its users or with an ACL, and add --without-policy.");
         }

@@ -5,12 +5,14 @@ import io.millrace.cli.terminal.Human;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.controller.group.StreamPositions;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
 import io.millrace.mirror.cluster.StaleLeases;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
+import io.millrace.proto.api.v1.ClusterStatusRequest;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.DescribeBrokersRequest;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
@@ -101,6 +103,14 @@ public final class TargetStream {
         return patiently(() -> Optional.of(calls.call(
                         TopicServiceGrpc.getDescribeBrokersMethod(), DescribeBrokersRequest.getDefaultInstance())))
                 .getClusterId();
+    }
+
+    /** Returns whether a restored stream keeps the Denies on its original. */
+    boolean keepsDenies() {
+        return patiently(() -> Optional.of(calls.call(
+                                AdminServiceGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance())))
+                        .getFeatureLevel()
+                >= FeatureLevels.COPY_ORIGINS;
     }
 
     /** Returns the GUID, which depends only on the content, of the cluster's schema with an ID. */
