@@ -2,6 +2,7 @@ package io.millrace.mirror.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.millrace.common.error.MillraceException;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,17 +36,18 @@ import org.jspecify.annotations.Nullable;
  * whether or not a mirror has seen it running.
  *
  * <p>A table has an entry for each group and copy, with the hashes of {@link StoredPositions}. A mirror adds them before it stores the
- * positions, and some earlier ones stay, so neither an interrupted write nor a second copier looks like a consumer.
+ * positions, and some earlier ones stay, so neither an interrupted write nor a second copier looks like a consumer. The hashes of
+ * higher partitions and shards are in further entries, the <i>pages</i>. A group that finds no room in the table is not copied.
  *
  * <p>A copy is <i>tracked</i> from its creation, which a further item says. One that is not, such as a former source, first adopts the
  * positions that its groups have when they stop. An instance serves one pass, on one thread. Calls block.
  */
 final class CopiedPositions {
     /** The lease tables share a limit on their items with this one. */
-    private static final int MAX_ITEMS = 2500;
+    static final int MAX_ITEMS = 2500;
 
-    /** Three times as many hashes fit into an item. */
-    private static final int MAX_POSITIONS = 1000;
+    /** The partitions or shards of a page. Three times as many hashes fit into an item. */
+    private static final int PAGE_SIZE = 1000;
 
     private static final int EARLIER_POSITIONS = 8;
     private static final String KEY = "key";
@@ -99,14 +103,11 @@ final class CopiedPositions {
         }
 
         boolean covers(Collection<String> positions) {
-            return acceptsAny || positions.stream().allMatch(position -> hashes.contains(hash(position)));
+            return positions.stream().allMatch(position -> hashes.contains(hash(position)));
         }
 
         Entry with(Collection<String> present, Collection<String> next) {
             int count = Math.max(present.size(), next.size());
-            if (count > MAX_POSITIONS) {
-                return new Entry(era, true, hasNamesake, Set.of());
-            }
             if (!acceptsAny && covers(present) && covers(next)) {
                 return this;
             }
@@ -173,6 +174,9 @@ final class CopiedPositions {
     void update(Collection<StreamLayout> copies, Set<String> originals, Map<String, String> kclStreams) {
         Map<String, StreamLayout> byName =
                 copies.stream().collect(Collectors.toMap(StreamLayout::getStreamName, copy -> copy));
+        if (isFull()) {
+            forgetFormerCopies(byName.keySet());
+        }
         copies.stream().filter(copy -> !isTracked(copy)).forEach(copy -> adopt(copy, kclStreams));
         for (String key : List.copyOf(items.keySet())) {
             String[] parts = key.split(" ", 2);
@@ -180,32 +184,50 @@ final class CopiedPositions {
                 continue;
             }
             GroupSummary group = groups.get(parts[1]);
-            StreamLayout copy = byName.get(parts[0]);
-            if (group == null && !originals.contains(parts[1]) && isAbandoned(key, parts[0], copy)) {
+            StreamLayout copy = byName.get(streamOf(key));
+            if (group == null && !originals.contains(parts[1]) && isAbandoned(parts[1], streamOf(key), copy)) {
                 delete(key);
-            } else if (copy != null) {
+            } else if (copy != null && key.equals(key(parts[1], copy))) {
                 entry(key, copy).ifPresent(entry -> {
-                    Entry now = entry.acceptsAny() && group != null && !OwnGroups.runs(group)
-                            ? entry.with(stored.of(group, copy), List.of())
-                            : entry;
-                    put(key, copy, now.withNamesake(now.hasNamesake() && originals.contains(parts[1])));
+                    Entry now = entry.withNamesake(entry.hasNamesake() && originals.contains(parts[1]));
+                    if (entry.acceptsAny() && group != null && !OwnGroups.runs(group)) {
+                        add(parts[1], copy, now, List.of());
+                    } else {
+                        put(key, copy, now);
+                    }
                 });
             }
         }
+    }
+
+    /** This waits until the room is needed, because leases outlast a copy that is replaced. */
+    private void forgetFormerCopies(Set<String> copies) {
+        items.keySet().stream()
+                .collect(Collectors.groupingBy(CopiedPositions::streamOf, TreeMap::new, Collectors.toList()))
+                .forEach((stream, keys) -> {
+                    if (!copies.contains(stream) && !isCopy(stream)) {
+                        keys.forEach(this::delete);
+                    }
+                });
+    }
+
+    private boolean isCopy(String stream) {
+        return site.find(stream)
+                .flatMap(other -> MirrorName.ofOwner(other.getOwner()))
+                .isPresent();
     }
 
     /**
      * Another copier may be about to store the first positions of a group that this one has not seen. So an entry loses its namesake one
      * pass before it goes, and those of another mirror's copies are left to that mirror.
      */
-    private boolean isAbandoned(String key, String stream, @Nullable StreamLayout copy) {
+    private boolean isAbandoned(String name, String stream, @Nullable StreamLayout copy) {
         return copy == null
-                ? site.find(stream)
-                        .flatMap(other -> MirrorName.ofOwner(other.getOwner()))
-                        .isEmpty()
-                : entry(key, copy).filter(Entry::hasNamesake).isEmpty();
+                ? !isCopy(stream)
+                : entry(key(name, copy), copy).filter(Entry::hasNamesake).isEmpty();
     }
 
+    /** The positions of groups that find no room count as their own. */
     private void adopt(StreamLayout copy, Map<String, String> kclStreams) {
         List<String> keys = groups.values().stream()
                 .filter(group -> {
@@ -219,49 +241,86 @@ final class CopiedPositions {
                 .map(group -> key(group.getGroupName(), copy))
                 .filter(key -> entry(key, copy).isEmpty())
                 .toList();
-        if (items.size() + keys.size() < MAX_ITEMS) {
-            keys.forEach(key -> put(key, copy, new Entry(eraOf(copy), true, false, Set.of())));
-            put(copy.getStreamName(), copy, Entry.none(copy));
-        }
+        keys.stream()
+                .filter(key -> !isFull() || items.containsKey(key))
+                .forEach(key -> put(key, copy, new Entry(eraOf(copy), true, false, Set.of())));
+        put(copy.getStreamName(), copy, Entry.none(copy));
     }
 
     /** Returns whether a group has a position in a copy that no mirror has stored. */
     boolean hasOwn(String name, StreamLayout copy) {
-        List<String> present = present(name, copy);
-        String key = key(name, copy);
-        if (covers(key, copy, present)) {
+        Map<String, List<String>> present = pages(name, copy, present(name, copy));
+        if (covers(name, copy, present)) {
             return false;
         }
         // Another copier may have stored them since the table was read.
-        for (String reread : List.of(key, copy.getStreamName())) {
-            items.compute(reread, (any, old) -> site.item(TABLE, reread).orElse(null));
-        }
-        return !covers(key, copy, present);
+        Stream.concat(Stream.of(key(name, copy), copy.getStreamName()), present.keySet().stream())
+                .distinct()
+                .forEach(key ->
+                        items.compute(key, (any, old) -> site.item(TABLE, key).orElse(null)));
+        return !covers(name, copy, present);
     }
 
-    private boolean covers(String key, StreamLayout copy, List<String> present) {
-        return entry(key, copy)
-                .map(entry -> entry.covers(present))
-                .orElseGet(() -> present.isEmpty() || !isTracked(copy));
+    private boolean covers(String name, StreamLayout copy, Map<String, List<String>> pages) {
+        return entry(key(name, copy), copy).map(Entry::acceptsAny).orElseGet(() -> !isTracked(copy))
+                || pages.entrySet().stream()
+                        .allMatch(page -> entry(page.getKey(), copy)
+                                .filter(entry -> entry.covers(page.getValue()))
+                                .isPresent());
+    }
+
+    /** Returns whether a group can have an entry, without which its positions must not be stored. */
+    boolean hasRoom(String name, StreamLayout copy) {
+        return !isFull() || items.containsKey(key(name, copy));
+    }
+
+    private boolean isFull() {
+        return items.size() >= MAX_ITEMS;
     }
 
     /** Notes that the source has a group of this name, and the positions that are about to be stored for it. */
     void announce(String name, StreamLayout copy, List<String> next) {
-        String key = key(name, copy);
-        if (!items.containsKey(key) && items.size() >= MAX_ITEMS) {
-            if (isTracked(copy)) {
-                delete(copy.getStreamName());
-            }
+        if (!hasRoom(name, copy)) {
             return;
         }
-        Entry entry = entry(key, copy)
-                .orElseGet(() -> new Entry(eraOf(copy), !isTracked(copy), true, Set.of()))
-                .withNamesake(true);
-        put(key, copy, next.isEmpty() ? entry : entry.with(present(name, copy), next));
+        String key = key(name, copy);
+        Entry entry = entry(key, copy).orElseGet(() -> Entry.none(copy)).withNamesake(true);
+        if (next.isEmpty()) {
+            put(key, copy, entry);
+        } else {
+            add(name, copy, entry, next);
+        }
     }
 
-    boolean hasNamesake(String name, StreamLayout copy) {
-        return entry(key(name, copy), copy).filter(Entry::hasNamesake).isPresent();
+    /** Adds the present and the next positions. The first entry comes last, because it may accept any until the pages are written. */
+    private void add(String name, StreamLayout copy, Entry first, List<String> next) {
+        Map<String, List<String>> before = pages(name, copy, present(name, copy));
+        Map<String, List<String>> after = pages(name, copy, next);
+        BiConsumer<String, Entry> write = (key, entry) ->
+                put(key, copy, entry.with(before.getOrDefault(key, List.of()), after.getOrDefault(key, List.of())));
+        String firstKey = key(name, copy);
+        Sets.union(before.keySet(), after.keySet()).stream()
+                .filter(key -> !key.equals(firstKey))
+                .forEach(key -> write.accept(key, entry(key, copy).orElseGet(() -> Entry.none(copy))));
+        write.accept(firstKey, first);
+    }
+
+    /** Returns positions by the key of the entry that has their hashes. */
+    private static Map<String, List<String>> pages(String name, StreamLayout copy, List<String> positions) {
+        return positions.stream()
+                .collect(Collectors.groupingBy(
+                        position -> {
+                            int page = StoredPositions.number(position) / PAGE_SIZE;
+                            return page == 0 ? key(name, copy) : copy.getStreamName() + "/" + page + " " + name;
+                        },
+                        TreeMap::new,
+                        Collectors.toList()));
+    }
+
+    /** Returns whether the source has a group of this name, or whether there was no room to note that. */
+    boolean mayHaveNamesake(String name, StreamLayout copy) {
+        return !hasRoom(name, copy)
+                || entry(key(name, copy), copy).filter(Entry::hasNamesake).isPresent();
     }
 
     private List<String> present(String name, StreamLayout copy) {
@@ -332,6 +391,10 @@ final class CopiedPositions {
     /** Leases outlast a copy that is replaced, so neither the key nor the era has its UID. */
     private static String key(String group, StreamLayout copy) {
         return copy.getStreamName() + " " + group;
+    }
+
+    private static String streamOf(String key) {
+        return key.split("[ /]", 2)[0];
     }
 
     private static String eraOf(StreamLayout copy) {

@@ -96,7 +96,7 @@ public final class ForcedPromotion {
         for (StreamLayout copy : copies) {
             own.groups().stream()
                     .map(GroupSummary::getGroupName)
-                    .filter(group -> copied.hasNamesake(group, copy)
+                    .filter(group -> copied.mayHaveNamesake(group, copy)
                             && (own.hasRunOn(group, copy) || copied.hasOwn(group, copy)))
                     .forEach(names::add);
             // A former source keeps the leases of the reshards that a rejoin has undone, until a mirror replaces them.

@@ -208,6 +208,11 @@ final class Positions {
     private static Optional<String> conflict(
             Group group, List<StreamState> read, OwnGroups own, CopiedPositions copied) {
         String because = "The positions of group " + group.name() + " are not copied, because ";
+        if (read.stream().anyMatch(copy -> !copied.hasRoom(group.name(), copy.layout()))) {
+            return Optional.of(
+                    because + "this cluster keeps track of at most " + CopiedPositions.MAX_ITEMS
+                            + " copies and pairs of group and copy. Delete unused groups in both clusters, or mirror fewer streams.");
+        }
         if (read.stream()
                 .anyMatch(copy ->
                         own.hasRunOn(group.name(), copy.layout()) || copied.hasOwn(group.name(), copy.layout()))) {

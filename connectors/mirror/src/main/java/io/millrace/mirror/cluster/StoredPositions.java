@@ -35,6 +35,12 @@ final class StoredPositions {
                 + (position.hasShardEnd() ? "end" : position.getRecord().getSequenceNumber());
     }
 
+    /** Returns the number of a position's partition or shard, or 0 if it is that of a whole share group. */
+    static int number(String position) {
+        int at = position.indexOf('@');
+        return at < 0 ? 0 : Integer.parseInt(position, 0, at, 10);
+    }
+
     List<String> of(GroupSummary group, StreamLayout stream) {
         return byGroup.computeIfAbsent(group.getGroupName(), any -> read(group)).apply(stream.getStreamName());
     }
@@ -62,7 +68,8 @@ final class StoredPositions {
             return stream -> leases.stream()
                     .filter(lease ->
                             lease.mayBelongTo(stream) && !lease.counter().equals("0"))
-                    .map(lease -> lease.key() + "@" + lease.text(KclLease.CHECKPOINT) + " " + lease.counter())
+                    .map(lease -> lease.shard() + "@" + lease.key() + " " + lease.text(KclLease.CHECKPOINT) + " "
+                            + lease.counter())
                     .toList();
         }
         // FetchOffsets would add offsets that nobody has committed.
