@@ -44,7 +44,6 @@ import io.millrace.proto.api.v1.KafkaMemberId;
 import io.millrace.proto.api.v1.LeaveKafkaGroupRequest;
 import io.millrace.proto.api.v1.ListKafkaGroupsResponse;
 import io.millrace.proto.api.v1.ReportOffsetLookupsRequest;
-import io.millrace.proto.api.v1.ReportOffsetLookupsResponse;
 import io.millrace.proto.api.v1.SyncKafkaGroupRequest;
 import io.millrace.proto.api.v1.SyncKafkaGroupResponse;
 import io.millrace.proto.api.v1.UpdateMatchedTopicsRequest;
@@ -328,9 +327,12 @@ public final class KafkaGroupApi implements BindableService {
                 error -> FetchOffsetsResponse.newBuilder().setError(error).build());
     }
 
-    private CompletableFuture<ReportOffsetLookupsResponse> reportLookups(ReportOffsetLookupsRequest request) {
+    private CompletableFuture<KafkaGroupResponse> reportLookups(ReportOffsetLookupsRequest request) {
         KafkaGroupStarts starts = new KafkaGroupStarts(backend);
-        return backend.ask(() -> starts.report(request));
+        return backend.ask(() -> {
+            starts.report(request);
+            return KafkaGroupResponse.getDefaultInstance();
+        });
     }
 
     private CompletableFuture<AwaitAncestorsResponse> awaitAncestors(AwaitAncestorsRequest request, Caller caller) {

@@ -13,6 +13,7 @@ import io.millrace.controller.kafkagroup.state.GroupError;
 import io.millrace.controller.kafkagroup.state.GroupException;
 import io.millrace.controller.kafkagroup.state.KafkaGroup;
 import io.millrace.controller.kafkagroup.state.StreamPartition;
+import io.millrace.controller.kafkagroup.state.TopicStart;
 import io.millrace.proto.api.v1.ConsumerHeartbeatResponse;
 import io.millrace.proto.api.v1.DescribeKafkaGroupResponse;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
@@ -110,7 +111,7 @@ final class KafkaGroupResponses {
                         .topic(image)
                         .filter(stream -> request.getAll() || wanted.contains(stream.name()))
                         .ifPresent(stream -> response.addOffsetsBuilder()
-                                .setStartMillis(offset.getStartMillis())
+                                .setStartMillis(TopicStart.of(group, offset).millis())
                                 .setStartPosition(offset.getStartPosition())
                                 .setTopicName(stream.name())
                                 .setPartition(partition.number())

@@ -9,7 +9,6 @@ import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.coordination.job.GroupBackend;
 import io.millrace.controller.group.state.LeasePosition;
-import io.millrace.controller.kafkagroup.live.PendingStarts;
 import io.millrace.controller.kafkagroup.live.StartSearches;
 import io.millrace.controller.kafkagroup.state.KafkaGroup;
 import io.millrace.controller.kafkagroup.state.KafkaGroupLimits;
@@ -22,7 +21,6 @@ import io.millrace.proto.api.v1.FetchOffsetsResponse;
 import io.millrace.proto.api.v1.KafkaOffset;
 import io.millrace.proto.api.v1.KafkaStartPosition;
 import io.millrace.proto.api.v1.ReportOffsetLookupsRequest;
-import io.millrace.proto.api.v1.ReportOffsetLookupsResponse;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetCommit;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
@@ -34,7 +32,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -74,34 +71,16 @@ public final class KafkaGroupStarts {
         searches = backend.kafka().searches();
     }
 
-    ReportOffsetLookupsResponse report(ReportOffsetLookupsRequest request) {
+    void report(ReportOffsetLookupsRequest request) {
         MetadataImage image = backend.image();
-        StartSearches.Client client = client(request.getClientId());
         Map<Long, Set<KafkaStartPosition>> positions = new HashMap<>();
-        PendingStarts pending = backend.kafka().pendingStarts();
-        // Other clients may look up both ends before they choose, or share their default client ID with other programs.
-        boolean looksUpOnlyItsStart = caller.getUserAgent().startsWith("apache-kafka-java/");
-        ReportOffsetLookupsResponse.Builder response = ReportOffsetLookupsResponse.newBuilder();
         for (ReportOffsetLookupsRequest.Lookup lookup : request.getLookupsList()) {
-            image.stream(lookup.getTopicName()).ifPresent(stream -> {
-                positions
-                        .computeIfAbsent(stream.uid(), uid -> EnumSet.noneOf(KafkaStartPosition.class))
-                        .add(KafkaGroupRequests.known(lookup.getPosition()));
-                boolean isLatest = lookup.getPosition() == KafkaStartPosition.KAFKA_START_LATEST;
-                for (int number : lookup.getPartitionsList()) {
-                    StreamPartition partition = new StreamPartition(stream.uid(), number);
-                    if (!isLatest && looksUpOnlyItsStart) {
-                        pending.startsElsewhere(client, partition);
-                    }
-                    OptionalLong start = pending.lookedUp(backend.state().kafkaGroups(), client, partition);
-                    if (start.isPresent() && isLatest) {
-                        response.addLatest(offset(stream, number, start.getAsLong()));
-                    }
-                }
-            });
+            image.stream(lookup.getTopicName())
+                    .ifPresent(stream -> positions
+                            .computeIfAbsent(stream.uid(), uid -> EnumSet.noneOf(KafkaStartPosition.class))
+                            .add(KafkaGroupRequests.known(lookup.getPosition())));
         }
-        searches.lookedUp(client, positions);
-        return response.build();
+        searches.lookedUp(client(request.getClientId()), positions);
     }
 
     /**
@@ -161,8 +140,7 @@ public final class KafkaGroupStarts {
                         .filter(it -> !it.startsAtOldest())
                         .map(it -> it.chain()
                                 .from(new LeasePosition.AtTimestamp(it.start().millis()))));
-        Map<StreamPartition, Long> undecided = new HashMap<>();
-        var answer = fromOldest.thenCombine(fromStart, (oldest, later) -> {
+        return fromOldest.thenCombine(fromStart, (oldest, later) -> {
             FetchOffsetsResponse.Builder response = committed.toBuilder().addAllOffsets(announced);
             for (KafkaOffset.Builder offset : response.getOffsetsBuilderList()) {
                 Optional.ofNullable(idle.get(Map.entry(offset.getTopicName(), offset.getPartition())))
@@ -175,12 +153,7 @@ public final class KafkaGroupStarts {
                 Optional<ShardChain.Mark> first = chain.mark(oldest);
                 Optional<ShardChain.Mark> since = it.startsAtOldest() ? first : chain.mark(later);
                 if (first.isPresent() && since.isPresent()) {
-                    start(it, group, first.get(), since.get())
-                            .ifPresentOrElse(
-                                    response::addOffsets,
-                                    () -> undecided.put(
-                                            new StreamPartition(chain.stream().uid(), chain.number()),
-                                            since.get().offset()));
+                    start(it, group, first.get(), since.get()).ifPresent(response::addOffsets);
                 } else if (it.startsAtOldest()) {
                     // If this record has expired, the client looks up the oldest one itself.
                     response.addOffsets(offset(chain, chain.links().get(0).baseOffset()));
@@ -193,12 +166,6 @@ public final class KafkaGroupStarts {
             }
             return response.build();
         });
-        return answer.thenCompose(response -> undecided.isEmpty()
-                ? answer
-                : backend.ask(() -> {
-                    backend.kafka().pendingStarts().add(group, client(request.getClientId()), undecided);
-                    return response;
-                }));
     }
 
     /** Returns the partitions in which the record at the offset may have expired, and the client would then jump to the end. */
@@ -250,16 +217,11 @@ public final class KafkaGroupStarts {
                             wanted.getTopicName(),
                             name -> StreamPartition.topic(image, name).flatMap(stream -> Growth.of(image, stream)))
                     .filter(growth -> growth.shard(wanted.getPartition()).isPresent())
-                    .ifPresent(growth -> TopicStart.of(group, growth.stream().uid())
-                            .ifPresent(start -> {
-                                long first =
-                                        growth.stream().mirror().getLineage().getNewPartitionOffset();
-                                start.offset(first, first)
-                                        .ifPresent(offset -> offsets.add(wanted.toBuilder()
-                                                .setOffset(offset)
-                                                .setLeaderEpoch(-1)
-                                                .build()));
-                            }));
+                    .filter(growth -> !group.offsetsIn(growth.stream().uid()).isEmpty())
+                    .ifPresent(growth -> offsets.add(wanted.toBuilder()
+                            .setOffset(growth.stream().mirror().getLineage().getNewPartitionOffset())
+                            .setLeaderEpoch(-1)
+                            .build()));
         }
         return offsets;
     }
@@ -276,22 +238,18 @@ public final class KafkaGroupStarts {
             Unread unread, KafkaGroup group, ShardChain.Mark first, ShardChain.Mark since) {
         // A record can arrive between the two measurements.
         boolean noneOlder = first.offset() == first.end() || since.offset() <= first.offset();
-        OptionalLong offset = unread.start().offset(first.offset(), noneOlder ? first.offset() : since.offset());
+        long later = noneOlder ? first.offset() : since.offset();
         // Tools that inspect a stopped group expect no offset where it has committed none and has nothing to read.
-        if (offset.isEmpty() || (group.members().isEmpty() && !unread.isNew() && offset.getAsLong() >= first.end())) {
+        if (group.members().isEmpty() && !unread.isNew() && later >= first.end()) {
             return Optional.empty();
         }
-        return Optional.of(offset(unread.chain(), offset.getAsLong()));
+        return Optional.of(offset(unread.chain(), unread.start().offset(first.offset(), later)));
     }
 
     private static KafkaOffset offset(ShardChain chain, long offset) {
-        return offset(chain.stream(), chain.number(), offset);
-    }
-
-    private static KafkaOffset offset(StreamInfo stream, int partition, long offset) {
         return KafkaOffset.newBuilder()
-                .setTopicName(stream.name())
-                .setPartition(partition)
+                .setTopicName(chain.stream().name())
+                .setPartition(chain.number())
                 .setOffset(offset)
                 .setLeaderEpoch(-1)
                 .build();

@@ -15,8 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,6 +27,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -211,26 +214,44 @@ class GroupStartsIT {
 
     /** A tool that sets an offset does not show whether the group wants older records. Nor do the offsets from before an upgrade. */
     @ParameterizedTest
-    @CsvSource({"classic,latest,new0 new1", "consumer,latest,new0 new1", "classic,earliest,old1 new0 new1"})
-    void aGroupOfUnknownStartGetsEveryLaterRecord(String protocol, String reset, String expected) throws Exception {
-        String topic = topicWithUnknownStart(protocol + reset);
-        try (var consumer = consumer(topic, protocol, "subscribe", reset);
-                var monitor = consumer(topic, "classic", "assign", LATEST)) {
-            assertThat(read(consumer, 2)).containsExactlyInAnyOrder(expected.split(" ", -1));
-            monitor.committed(monitor.assignment());
-            assertThat(monitor.endOffsets(monitor.assignment()).values()).containsOnly(2L);
-            consumer.commitSync();
+    @CsvSource({
+        "classic,subscribe,latest",
+        "consumer,subscribe,latest",
+        "classic,assign,latest",
+        "classic,subscribe,earliest"
+    })
+    void aGroupOfUnknownStartSkipsNoRecord(String protocol, String mode, String reset) throws Exception {
+        String topic = topicWithUnknownStart(protocol + mode + reset);
+        try (var consumer = consumer(topic, protocol, mode, reset)) {
+            assertThat(read(consumer, 2)).containsExactlyInAnyOrder("old1", "new0", "new1");
             assertThat(consumer.endOffsets(consumer.assignment()).values()).containsOnly(2L);
         }
     }
 
-    /** A job that reads up to the end would otherwise stop early. */
-    @ParameterizedTest
-    @CsvSource({"classic", "consumer"})
-    void aMemberThatHasChosenTheOldestRecordGetsTheRealEnd(String protocol) throws Exception {
-        try (var consumer = consumer(topicWithUnknownStart("job-" + protocol), protocol, "subscribe", "earliest")) {
-            assertThat(read(consumer, 2)).contains("old1");
-            assertThat(consumer.endOffsets(consumer.assignment()).values()).containsOnly(2L);
+    @Test
+    void aMemberThatLooksUpBothEndsSkipsNoRecordAndGetsTheRealEnd() throws Exception {
+        String topic = topicWithUnknownStart("both");
+        try (var consumer = consumer(topic, "classic", "subscribe", LATEST)) {
+            List<Long> ends = new ArrayList<>();
+            consumer.subscribe(List.of(topic), new ConsumerRebalanceListener() {
+                @Override
+                public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+                    var committed = consumer.committed(Set.copyOf(partitions));
+                    consumer.beginningOffsets(partitions);
+                    consumer.endOffsets(partitions).forEach((partition, end) -> {
+                        ends.add(end);
+                        if (committed.get(partition) == null) {
+                            consumer.seek(partition, end);
+                        }
+                    });
+                }
+
+                @Override
+                public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+            });
+
+            assertThat(read(consumer, 2)).contains("new0", "new1");
+            assertThat(ends).containsOnly(2L);
         }
     }
 
@@ -240,7 +261,7 @@ class GroupStartsIT {
         String topic = topicWithUnknownStart("kcat");
         try (Program kcat = kcat(directory.resolve("kcat.log"), topic, "-eq")) {
             assertThat(kcat.exitCode(Await.LIMIT)).as(kcat::logTail).isZero();
-            assertThat(kcat.output().lines()).containsExactlyInAnyOrder("new0", "new1");
+            assertThat(kcat.output().lines()).containsExactlyInAnyOrder("old1", "new0", "new1");
         }
     }
 

@@ -56,7 +56,6 @@ public final class KafkaCoordinator {
     private final WriteQueue<KafkaGroupCommand, CommandResult> queue;
     private final Map<String, LiveKafkaGroup> groups = new TreeMap<>();
     private final StartSearches searches;
-    private final PendingStarts pendingStarts;
     private final OrderGate order;
     private boolean leads;
     private long nextExpiry;
@@ -87,7 +86,6 @@ public final class KafkaCoordinator {
         this.settings = settings;
         queue = new WriteQueue<>(log, new KafkaWrites());
         searches = new StartSearches(this::clusterMillis);
-        pendingStarts = new PendingStarts(settings.millis());
         order = new OrderGate(log, searches, settings.millis(), settings.events());
     }
 
@@ -99,11 +97,6 @@ public final class KafkaCoordinator {
     /** Returns what this controller has seen of groups that have yet to commit. */
     public StartSearches searches() {
         return searches;
-    }
-
-    /** Returns the starts that wait for a member's lookup. */
-    public PendingStarts pendingStarts() {
-        return pendingStarts;
     }
 
     /** Returns what keeps the records of a key in order across partitions. */
@@ -135,7 +128,6 @@ public final class KafkaCoordinator {
         groups.values().forEach(group -> group.abandon(reason));
         groups.clear();
         searches.forget((group, streamUid) -> true);
-        pendingStarts.retain(KafkaGroups.EMPTY);
         order.stopLeading(reason);
         queue.clear(reason);
     }
@@ -159,7 +151,6 @@ public final class KafkaCoordinator {
                     .group(name)
                     .filter(group -> !group.offsetsIn(streamUid).isEmpty())
                     .isPresent());
-            pendingStarts.retain(log.state().kafkaGroups());
             expire();
         }
     }

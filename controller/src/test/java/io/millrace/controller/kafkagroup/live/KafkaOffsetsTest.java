@@ -153,10 +153,12 @@ class KafkaOffsetsTest {
     }
 
     @Test
-    void aGroupFromBeforeTheUpgradeStartsAtItsOldestCommit() {
+    void aGroupFromBeforeTheUpgradeStartsAtItsCreation() {
         rig = new KafkaRig(FeatureLevels.FLOOR);
         rig.commit("", -1, 1);
         long committed = rig.world.nowMillis();
+        rig.pass(Duration.ofHours(1));
+        rig.commit("", -1, 1);
         assertThat(rig.group().offsets().values()).allMatch(offset -> offset.getStartMillis() == 0);
 
         rig.world.accept(MetadataCommands.raiseLevel(FeatureLevels.TOPIC_STARTS));
@@ -164,8 +166,7 @@ class KafkaOffsetsTest {
         rig.commit("", -1, 2);
 
         assertThat(start()).contains(new TopicStart(committed, KafkaStartPosition.KAFKA_START_OTHER));
-        assertThat(start().orElseThrow().offset(3, 3)).hasValue(3);
-        assertThat(start().orElseThrow().offset(3, 4)).isEmpty();
+        assertThat(start().orElseThrow().offset(3, 4)).isEqualTo(3);
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.group.lag.ShardMeter;
 import io.millrace.controller.group.state.LeasePosition;
 import io.millrace.controller.kafkagroup.state.GroupError;
-import io.millrace.controller.kafkagroup.state.StreamPartition;
 import io.millrace.proto.api.v1.KafkaStartPosition;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import java.time.Duration;
@@ -213,26 +212,6 @@ class OrderGateTest {
         rig.failOver();
         assertThat(before).isCompletedExceptionally();
         assertThat(ask(CLIENT, 1, 0)).isNotDone();
-    }
-
-    @Test
-    void theStartOfAMemberWaitsForItsLookupAndThenEnds() {
-        PendingStarts starts = rig.coordinator.pendingStarts();
-        StreamPartition partition = rig.partition(TOPIC, 1);
-        join("g", CLIENT);
-        join("same-client", CLIENT);
-        starts.add(rig.groups().groupOrEmpty("g"), CLIENT, Map.of(partition, 7L));
-        starts.add(rig.groups().groupOrEmpty("same-client"), CLIENT, Map.of(partition, 3L));
-        pass(STEP.multipliedBy(4));
-        starts.startsElsewhere(CLIENT, partition);
-        assertThat(starts.lookedUp(rig.groups(), CLIENT, partition)).hasValue(3);
-        commit("same-client", 1, 4);
-        pass(Duration.ofSeconds(4));
-        assertThat(starts.lookedUp(rig.groups(), CLIENT, partition)).hasValue(7);
-        starts.startsElsewhere(CLIENT, partition);
-        assertThat(starts.lookedUp(rig.groups(), CLIENT, partition)).hasValue(7);
-        pass(Duration.ofSeconds(1));
-        assertThat(starts.lookedUp(rig.groups(), CLIENT, partition)).isEmpty();
     }
 
     private void lookUp(String group, KafkaStartPosition position) {

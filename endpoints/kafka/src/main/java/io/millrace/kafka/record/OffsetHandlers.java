@@ -4,7 +4,6 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicNames;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
-import io.millrace.proto.api.v1.KafkaOffset;
 import io.millrace.proto.api.v1.KafkaStartPosition;
 import io.millrace.proto.api.v1.ListPartitionOffsetsRequest;
 import io.millrace.proto.api.v1.PartitionOffset;
@@ -13,7 +12,6 @@ import io.millrace.proto.api.v1.PartitionServiceGrpc;
 import io.millrace.proto.api.v1.ReportOffsetLookupsRequest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -92,52 +90,31 @@ final class OffsetHandlers {
                 }
             }
         }
-        return queries.run().thenCombine(report(context, queries.request), (found, starts) -> lower(response, starts));
+        return queries.run().thenCombine(report(context, queries.request), (found, reported) -> response);
     }
 
     /**
      * Tells the coordinator what a client has looked up, from which it learns where the client's group begins. The response waits for
      * this, so that no commit overtakes it, but not for long, because reading must work without the controllers.
-     *
-     * @return the offsets that the client must get instead of the ends
      */
-    private static CompletableFuture<List<KafkaOffset>> report(
-            RequestContext context, ListPartitionOffsetsRequest.Builder queries) {
+    private static CompletableFuture<?> report(RequestContext context, ListPartitionOffsetsRequest.Builder queries) {
         if (queries.getPartitionsCount() == 0
                 || !context.backend().image().get().cluster().allows(FeatureLevels.TOPIC_STARTS)) {
-            return CompletableFuture.completedFuture(List.of());
+            return CompletableFuture.completedFuture(null);
         }
-        ReportOffsetLookupsRequest.Builder report =
-                ReportOffsetLookupsRequest.newBuilder().setClientId(context.clientId());
-        Map<Map.Entry<String, KafkaStartPosition>, ReportOffsetLookupsRequest.Lookup.Builder> lookups = new HashMap<>();
-        for (PartitionOffsetQuery query : queries.getPartitionsList()) {
-            KafkaStartPosition position =
-                    POSITIONS.getOrDefault(query.getTimestampMillis(), KafkaStartPosition.KAFKA_START_OTHER);
-            lookups.computeIfAbsent(
-                            Map.entry(query.getStreamName(), position),
-                            key -> report.addLookupsBuilder()
-                                    .setTopicName(key.getKey())
-                                    .setPosition(position))
-                    .addPartitions(query.getPartition());
-        }
-        return context.call(KafkaGroupServiceGrpc.getReportOffsetLookupsMethod(), report.build(), REPORT_TIMEOUT)
-                .handle((response, failure) -> failure == null ? response.getLatestList() : List.of());
-    }
-
-    private static ListOffsetsResponseData lower(ListOffsetsResponseData response, List<KafkaOffset> starts) {
-        Map<TopicPartition, Long> limits = starts.stream()
-                .collect(Collectors.toMap(
-                        start -> new TopicPartition(start.getTopicName(), start.getPartition()),
-                        KafkaOffset::getOffset));
-        for (ListOffsetsTopicResponse topic : response.topics()) {
-            for (ListOffsetsPartitionResponse result : topic.partitions()) {
-                Long limit = limits.get(new TopicPartition(topic.name(), result.partitionIndex()));
-                if (limit != null && limit < result.offset()) {
-                    result.setOffset(limit).setLeaderEpoch(-1);
-                }
-            }
-        }
-        return response;
+        ReportOffsetLookupsRequest report = ReportOffsetLookupsRequest.newBuilder()
+                .setClientId(context.clientId())
+                .addAllLookups(queries.getPartitionsList().stream()
+                        .map(query -> ReportOffsetLookupsRequest.Lookup.newBuilder()
+                                .setTopicName(query.getStreamName())
+                                .setPosition(POSITIONS.getOrDefault(
+                                        query.getTimestampMillis(), KafkaStartPosition.KAFKA_START_OTHER))
+                                .build())
+                        .distinct()
+                        .toList())
+                .build();
+        return context.call(KafkaGroupServiceGrpc.getReportOffsetLookupsMethod(), report, REPORT_TIMEOUT)
+                .handle((response, failure) -> report);
     }
 
     /** Every broker serves tiered records like local ones, so the port reports all records as local. */

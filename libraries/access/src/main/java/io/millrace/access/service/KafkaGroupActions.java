@@ -87,7 +87,7 @@ final class KafkaGroupActions {
                     .carriesData()
                     .since(FeatureLevels.TOPIC_STARTS, "the starts of Kafka groups")
                     .logs("!client_id")
-                    .logsIn("ReportOffsetLookupsRequest.Lookup", "topic_name !position !partitions"),
+                    .logsIn("ReportOffsetLookupsRequest.Lookup", "topic_name !position"),
             harmless(KafkaGroupServiceGrpc.getAwaitAncestorsMethod())
                     .needsComputed(
                             List.of(PartitionActions.READ),
