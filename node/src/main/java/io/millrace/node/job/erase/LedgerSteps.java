@@ -51,7 +51,8 @@ final class LedgerSteps {
                     "Backups, mirrors and other copies learn of an erasure only after 'millrace cluster finalize-upgrade'.");
             return next.build();
         }
-        if (target.stream().mirror().getOwner().equals(MirrorStreams.RESTORE_OWNER)) {
+        if (target.stream().mirror().getOwner().equals(MirrorStreams.RESTORE_OWNER)
+                && target.stream().uid() != state.getLedgerStreamUid()) {
             Remains.add(next, "Stream " + target.name() + " is being restored, and may get more records of the keys.");
         }
         List<Erasure> entries = search.entries(image, state);
