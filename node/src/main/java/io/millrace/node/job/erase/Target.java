@@ -33,8 +33,12 @@ import java.util.stream.Stream;
 record Target(StreamInfo stream, boolean isRoot, boolean hasRecords, List<String> copiedFrom, boolean isQueue) {
     /** Returns some streams of one name, followed by all their copies. A copy comes after those through which it got its records. */
     static List<Target> withCopies(MetadataImage image, List<StreamInfo> roots) {
+        return withCopies(image, DeletedStreams.publicName(roots.getFirst()), roots);
+    }
+
+    /** Does the same for a name that no stream may have anymore. */
+    static List<Target> withCopies(MetadataImage image, String name, List<StreamInfo> roots) {
         Set<Long> rootUids = roots.stream().map(StreamInfo::uid).collect(Collectors.toSet());
-        String name = DeletedStreams.publicName(roots.getFirst());
         // The name stands for an origin that is gone, and for the source of a mirror whose dead letters were mirrored
         // too.
         Predicate<StreamOrigin> isRoot = origin -> image.stream(CopyOrigins.localUid(origin))

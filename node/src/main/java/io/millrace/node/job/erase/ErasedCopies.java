@@ -1,0 +1,24 @@
+package io.millrace.node.job.erase;
+
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.StreamInfo;
+import io.millrace.proto.api.v1.Erasure;
+import java.util.List;
+
+/** The streams that have copies of the records of the streams with one name. Pure. */
+public final class ErasedCopies {
+
+    private final List<Target> copies;
+
+    /** @param roots the streams with the name, which may all be gone */
+    public ErasedCopies(MetadataImage image, String name, List<StreamInfo> roots) {
+        copies = Target.withCopies(image, name, roots).stream()
+                .filter(target -> !target.isRoot())
+                .toList();
+    }
+
+    /** Returns what an erasure of a root means for each copy. */
+    public List<Erasure> erasures(Erasure ofRoot) {
+        return copies.stream().flatMap(copy -> copy.erasures(ofRoot).stream()).toList();
+    }
+}
