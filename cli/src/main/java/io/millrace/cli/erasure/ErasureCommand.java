@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
         name = "erasure",
         description = "Manage the ledger that keeps erased records from coming back.",
         synopsisSubcommandLabel = "COMMAND",
+        subcommands = ErasureSaveCommand.class,
         footer = {"", "To erase records, see 'millrace stream erase'."})
 public final class ErasureCommand {
     @Command(
