@@ -239,7 +239,8 @@ public final class Controller implements AutoCloseable {
                 new AccessKeySealer(config.sealing(), env.random("access-key-seals")),
                 new Balancing(config.settings().placement(), env.time().monotonicNanos()),
                 env.time(),
-                env.random("controller"));
+                env.random("controller"),
+                () -> RestoredPlace.read(config.directory()));
         Autoscaler autoscaler = new Autoscaler(
                 this::image,
                 liveness,

@@ -17,6 +17,7 @@ import io.millrace.controller.liveness.NodeLiveness;
 import io.millrace.controller.log.MetadataProposer;
 import io.millrace.controller.placement.LeaderBalancer;
 import io.millrace.controller.tier.command.TierCommands;
+import io.millrace.proto.api.v1.ErasureFollower;
 import io.millrace.proto.storage.v1.ErasureCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.time.Duration;
@@ -48,6 +49,7 @@ final class LeaderDuties {
     private final Balancing balancing;
     private final TimeSource time;
     private final RandomSource random;
+    private final Supplier<Optional<ErasureFollower>> restoredFrom;
     private CompletableFuture<?> proposal = CompletableFuture.completedFuture(null);
     /** The term in which secrets were sealed that lie in clear in the log before. */
     private volatile long termWithSecrets = -1;
@@ -62,7 +64,9 @@ final class LeaderDuties {
             AccessKeySealer sealer,
             Balancing balancing,
             TimeSource time,
-            RandomSource random) {
+            RandomSource random,
+            Supplier<Optional<ErasureFollower>> restoredFrom) {
+        this.restoredFrom = restoredFrom;
         this.image = image;
         this.liveness = liveness;
         this.proposer = proposer;
@@ -137,7 +141,10 @@ final class LeaderDuties {
     }
 
     MetadataEntry finishRestore() {
-        return MetadataCommands.finishRestore(randomHex(CLUSTER_ID_BYTES), time.wallMillis());
+        MetadataEntry.Builder entry =
+                MetadataCommands.finishRestore(randomHex(CLUSTER_ID_BYTES), time.wallMillis()).toBuilder();
+        restoredFrom.get().ifPresent(entry.getFinishRestoreBuilder()::setPlace);
+        return entry.build();
     }
 
     private void propose(MetadataEntry command) {

@@ -3,7 +3,6 @@ package io.millrace.chaos.whole;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.chaos.accounting.Restore;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.Producer;
 import io.millrace.client.PutResult;
@@ -48,10 +47,10 @@ final class Archive {
     private final Cluster cluster;
     private final Journal journal;
     private final Waits waits;
-    /** When the erasure of each key began. */
-    private final Map<String, Long> erasing = new ConcurrentHashMap<>();
-    /** When the erasure of each key ended. */
-    private final Map<String, Long> erased = new ConcurrentHashMap<>();
+    /** The keys whose erasure has begun. */
+    private final Set<String> erasing = ConcurrentHashMap.newKeySet();
+    /** The keys whose erasure has succeeded. */
+    private final Set<String> erased = ConcurrentHashMap.newKeySet();
 
     private int records;
 
@@ -104,20 +103,17 @@ final class Archive {
     }
 
     /** Makes one attempt to erase the key that a number selects. */
-    boolean erase(int choice) {
+    boolean erase(int choice, Consumer<String> savesLedger) {
         String key = key(choice % records);
-        erasing.putIfAbsent(key, journal.now());
+        erasing.add(key);
         long deadline = journal.now() + Waits.LIMIT.toMillis();
-        cluster.client()
-                .erasure()
-                .erase(
-                        KEPT,
-                        List.of(key.getBytes(UTF_8)),
-                        Set.of(),
-                        progress -> assertThat(journal.now())
-                                .as("the timeout of an erasure: %s", progress)
-                                .isLessThan(deadline));
-        erased.putIfAbsent(key, journal.now());
+        cluster.client().erasure().erase(KEPT, List.of(key.getBytes(UTF_8)), Set.of(), progress -> {
+            assertThat(journal.now())
+                    .as("the timeout of an erasure: %s", progress)
+                    .isLessThan(deadline);
+            progress.unsavedPlaces().forEach(savesLedger);
+        });
+        erased.add(key);
         for (Server server : cluster.members()) {
             assertThat(FileSearch.filesWith(server.data(), key))
                     .as("files with the erased key %s", key)
@@ -152,7 +148,7 @@ final class Archive {
                 .anyMatch(stream -> stream.name().equals(KEPT));
     }
 
-    /** Reads both topics. A restore may bring back the keys that were erased after its backup began. */
+    /** Reads both topics. */
     void check() {
         // The backup may have been taken while the topic was deleted.
         undelete();
@@ -166,16 +162,12 @@ final class Archive {
             newest.put(key(number), number);
             seen.set(number);
         });
-        long backupEnded = journal.ledger().restore().map(Restore::backupEnded).orElse(Long.MAX_VALUE);
         assertThat(IntStream.range(0, records)
                         .filter(number -> !seen.get(number))
-                        .filter(number -> erasing.getOrDefault(key(number), Long.MAX_VALUE) >= backupEnded))
+                        .filter(number -> !erasing.contains(key(number))))
                 .as("lost records of the archive")
                 .isEmpty();
-        long backup = journal.ledger().restore().map(Restore::backupBegan).orElse(Long.MAX_VALUE);
-        assertThat(erased.keySet())
-                .as("erased keys that are back")
-                .noneMatch(key -> erased.get(key) < backup && newest.containsKey(key));
+        assertThat(erased).as("erased keys that are back").noneMatch(newest::containsKey);
         // In a restored cluster, expiry continues from the last time that was stored before the backup.
         Duration limit = Waits.LIMIT.plus(SHORT_RETENTION).plus(ClockRule.KEPT_EVERY);
         waits.until(EXPIRING + " has expired", limit, () -> {

@@ -54,6 +54,16 @@ final class Backups {
         return true;
     }
 
+    /** Saves the ledger of erasures in a place. If a fault prevents that, the erasure fails. Any thread may call this. */
+    void saveLedger(String name) {
+        try (Program save = Jvm.millrace(
+                directory.resolve("erasure.log"), "erasure", "save", "--to", name, "--endpoint", cluster.endpoints())) {
+            if (save.exitCode(Waits.LIMIT) != 0) {
+                journal.count("FAILED_SAVE", save.logTail());
+            }
+        }
+    }
+
     /** Destroys the cluster, and starts a new one from the backup that a number selects. */
     void restore(int choice) throws IOException {
         Taken backup = taken.get(choice % taken.size());

@@ -61,7 +61,7 @@ final class Operations {
             case MERGE -> merge(rest);
             case ADD_PARTITION -> addPartition(Streams.TOPICS.get(rest % Streams.TOPICS.size()));
             case MOVE, KEEP_MOVING -> move(stream, rest);
-            case ERASE -> Optional.of(() -> archive.erase(choice));
+            case ERASE -> Optional.of(() -> archive.erase(choice, backups::saveLedger));
             case UNDELETE -> Optional.of(archive::deleteAndUndelete);
             case DENY -> Optional.of(denied::denyAndAllow);
             case AUDIT -> Optional.of(this::audit);

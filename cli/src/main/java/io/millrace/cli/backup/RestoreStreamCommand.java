@@ -13,6 +13,7 @@ import io.millrace.cli.terminal.ExitCode;
 import io.millrace.common.encryption.Keyring;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.DaemonThreads;
+import io.millrace.functions.call.FailureEnvelopes;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.objectstore.Place;
@@ -47,7 +48,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "It never overwrites a stream. The new one rejects writes until it is complete. If the command is"
-                    + " interrupted, run it again to continue. Keys that were erased after the backup come back.",
+                    + " interrupted, run it again to continue. Records that were erased after the backup are left out.",
             "",
             "Examples:",
             "  millrace ${PARENT-COMMAND-NAME} restore orders --from /backups/prod --as orders-restored --dry-run",
@@ -186,7 +187,8 @@ public final class RestoreStreamCommand implements Callable<Integer> {
                     connection::warn,
                     this::masterKeys,
                     threads,
-                    scratch);
+                    scratch,
+                    new FailureEnvelopes());
             try (BackupPlace place =
                     places.waiting(outside.narrator().patience()).openBackup(from)) {
                 new StreamRestore(request, target, outside).run(place);

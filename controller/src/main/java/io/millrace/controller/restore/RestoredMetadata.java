@@ -7,6 +7,7 @@ import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.BackupHistory;
 import io.millrace.common.metadata.BalanceInfo;
 import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.common.metadata.ErasureLedger;
 import io.millrace.common.metadata.GroupInfo;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
@@ -22,6 +23,7 @@ import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.coordination.CoordinationState;
 import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.controller.transaction.state.Transactions;
+import io.millrace.proto.api.v1.ErasureEntry;
 import io.millrace.proto.storage.v1.BalanceRecord;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
@@ -206,6 +208,20 @@ public final class RestoredMetadata {
         /** The metadata that nodes will get. */
         public MetadataImage image() {
             return snapshot.image();
+        }
+
+        /** Returns the same with entries of the ledger of erasures, which replace those that have their numbers. */
+        public Restored with(List<ErasureEntry> entries) {
+            ClusterInfo cluster = image().cluster();
+            List<MetadataRecord> changes = new ArrayList<>();
+            changes.add(MetadataRecords.cluster(cluster.withNextUid(
+                    entries.stream().mapToLong(entry -> entry.getNumber() + 1).reduce(cluster.nextUid(), Math::max))));
+            entries.forEach(entry -> changes.add(ErasureLedger.recordOf(entry)));
+            return new Restored(new MetadataSnapshot(
+                    MetadataDelta.next(image(), image().version(), changes),
+                    snapshot.coordination(),
+                    snapshot.registry(),
+                    snapshot.position()));
         }
 
         /** The snapshot file of a controller. */

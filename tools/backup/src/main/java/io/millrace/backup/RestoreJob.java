@@ -18,6 +18,7 @@ import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.queue.Queues;
+import io.millrace.controller.RestoredPlace;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.log.MetadataStateMachine;
 import io.millrace.controller.restore.RestoredMetadata;
@@ -30,6 +31,7 @@ import io.millrace.node.replica.offline.ShardCorrections;
 import io.millrace.node.replica.repair.ShardDigest;
 import io.millrace.node.replica.repair.ShardDigestResult;
 import io.millrace.node.replica.state.ShardView;
+import io.millrace.proto.api.v1.ErasureEntry;
 import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.raft.log.RestoredGroups;
 import io.millrace.server.config.Role;
@@ -96,11 +98,17 @@ public final class RestoreJob {
      * @param gap the number of offsets that each open shard skips, or 0 for the default
      */
     public void run(boolean acceptsLoss, long gap) throws IOException {
-        long backupMillis = Instant.parse(backup.manifest().created()).toEpochMilli();
-        RestoredMetadata.Restored restored = metadata.as(
-                new RestoreInfo(provisionalId(gap), backupMillis, 0).withGap(gap),
-                names.renamed(),
-                shardEnds(metadata.cut()));
+        MetadataImage begun = restored("", gap).image();
+        List<ErasureEntry> erasures = new BackupErasures(
+                        backup.manifest(),
+                        metadata.cut(),
+                        metadata.latest().image(),
+                        begun,
+                        SavedLedger.of(backup).ledgers(),
+                        List.of())
+                .entries(shardEnds(begun));
+        String provisionalId = provisionalId(gap, erasures);
+        RestoredMetadata.Restored restored = restored(provisionalId, gap).with(erasures);
         List<BackupManifest.Group> mine = mine(restored);
         check(mine);
         BackupManifest.Tier tier = backup.manifest().tier();
@@ -126,11 +134,15 @@ public final class RestoreJob {
                             dir.resolve(METADATA).resolve(MetadataStateMachine.FILE),
                             paused.applyTo(MetadataSnapshot.decode(restored.file()))
                                     .encode());
+                    RestoredPlace.write(
+                            dir.resolve(METADATA),
+                            LedgerSaver.follower(
+                                    backup.home(), backup.manifest().clusterId()));
                     begin.add(GroupId.METADATA, backup.manifest().metadata().cut());
                 }
                 MissingObjects.write(dir, missing);
                 DurableFiles.syncNames(dir);
-                directory.joined(provisionalId(gap), self);
+                directory.joined(provisionalId, self);
             }
             directory.restoreEnds();
         }
@@ -142,8 +154,22 @@ public final class RestoreJob {
                     + ", and the restored cluster has level " + FeatureLevels.KNOWN
                     + ". To run an earlier version, restore the backup with that version instead.");
         }
+        if (!erasures.isEmpty()) {
+            narrator.result(
+                    "The servers will remove erased records from "
+                            + Human.count(restored.image().erasures().restored().size(), "stream")
+                            + ", which cannot be read until then. If an erasure is saved before all servers are restored, restore all of them again.");
+        }
         tellOfClosedKeys(restored.image());
         paused.notice().forEach(narrator::result);
+    }
+
+    private RestoredMetadata.Restored restored(String provisionalId, long gap) {
+        long backupMillis = Instant.parse(backup.manifest().created()).toEpochMilli();
+        return metadata.as(
+                new RestoreInfo(provisionalId, backupMillis, 0).withGap(gap),
+                names.renamed(),
+                shardEnds(metadata.cut()));
     }
 
     /** Deletes what an earlier restore has made, except the files that some groups of this backup may have too. */
@@ -202,14 +228,15 @@ public final class RestoreJob {
         }
     }
 
-    /** Returns an ID that is the same on all servers that restore this backup with these names. */
-    private String provisionalId(long gap) {
+    /** Returns an ID that is the same on all servers that restore this backup with these names and erasures. */
+    private String provisionalId(long gap, List<ErasureEntry> erasures) {
         MessageDigest sha = MessageDigests.sha256();
         sha.update(backup.manifestHash().getBytes(StandardCharsets.UTF_8));
         sha.update(new TreeMap<>(names.renamed()).toString().getBytes(StandardCharsets.UTF_8));
         if (gap > 0) {
             sha.update(Long.toString(gap).getBytes(StandardCharsets.UTF_8));
         }
+        erasures.forEach(entry -> sha.update(entry.toByteArray()));
         return RestoreInfo.PROVISIONAL_PREFIX + HexFormat.of().formatHex(sha.digest(), 0, CLUSTER_ID_BYTES);
     }
 

@@ -5,6 +5,7 @@ import io.millrace.common.clock.ClusterTime;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.common.metadata.ErasureLedger;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.PartitionInfo;
@@ -68,6 +69,9 @@ public final class ClusterHandlers {
         List<MetadataRecord> records = new ArrayList<>();
         records.add(MetadataRecords.cluster(cluster.restoredAs(command.getClusterId(), restore)
                 .withNextUid(cluster.nextUid() + restore.skippedUids())));
+        if (command.hasPlace()) {
+            records.add(ErasureLedger.recordOf(command.getPlace()));
+        }
         for (StreamInfo stream : image.streams().values()) {
             long next = (long) stream.nextShardNumber() + restore.skippedShardNumbers();
             if (next <= MAX_SKIPPED_TO) {

@@ -147,6 +147,19 @@ public final class ShardRewriter {
                 : Optional.of(encode(keys.cipherOf(shardUid, block), shardUid, old, filter, Merging.NONE));
     }
 
+    /** Like {@link #without}, for a block that is not encrypted. It returns the block itself if the filter removes nothing. */
+    public static List<StoredBlock> fromPlain(StoredBlock block, RecordFilter filter) {
+        List<SelectedBlock> old = List.of(SelectedBlock.of(block, block, block.baseOffset(), false, filter));
+        if (old.getFirst().removed() == 0) {
+            return List.of(block);
+        }
+        List<StoredBlock> blocks = RunEncoder.encode(old, Merging.NONE).stream()
+                .map(output -> output.block())
+                .toList();
+        RewriteCheck.verify(old, blocks, plain -> plain, filter);
+        return blocks;
+    }
+
     /** Encrypted records stay encrypted, even if their stream has stopped encrypting. */
     private @Nullable BlockCipher cipher(StreamInfo stream, Run run) {
         return stream.options().isEncrypted()

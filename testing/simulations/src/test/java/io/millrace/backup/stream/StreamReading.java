@@ -2,7 +2,9 @@ package io.millrace.backup.stream;
 
 import io.millrace.backup.Backup;
 import io.millrace.backup.Narrator;
+import io.millrace.common.erasure.Envelopes;
 import io.millrace.common.file.FileTree;
+import io.millrace.proto.api.v1.ListErasuresResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +28,14 @@ public final class StreamReading {
             StreamKeys keys = new StreamKeys(stream, () -> {
                 throw new AssertionError("The stream is not encrypted.");
             });
-            BackupRecords records =
-                    new BackupRecords(stream, groups, objects, keys, BackupRecords.Losses.FAIL, narrator::say);
+            BackupRecords records = new BackupRecords(
+                    stream,
+                    groups,
+                    objects,
+                    keys,
+                    new StreamErasures(stream, ListErasuresResponse::getDefaultInstance, Envelopes.NONE),
+                    BackupRecords.Losses.FAIL,
+                    narrator::say);
             for (SourceShard shard : records.shards()) {
                 while (ends.getOrDefault(shard.number(), 0L) < shard.end()) {
                     var unused = records.prepare(List.of(shard), it -> ends.getOrDefault(it.number(), 0L));

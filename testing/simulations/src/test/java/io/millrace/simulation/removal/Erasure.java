@@ -1,12 +1,16 @@
 package io.millrace.simulation.removal;
 
 import com.google.protobuf.ByteString;
+import io.millrace.backup.LedgerSaver;
+import io.millrace.backup.place.PlaceOptions;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.grpc.Reply;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.api.v1.EraseKeysResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +50,7 @@ final class Erasure {
             activities.add("Failed: " + failure.getMessage());
         } else if (call.isDone()) {
             activities.add(call.join().getActivity());
+            call.join().getUnsavedPlacesList().forEach(this::save);
             request.setContinuation(call.join().getContinuation());
             done = request.getContinuation().isEmpty();
         }
@@ -55,6 +60,14 @@ final class Erasure {
             call();
         }
         return done;
+    }
+
+    private void save(String place) {
+        try {
+            var unused = new LedgerSaver(cluster).save(new PlaceOptions().open(place));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     void finish() {

@@ -62,6 +62,9 @@ final class Ledger {
 
         /** The event from which it must be gone. */
         long mustGo = NEVER;
+
+        /** Whether an erasure of it has succeeded, so that no restore may bring it back. */
+        boolean isErased;
     }
 
     Ledger(SimulatedCluster cluster) throws IOException {
@@ -169,7 +172,19 @@ final class Ledger {
 
     void erased(String topic, String key) {
         events++;
-        records(topic, key).forEach(record -> record.mustGo = Math.min(record.mustGo, events));
+        records(topic, key).forEach(record -> {
+            record.mustGo = Math.min(record.mustGo, events);
+            record.isErased = true;
+        });
+    }
+
+    /** A restored cluster must have no erased record, however old its backup is. */
+    void checkErased(SimulatedCluster restored, String subject) {
+        for (Partition partition : partitions) {
+            assertThat(restored.read(partition.topic(), partition.number()).keySet())
+                    .as("erased offsets of %s-%d in %s", partition.topic(), partition.number(), subject)
+                    .noneMatch(offset -> partition.records().get(offset.intValue()).isErased);
+        }
     }
 
     /** All removals that were accepted must have taken effect by now. */
@@ -218,8 +233,9 @@ final class Ledger {
                         record.transaction < moment.firstUndecided() && !aborted.contains(record.transaction);
                 boolean due = committed && record.moment.event() < moment.event();
                 boolean obsolete = partition.topic().equals(COMPACTED)
-                        ? due && !superseded.add(record.key)
-                        : record.moment.millis() < moment.millis() - RETENTION.toMillis();
+                        ? (due || (checked.hasRunSinceRestore && text != null)) && !superseded.add(record.key)
+                        : record.moment.millis()
+                                < (checked.hasRunSinceRestore ? checked.now() : moment.millis()) - RETENTION.toMillis();
                 boolean waits = offset >= view.offsets().stable()
                         && offset < view.offsets().end();
                 String fault = "";

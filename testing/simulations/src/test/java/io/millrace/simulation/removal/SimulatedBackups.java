@@ -4,6 +4,7 @@ import io.millrace.backup.Backup;
 import io.millrace.backup.BackupJob;
 import io.millrace.backup.BackupManifest;
 import io.millrace.backup.BackupSource;
+import io.millrace.backup.LedgerCalls;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.RestoreJob;
 import io.millrace.backup.TierSource;
@@ -123,10 +124,15 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
                             Optional.empty(),
                             this)
                     .run();
-            restore(new Taken(backup, ledger.now()), cluster.tier, false);
+            restoreAll(new Taken(backup, ledger.now()), cluster.tier);
             try (SimulatedCluster restored = new SimulatedCluster(
                     cluster.env, RemovalRules.STANDARD, directory.resolve("rehearsal"), cluster.tier)) {
+                restored.awaitReadable();
                 check.accept(restored);
+                if (remains.base().isPresent()) {
+                    ledger.checkErased(restored, "a recovery");
+                }
+                restored.cleanUp();
             }
         } finally {
             FileTree.delete(place);
@@ -137,9 +143,12 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
     /** Restores a backup beside the cluster, and accounts for every record. */
     void rehearse(Taken taken, Path tier) throws IOException {
         Path target = directory.resolve("rehearsal");
-        restore(taken, tier, false);
+        restoreAll(taken, tier);
         try (SimulatedCluster restored = new SimulatedCluster(cluster.env, RemovalRules.STANDARD, target, tier)) {
+            restored.awaitReadable();
             ledger.check(restored, taken.cut(), "a restore");
+            ledger.checkErased(restored, "a restore");
+            restored.cleanUp();
         }
         FileTree.delete(target);
     }
@@ -148,7 +157,26 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
         new RestoreJob(config(tier), taken.backup(), new TreeMap<>(), this).run(acceptsLoss, 0);
     }
 
+    /** An erasure needs a second replica, which confirms its uploads. */
+    private void restoreAll(Taken taken, Path tier) throws IOException {
+        restore(taken, tier, false);
+        if (!cluster.image().erasures().rows().isEmpty()) {
+            Map<String, String> second = Map.of(
+                    "node.id",
+                    "n2",
+                    "roles",
+                    "node",
+                    "data.dir",
+                    directory.resolve("rehearsal/n2").toString());
+            new RestoreJob(config(tier, second), taken.backup(), new TreeMap<>(), this).run(false, 0);
+        }
+    }
+
     private ServerConfig config(Path tier) {
+        return config(tier, settings);
+    }
+
+    private ServerConfig config(Path tier, Map<String, String> changes) {
         Map<String, String> all = new TreeMap<>(Map.of(
                 "node.id",
                 "n1",
@@ -160,13 +188,18 @@ final class SimulatedBackups implements BackupSource, Narrator, Environment {
                 "1",
                 "cluster.controllers",
                 "n1@127.0.0.1:7400:7401"));
-        all.putAll(settings);
+        all.putAll(changes);
         return ConfigLoader.of(all);
     }
 
     /** The lease renews itself on a thread of its own, which must not enter the simulation. */
     private boolean isRenewal() {
         return Thread.currentThread().getName().startsWith("millrace-backup-lease");
+    }
+
+    @Override
+    public Optional<LedgerCalls> ledger() {
+        return Optional.of(cluster);
     }
 
     @Override

@@ -2,9 +2,11 @@ package io.millrace.simulation.removal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.backup.LedgerCalls;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.SystemEnvironment;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.file.FileTree;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
@@ -17,11 +19,15 @@ import io.millrace.common.metadata.ProcessInfo;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.TierInfo;
 import io.millrace.common.removal.RemovalRules;
+import io.millrace.controller.balance.MovePorts;
+import io.millrace.controller.balance.MoveRunner;
 import io.millrace.controller.codec.MetadataEntryCodec;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
+import io.millrace.controller.erasure.ErasureLedgerApi;
+import io.millrace.controller.erasure.command.ErasureCommands;
 import io.millrace.controller.log.MetadataResult;
 import io.millrace.controller.log.MetadataStateMachine;
 import io.millrace.controller.process.GroupCommandCodec;
@@ -38,6 +44,10 @@ import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.rig.StorageEvent;
 import io.millrace.objectstore.DirectoryObjectStore;
 import io.millrace.objectstore.ObjectStore;
+import io.millrace.proto.api.v1.ErasureFollower;
+import io.millrace.proto.api.v1.ListErasuresRequest;
+import io.millrace.proto.api.v1.ListErasuresResponse;
+import io.millrace.proto.storage.v1.ErasureCommand;
 import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.TopicCommand;
@@ -62,7 +72,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Real metadata, replicas, jobs and a tier in a directory, in one thread and in virtual time. */
-final class SimulatedCluster implements AutoCloseable {
+final class SimulatedCluster implements AutoCloseable, LedgerCalls {
     static final List<NodeId> NODES = List.of(new NodeId("n1"), new NodeId("n2"));
     static final List<GroupId> GROUPS = List.of(new GroupId(1), new GroupId(2));
     static final Duration DELETE_AFTER = Duration.ofMinutes(6);
@@ -82,6 +92,9 @@ final class SimulatedCluster implements AutoCloseable {
     /** Does a job's commit now, later or never, and may lose the response. */
     Function<Supplier<Committed<GroupResult>>, Committed<GroupResult>> faults = Supplier::get;
 
+    /** Whether retention and compaction have had time to work on the restored records. */
+    boolean hasRunSinceRestore;
+
     double diskFill;
     boolean controllersRespond = true;
 
@@ -94,7 +107,7 @@ final class SimulatedCluster implements AutoCloseable {
     private final Map<NodeId, SimulatedServer> servers = new TreeMap<>();
     private long index;
 
-    /** Founds a cluster or, if the first node's directory was restored, starts that node alone. */
+    /** Founds a cluster or, if the first node's directory was restored, starts the restored nodes. */
     SimulatedCluster(SimulatedEnvironment env, RemovalRules rules, Path directory, Path tier) throws IOException {
         this.env = env;
         this.directory = directory;
@@ -112,7 +125,8 @@ final class SimulatedCluster implements AutoCloseable {
                         ? MetadataCommands.finishRestore("restored-" + now(), now())
                         : MetadataCommands.createCluster("first", "00".repeat(32), FeatureLevels.KNOWN));
         GROUPS.forEach(id -> groups.put(id, new SimulatedGroup(id, this)));
-        for (NodeId node : restored ? NODES.subList(0, 1) : NODES) {
+        boolean hasAll = !restored || Files.exists(directory(NODES.get(1)).resolve("groups"));
+        for (NodeId node : hasAll ? NODES : NODES.subList(0, 1)) {
             commit(MetadataCommands.registerNode(new NodeInfo(node, node.value(), node.value(), "", 1, "")));
             start(node);
         }
@@ -176,6 +190,42 @@ final class SimulatedCluster implements AutoCloseable {
                         command.toBuilder()
                                 .setFeatureLevel(image().cluster().featureLevel())
                                 .build()));
+    }
+
+    /** Deletes what a rehearsal has uploaded, as its operator does. */
+    void cleanUp() throws IOException {
+        FileTree.delete(tier.resolve(image().cluster().clusterId()));
+    }
+
+    /** Runs a restored cluster until it has applied its ledger of erasures. */
+    void awaitReadable() {
+        hasRunSinceRestore = !image().erasures().restored().isEmpty();
+        // An erasure waits for the moves that the backup had caught.
+        MoveRunner moves = new MoveRunner(new MovePorts(
+                env,
+                Runnable::run,
+                this::image,
+                () -> !image().erasures().restored().isEmpty(),
+                request -> {
+                    SimulatedGroup group = group(new GroupId(request.getGroup()));
+                    return server(group.leader()).moves.run(group.replica(), request);
+                },
+                command -> CompletableFuture.completedFuture(commit(command)),
+                version -> true));
+        env.runUntil("the restored streams can be read", () -> {
+            moves.tick();
+            return image().erasures().restored().isEmpty();
+        });
+    }
+
+    @Override
+    public ListErasuresResponse list(ListErasuresRequest request) {
+        return ErasureLedgerApi.list(image(), request);
+    }
+
+    @Override
+    public void follow(ErasureFollower follower) {
+        commit(ErasureCommands.entry(ErasureCommand.newBuilder().setFollow(follower)));
     }
 
     /** Returns the metadata of a coordinator that has decided all transactions below a number. */

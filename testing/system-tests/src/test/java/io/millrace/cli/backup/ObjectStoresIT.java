@@ -114,6 +114,15 @@ class ObjectStoresIT {
                 long second = Instant.now().getEpochSecond();
                 Await.until("a new name for a backup", () -> Instant.now().getEpochSecond() > second);
             }
+            // The environment names no store, so the command contacts none.
+            assertThat(Commands.millrace(cluster, "stream", "erase", STREAM, "--key", ERASED))
+                    .startsWith("1: ")
+                    .contains("millrace erasure save");
+            assertThat(Commands.millrace(
+                            cluster,
+                            Stream.concat(Stream.of("erasure", "save", "--to", backups), options.stream())
+                                    .toArray(String[]::new)))
+                    .startsWith("0: ");
             assertThat(Commands.millrace(cluster, "stream", "erase", STREAM, "--key", ERASED))
                     .startsWith("0: ");
             assertThat(read(cluster)).hasSize(RECORDS.size() - 1);
@@ -121,7 +130,18 @@ class ObjectStoresIT {
         try (TestCluster restored = builder("restored", place.apply("empty")).prepare()) {
             run(options, "restore", "--config", settings(restored, place.apply("empty")), "--from", backups);
             restored.start();
-            assertThat(read(restored)).isEqualTo(RECORDS);
+            Await.until(
+                    "the stream can be read",
+                    () -> !restored.client()
+                            .admin()
+                            .clusterStatus()
+                            .problems()
+                            .toString()
+                            .contains("cannot be read"));
+            assertThat(read(restored))
+                    .isEqualTo(RECORDS.stream()
+                            .filter(record -> !record.startsWith("7"))
+                            .toList());
         }
     }
 

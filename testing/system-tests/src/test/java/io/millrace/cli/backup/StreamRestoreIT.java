@@ -20,6 +20,7 @@ import io.millrace.client.StartPosition;
 import io.millrace.client.registry.RegistryMode;
 import io.millrace.client.registry.SchemaFormat;
 import io.millrace.client.registry.SchemaSource;
+import io.millrace.common.erasure.Envelopes;
 import io.millrace.common.hash.HashKey;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
@@ -176,7 +177,7 @@ class StreamRestoreIT {
                 killAtTheFirstPack(relay, arguments("orders", place, options));
                 assertThat(shards("orders-back")).allMatch(shard -> shard.getEndOffset() > 0);
                 assertUnfinished("orders-back");
-                assertThat(restore("orders", place, options)).startsWith("0: ").contains("Continuing", "erased");
+                assertThat(restore("orders", place, options)).startsWith("0: ").contains("Continuing", "were deleted");
                 read = relay.responseBytes.get();
             } finally {
                 restored.set(true);
@@ -266,6 +267,50 @@ class StreamRestoreIT {
                 .noneMatch(record -> all.stream().anyMatch(old -> old.startsWith(record.split(" ", -1)[0])));
     }
 
+    @Test
+    void anErasureDuringOrBetweenTheRunsOfARestoreReachesTheImportedRecords() throws IOException {
+        cluster.streams().create("visits");
+        List.of("during", "between", "stays").forEach(key -> cluster.streams().put("visits", key, key));
+        String place = backUp(directory.resolve("visits").toString());
+        Consumer<String> erase =
+                key -> assertThatThrownBy(() -> erase("visits", key)).hasMessageContaining("is being restored");
+
+        restoreObserved("visits", "visits-1", place, atChange(2, () -> erase.accept("during")), request -> {});
+        assertThat(cluster.streams().texts("visits-1")).containsExactly("between", "stays");
+
+        Consumer<Object> crash = atChange(1, () -> {
+            throw new Crash();
+        });
+        try (TestCluster other =
+                TestCluster.builder(directory.resolve("visited")).start()) {
+            assertThatThrownBy(() ->
+                            restoreObserved(other.client(), "visits", "visits", place, request -> {}, request -> {
+                                if (request instanceof ImportBlocksRequest) {
+                                    crash.accept(request);
+                                }
+                            }))
+                    .isInstanceOf(Crash.class);
+            assertThat(other.streams().texts("visits")).contains("between");
+            erase("visits", "between");
+            assertThat(Commands.millrace(other, "stream", "restore", "visits", "--from", place))
+                    .startsWith("0: ");
+            assertThat(other.streams().texts("visits")).containsExactly("stays");
+        }
+    }
+
+    /** Other tests have left places, some of which are gone. */
+    private static void erase(String stream, String key) {
+        client.erasure().erase(stream, List.of(key.getBytes(UTF_8)), Set.of(), progress -> {
+            for (String place : progress.unsavedPlaces()) {
+                assertThat(
+                                place.endsWith("/" + stream)
+                                        ? Commands.millrace(cluster, "erasure", "save", "--to", place)
+                                        : Commands.millrace(cluster, "erasure", "forget", place, "--yes"))
+                        .startsWith("0: ");
+            }
+        });
+    }
+
     private static final class Crash extends Error {
         private static final long serialVersionUID = 1;
     }
@@ -288,7 +333,18 @@ class StreamRestoreIT {
     private static void restoreObserved(
             String stream, String name, String from, Consumer<Object> before, Consumer<Object> after)
             throws IOException {
-        ClusterCalls real = ClusterCalls.of(client);
+        restoreObserved(client, stream, name, from, before, after);
+    }
+
+    private static void restoreObserved(
+            MillraceClient into,
+            String stream,
+            String name,
+            String from,
+            Consumer<Object> before,
+            Consumer<Object> after)
+            throws IOException {
+        ClusterCalls real = ClusterCalls.of(into);
         ClusterCalls observed = new ClusterCalls(new ClusterCalls.Transport() {
             @Override
             public <Q, A> A idempotent(MethodDescriptor<Q, A> method, Q request) {
@@ -317,7 +373,8 @@ class StreamRestoreIT {
                             throw new AssertionError("A plain stream needs no keys.");
                         },
                         Runnable::run,
-                        directory.resolve("scratch")));
+                        directory.resolve("scratch"),
+                        Envelopes.NONE));
         try (BackupPlace place = new PlaceOptions().open(from)) {
             restore.run(place);
         }
@@ -615,7 +672,7 @@ class StreamRestoreIT {
         client.topics().configure("events", Map.of("remote.log.copy.disable", "true"), List.of());
         cluster.streams().put("events", "key", "local event");
         String place = backUp(directory.resolve("events").toString(), "--without-tier");
-        client.erasure().erase("events", List.of("erased".getBytes(UTF_8)), Set.of(), progress -> {});
+        erase("events", "erased");
         List<Path> objects = FileSearch.filesWith(tier, "tiered event");
         String empty = Files.createDirectory(directory.resolve("empty")).toString();
 

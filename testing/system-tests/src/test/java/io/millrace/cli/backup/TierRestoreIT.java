@@ -180,7 +180,15 @@ class TierRestoreIT {
         assertThat(Commands.run("cluster", "verify-backup", "--from", named, "--without-tier"))
                 .startsWith("0: ")
                 .contains("cannot be restored without them");
-        client.erasure().erase(STREAM, List.of("erased".getBytes(StandardCharsets.UTF_8)), Set.of(), progress -> {});
+        client.erasure()
+                .erase(
+                        STREAM,
+                        List.of("erased".getBytes(StandardCharsets.UTF_8)),
+                        Set.of(),
+                        progress -> progress.unsavedPlaces()
+                                .forEach(place -> assertThat(Commands.millrace(
+                                                production.cluster(), "erasure", "save", "--to", place))
+                                        .startsWith("0: ")));
         Map<String, String> before = objects(own);
         assertThat(run("cluster", "verify-backup", "--from", named, "--read-tier"))
                 .isZero();
@@ -201,9 +209,7 @@ class TierRestoreIT {
         Await.until(
                 "the rehearsal has deleted the stream",
                 () -> rehearsal.client().admin().clusterStatus().streams() == 0);
-        assertThat(read(start("elsewhere", empty, copied)))
-                .hasSize(RECORDS.size() + 1)
-                .containsSequence(RECORDS);
+        assertThat(read(start("elsewhere", empty, copied))).isEqualTo(RECORDS);
         assertThat(objects(own)).isEqualTo(before);
         assertThat(read(production)).isEqualTo(RECORDS);
         assertThat(run("tier", "check", "--read", "--config", production.settings()))

@@ -202,9 +202,8 @@ public final class Salvage implements AutoCloseable {
 
     /**
      * Warns if the shards of a stream come from the base. Such shards may lack later records, and their blocks may have
-     * records that were erased or deleted after the base was made. An erasure neither changes backups nor stores the
-     * erased keys, so only the operator can repeat it. The second warning is left out if all of those records are read
-     * from the tier instead, because erasures do reach its objects.
+     * records that were deleted after the base was made. The second warning is left out if all of those records are
+     * read from the tier instead, because deletions do reach its objects.
      */
     private void reportAge(StreamInfo stream, Backup base, Replicas replicas, Reconciliation reconciliation) {
         List<ShardOffsets> old = stream.allShards().stream()
@@ -221,9 +220,8 @@ public final class Salvage implements AutoCloseable {
                     + backup + ".");
         }
         if (old.stream().anyMatch(offsets -> offsets.local() < offsets.end())) {
-            findings.doubt(
-                    "Stream " + stream.name() + " has records from " + backup
-                            + ", including any that were erased or deleted since. Repeat those erasures and deletions before clients connect.");
+            findings.doubt("Stream " + stream.name() + " has records from " + backup
+                    + ", including any that were deleted since. Repeat those deletions before clients connect.");
         }
     }
 

@@ -44,6 +44,7 @@ final class BackupRecords implements StreamRecords {
     private final BackupGroups groups;
     private final TieredObjects objects;
     private final StreamKeys keys;
+    private final StreamErasures erasures;
     private final Losses losses;
     private final Consumer<String> warnings;
     private final List<SourceShard> shards;
@@ -58,12 +59,14 @@ final class BackupRecords implements StreamRecords {
             BackupGroups groups,
             TieredObjects objects,
             StreamKeys keys,
+            StreamErasures erasures,
             Losses losses,
             Consumer<String> warnings)
             throws IOException {
         this.groups = groups;
         this.objects = objects;
         this.keys = keys;
+        this.erasures = erasures;
         this.losses = losses;
         this.warnings = warnings;
         List<SourceShard> all = new ArrayList<>();
@@ -207,6 +210,14 @@ final class BackupRecords implements StreamRecords {
             }
         }
 
+        private void add(StoredBlock plain, long arrivalMillis) {
+            if (!plain.header().hasRecords()) {
+                pages.skipTo(Math.min(plain.endOffset(), end), arrivalMillis);
+            } else if (plain.endOffset() > pages.position()) {
+                pages.add(plain, arrivalMillis);
+            }
+        }
+
         private void take(List<StoredBlock> blocks) {
             for (StoredBlock block : blocks) {
                 if (block.endOffset() <= pages.position() || pages.position() >= end) {
@@ -216,7 +227,7 @@ final class BackupRecords implements StreamRecords {
                 if (block.header().isGap() || hidden.test(block)) {
                     pages.skipTo(Math.min(block.endOffset(), end), arrival);
                 } else if (block.header().hasRecords()) {
-                    pages.add(keys.decrypt(uid, block), arrival);
+                    erasures.without(id.number(), keys.decrypt(uid, block)).forEach(kept -> add(kept, arrival));
                 } else {
                     givenUp.addAndGet(Math.min(block.endOffset(), end) - pages.position());
                     pages.skipTo(Math.min(block.endOffset(), end), arrival);

@@ -35,8 +35,14 @@ record RestoreMark(String manifestHash, long streamUid, long startedMillis, Stri
 
     /** Returns empty for a stream that was not restored, or that belongs to a mirror now. */
     static Optional<RestoreMark> of(StreamLayout stream) {
-        Matcher origin = ORIGIN.matcher(stream.getLineage().getOrigin());
-        return origin.matches() && (isUnfinished(stream) || stream.getOwner().isEmpty())
+        return parse(stream.getLineage().getOrigin())
+                .filter(mark -> isUnfinished(stream) || stream.getOwner().isEmpty());
+    }
+
+    /** Returns empty for an origin that is no mark. */
+    static Optional<RestoreMark> parse(String text) {
+        Matcher origin = ORIGIN.matcher(text);
+        return origin.matches()
                 ? Optional.of(new RestoreMark(
                         origin.group(1),
                         Long.parseLong(origin.group(2)),

@@ -63,9 +63,8 @@ record RestorePlan(BackedUpStream stream, List<SourceShard> shards, String name,
 
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
-        warnings.add("Keys that were erased and records that were deleted after "
-                + stream.backup().manifest().created() + " come back. Repeat those erasures in stream '" + name
-                + "'.");
+        warnings.add(
+                "Records that were deleted after " + stream.backup().manifest().created() + " come back.");
         if (!name.equals(stream.name())) {
             warnings.add("The policies and ACLs for the name '" + name + "' apply. A Deny that names only '"
                     + stream.name() + "' does not protect the restored records.");

@@ -11,7 +11,7 @@ interface StreamRecords {
     /** Opens the records of a stream for as long as they are used. */
     @FunctionalInterface
     interface Opener {
-        void open(BackedUpStream stream, User user) throws IOException;
+        void open(BackedUpStream stream, StreamErasures erasures, User user) throws IOException;
     }
 
     /** Reads open records. */

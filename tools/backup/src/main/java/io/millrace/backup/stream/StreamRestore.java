@@ -9,6 +9,7 @@ import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.common.encryption.MasterKeys;
+import io.millrace.common.erasure.Envelopes;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.TopicInfo;
@@ -76,13 +77,15 @@ public final class StreamRestore {
      * @param masterKeys is called only for a stream that has data keys
      * @param threads read and import shards side by side
      * @param scratch the directory in which the files of the backup are kept while they are read
+     * @param envelopes opens failure records, which may contain erased ones
      */
     public record Context(
             Narrator narrator,
             Consumer<String> warnings,
             Supplier<MasterKeys> masterKeys,
             Executor threads,
-            Path scratch) {}
+            Path scratch,
+            Envelopes envelopes) {}
 
     private final Request request;
     private final TargetStream target;
@@ -118,22 +121,23 @@ public final class StreamRestore {
                 || mark.streamUid() != stream.info().uid()) {
             throw unfinished ? belongsToAnother(mark) : exists("");
         }
+        StreamErasures erasures = new StreamErasures(stream, () -> target.erasures(0), context.envelopes());
         if (earlier.isEmpty()) {
             requirePolicyDecision(stream);
-            requireSchemas(stream, opener);
+            requireSchemas(stream, erasures, opener);
         }
         existing.ifPresent(this::requireChosenKey);
-        opener.open(stream, records -> {
+        opener.open(stream, erasures, records -> {
             Optional<State> state = earlier.map(target::state);
             if (state.isPresent() && !RestoreMark.isUnfinished(state.get().layout())) {
                 confirm(stream, records, state.get());
             } else {
-                restore(stream, records, mark, state);
+                restore(stream, records, erasures, mark, state);
             }
         });
     }
 
-    private void open(BackedUpStream stream, StreamRecords.User user) throws IOException {
+    private void open(BackedUpStream stream, StreamErasures erasures, StreamRecords.User user) throws IOException {
         StreamKeys keys = new StreamKeys(stream, context.masterKeys());
         keys.check();
         try (ScratchDirectory scratch = ScratchDirectory.in(context.scratch());
@@ -142,7 +146,7 @@ public final class StreamRestore {
                         new TieredObjects(stream.backup(), request.tier(), scratch.path(), narrator.environment())) {
             BackupRecords.Losses losses =
                     has(Option.ACCEPT_MISSING_RECORDS) ? BackupRecords.Losses.ACCEPT : BackupRecords.Losses.FAIL;
-            user.use(new BackupRecords(stream, groups, objects, keys, losses, context.warnings()));
+            user.use(new BackupRecords(stream, groups, objects, keys, erasures, losses, context.warnings()));
         }
     }
 
@@ -186,10 +190,11 @@ public final class StreamRestore {
     }
 
     /** It opens the records for itself, because they count what has been read. */
-    private void requireSchemas(BackedUpStream stream, StreamRecords.Opener opener) throws IOException {
+    private void requireSchemas(BackedUpStream stream, StreamErasures erasures, StreamRecords.Opener opener)
+            throws IOException {
         SchemaCheck check = new SchemaCheck(stream, target);
         if (!has(Option.WITHOUT_SCHEMAS) && check.needsRecords()) {
-            opener.open(stream, records -> {
+            opener.open(stream, erasures, records -> {
                 records.requireObjects(shard -> 0);
                 read(
                         "finding schema IDs",
@@ -219,7 +224,7 @@ public final class StreamRestore {
         }
         narrator.result(
                 "Stream '" + target.name() + "' has already been restored from this backup, so nothing was changed."
-                        + " To get records that were erased or compacted since then, choose another name with --as.");
+                        + " To get records that were compacted since then, choose another name with --as.");
     }
 
     private static boolean isCleaned(StreamLayout stream) {
@@ -227,7 +232,12 @@ public final class StreamRestore {
                 && !stream.getSettings().getCleaningUnconfirmed();
     }
 
-    private void restore(BackedUpStream stream, StreamRecords records, RestoreMark mark, Optional<State> begun)
+    private void restore(
+            BackedUpStream stream,
+            StreamRecords records,
+            StreamErasures erasures,
+            RestoreMark mark,
+            Optional<State> begun)
             throws IOException {
         ToLongFunction<SourceShard> start =
                 shard -> begun.map(state -> state.end(shard)).orElse(0L);
@@ -240,6 +250,9 @@ public final class StreamRestore {
         records.requireObjects(start);
         RestorePlan plan = new RestorePlan(stream, records.shards(), target.name(), has(Option.WITH_OFFSETS));
         plan.lines().forEach(has(Option.DRY_RUN) ? narrator::result : narrator::say);
+        if (erasures.count() > 0) {
+            narrator.say("The records of " + Human.count(erasures.count(), "later erasure") + " are left out.");
+        }
         plan.warnings().forEach(context.warnings());
         if (has(Option.DRY_RUN)) {
             plan.settings(nowMillis()).notes().forEach(narrator::result);
@@ -258,6 +271,7 @@ public final class StreamRestore {
             try (Progress progress = new Progress("restoring", records, start)) {
                 steps.fill(context.threads(), progress);
             }
+            erasures.catchUp(target, records.shards(), mark, begun.isPresent());
             RestoredSettings settings = plan.settings(nowMillis());
             finished = steps.finish(settings.settings(), request.gap(), has(Option.WITH_OFFSETS), nowMillis());
             settings.notes().forEach(narrator::result);

@@ -1,5 +1,6 @@
 package io.millrace.backup.stream;
 
+import io.millrace.backup.LedgerCalls;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
 import io.millrace.common.env.TimeSource;
@@ -16,12 +17,17 @@ import io.millrace.proto.api.v1.ClusterStatusRequest;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.DescribeBrokersRequest;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
+import io.millrace.proto.api.v1.Erasure;
+import io.millrace.proto.api.v1.ErasureEntry;
+import io.millrace.proto.api.v1.ErasureLedgerServiceGrpc;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.GetRegisteredSchemaRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
+import io.millrace.proto.api.v1.ImportErasureRequest;
 import io.millrace.proto.api.v1.ImportState;
 import io.millrace.proto.api.v1.ListDeletedStreamsRequest;
+import io.millrace.proto.api.v1.ListErasuresResponse;
 import io.millrace.proto.api.v1.ListStreamsRequest;
 import io.millrace.proto.api.v1.ListStreamsResponse;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
@@ -32,6 +38,8 @@ import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.StreamLayout;
 import io.millrace.proto.api.v1.StreamSummary;
 import io.millrace.proto.api.v1.TopicServiceGrpc;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +127,50 @@ public final class TargetStream {
                         RegistryServiceGrpc.getGetRegisteredSchemaMethod(),
                         GetRegisteredSchemaRequest.newBuilder().setId(id).build())))
                 .map(RegisteredSchema::getGuid);
+    }
+
+    /** Returns the cluster's ledger of erasures above a number. */
+    ListErasuresResponse erasures(long after) {
+        try {
+            return patiently(() -> {
+                try {
+                    return Optional.of(LedgerCalls.of(calls).after(after));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (MillraceException e) {
+            if (e.code() != ErrorCode.UNSUPPORTED) {
+                throw e;
+            }
+            // Servers of 0.2.0 have no ledger.
+            return ListErasuresResponse.getDefaultInstance();
+        }
+    }
+
+    /** Has the servers apply erasures to the stream, which must not be writable yet, and waits until they have. */
+    void erase(State state, List<Erasure> erasures) {
+        long uid = state.layout().getStreamUid();
+        for (Erasure erasure : erasures) {
+            ImportErasureRequest call = ImportErasureRequest.newBuilder()
+                    .setStreamName(name)
+                    .setStreamUid(uid)
+                    .setErasure(erasure)
+                    .build();
+            var unused = whileItExists(() ->
+                    patiently(() -> Optional.of(calls.call(ErasureLedgerServiceGrpc.getImportErasureMethod(), call))));
+        }
+        notices.accept("Waiting until the servers have removed the records that were erased during the restore."
+                + " 'millrace cluster status' shows what delays that.");
+        // The entries of a stream have higher numbers than its UID.
+        for (long after = uid; after > 0; calls.pause(PAUSE.multipliedBy(5))) {
+            after = erasures(after).getEntriesList().stream()
+                    .filter(entry -> entry.getErasure().getStreamUid() == uid
+                            && entry.getState() != ErasureEntry.State.STATE_APPLIED)
+                    .mapToLong(entry -> entry.getNumber() - 1)
+                    .findFirst()
+                    .orElse(0);
+        }
     }
 
     /** Waits until the stream is ready, and fails unless it still is the one with this mark. */

@@ -19,6 +19,7 @@ import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.command.Stamp;
+import io.millrace.controller.erasure.ErasureLedgerApi;
 import io.millrace.controller.log.command.CommandHandlers;
 import io.millrace.controller.mirror.MirrorStreamApi;
 import io.millrace.controller.placement.Loads;
@@ -35,6 +36,7 @@ import io.millrace.proto.api.v1.ImportBlocksResponse;
 import io.millrace.proto.api.v1.ImportState;
 import io.millrace.proto.api.v1.ListDeletedStreamsRequest;
 import io.millrace.proto.api.v1.ListDeletedStreamsResponse;
+import io.millrace.proto.api.v1.ListErasuresRequest;
 import io.millrace.proto.api.v1.ListStreamsRequest;
 import io.millrace.proto.api.v1.ListStreamsResponse;
 import io.millrace.proto.api.v1.ListTablesRequest;
@@ -166,6 +168,8 @@ final class ModelCluster {
                             .setStreamName(stream.name())
                             .setStreamUid(stream.uid()));
             return response.build();
+        } else if (request instanceof ListErasuresRequest it) {
+            return ErasureLedgerApi.list(image, it);
         } else if (request instanceof ListTablesRequest) {
             return ListTablesResponse.getDefaultInstance();
         } else if (request instanceof ListDeletedStreamsRequest) {

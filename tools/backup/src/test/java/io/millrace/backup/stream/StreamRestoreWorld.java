@@ -13,6 +13,7 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.env.Timers;
+import io.millrace.common.erasure.Envelopes;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.ShardInfo;
@@ -215,12 +216,14 @@ final class StreamRestoreWorld implements ClusterCalls.Transport, Environment, T
                                 throw new AssertionError("The stream is not encrypted.");
                             },
                             Runnable::run,
-                            scratch));
+                            scratch,
+                            Envelopes.NONE));
             long deletions = verdict.deletedRestores();
             try {
                 command.run(
                         place,
-                        (stream, user) -> user.use(backups.get(stream.backup().folder())));
+                        (stream, erasures, user) ->
+                                user.use(backups.get(stream.backup().folder())));
                 verdict.reported(deletions);
             } catch (CommandFailure | MillraceException e) {
                 run.note("fails: " + e.getMessage());
