@@ -1,6 +1,5 @@
 package io.millrace.controller.cluster.command;
 
-import io.millrace.common.error.QuotedText;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.BackupHistory;
 import io.millrace.common.metadata.ClusterInfo;
@@ -17,14 +16,12 @@ import java.util.Optional;
 /** Makes and decides the commands with which a backup announces itself (ADR 0028), and with which the wait for one begins. */
 public final class BackupCommands {
 
-    private static final int MAX_PLACE_CHARACTERS = 512;
-
     private BackupCommands() {}
 
     /** Returns the command that lists a backup as running, ends that, or records its success. */
     public static MetadataEntry announce(BackupAnnouncement announcement) {
         return MetadataEntry.newBuilder()
-                .setAnnounceBackup(announcement.toBuilder().setPlace(printable(announcement.getPlace())))
+                .setAnnounceBackup(announcement.toBuilder().setPlace(BackupHistory.printable(announcement.getPlace())))
                 .build();
     }
 
@@ -40,25 +37,6 @@ public final class BackupCommands {
         return cluster.backupHistory().waitingSinceMillis().isEmpty()
                 ? Optional.of(MetadataEntry.newBuilder().setExpectBackups(true).build())
                 : Optional.empty();
-    }
-
-    /** Returns the name of the place that has a backup's folder, or nothing if it was forgotten. */
-    public static String placeOf(SuccessfulBackup backup) {
-        return backup.getPlace().replaceFirst("(?<=.)/\\d{8}T\\d{6}Z[^/]*$|(?<=^/)\\d{8}T\\d{6}Z[^/]*$", "");
-    }
-
-    /** Returns whether a backup was made to the place with a name. */
-    public static boolean isIn(SuccessfulBackup backup, String place) {
-        return !place.isEmpty() && placeOf(backup).equals(printable(place));
-    }
-
-    /** The caller should send no credentials. The parts of a URL that could hold some are dropped all the same. */
-    private static String printable(String place) {
-        String text = place.replaceAll("\\p{Cntrl}", " ");
-        if (text.contains("://")) {
-            text = text.replaceFirst("[?#].*", "").replaceFirst("://.*@", "://");
-        }
-        return QuotedText.shortened(text, MAX_PLACE_CHARACTERS);
     }
 
     public static Outcome handle(MetadataImage image, Stamp stamp, MetadataEntry entry) {

@@ -12,7 +12,6 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.StreamInfo;
-import io.millrace.controller.cluster.command.BackupCommands;
 import io.millrace.controller.command.CommandRefusals;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Stamp;
@@ -152,8 +151,8 @@ public final class ErasureCommands {
                 .backupHistory()
                 .last()
                 .filter(backup -> image.erasures().followersOf(0).stream()
-                        .noneMatch(place -> BackupCommands.isIn(backup, place.getName())))
-                .map(BackupCommands::placeOf)
+                        .noneMatch(place -> BackupHistory.isIn(backup, place.getName())))
+                .map(BackupHistory::placeOf)
                 .filter(name -> !name.isEmpty())
                 .map(name -> ErasureFollower.newBuilder().setName(name).build());
     }
@@ -218,7 +217,7 @@ public final class ErasureCommands {
                 .toList());
         BackupHistory history = image.cluster().backupHistory();
         history.last()
-                .filter(backup -> BackupCommands.isIn(backup, name))
+                .filter(backup -> BackupHistory.isIn(backup, name))
                 .map(backup -> new BackupHistory(
                         Optional.of(backup.toBuilder().clearPlace().build()), history.expectedMillis()))
                 .ifPresent(without ->

@@ -1,5 +1,6 @@
 package io.millrace.common.metadata;
 
+import io.millrace.common.error.QuotedText;
 import io.millrace.proto.storage.v1.SuccessfulBackup;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -13,6 +14,27 @@ import java.util.OptionalLong;
 public record BackupHistory(Optional<SuccessfulBackup> last, long expectedMillis) {
 
     public static final BackupHistory NONE = new BackupHistory(Optional.empty(), 0);
+
+    private static final int MAX_PLACE_CHARACTERS = 512;
+
+    /** Returns the name of the place that has a backup's folder, or nothing if it was forgotten. */
+    public static String placeOf(SuccessfulBackup backup) {
+        return backup.getPlace().replaceFirst("(?<=.)/\\d{8}T\\d{6}Z[^/]*$|(?<=^/)\\d{8}T\\d{6}Z[^/]*$", "");
+    }
+
+    /** Returns whether a backup was made to the place with a name. */
+    public static boolean isIn(SuccessfulBackup backup, String place) {
+        return !place.isEmpty() && placeOf(backup).equals(printable(place));
+    }
+
+    /** The caller should send no credentials. The parts of a URL that could hold some are dropped all the same. */
+    public static String printable(String place) {
+        String text = place.replaceAll("\\p{Cntrl}", " ");
+        if (text.contains("://")) {
+            text = text.replaceFirst("[?#].*", "").replaceFirst("://.*@", "://");
+        }
+        return QuotedText.shortened(text, MAX_PLACE_CHARACTERS);
+    }
 
     /** Adds a success. It does not replace a newer one, unless a correction of the cluster time has left that in the future. */
     public BackupHistory after(SuccessfulBackup success, long nowMillis) {
