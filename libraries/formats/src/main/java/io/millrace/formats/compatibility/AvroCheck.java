@@ -1,22 +1,19 @@
 package io.millrace.formats.compatibility;
 
+import io.millrace.common.schema.TimeType;
+import io.millrace.formats.schema.AvroMeaning;
 import io.millrace.formats.schema.AvroResolution;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.avro.LogicalType;
-import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 import org.apache.avro.Schema.Field;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies Avro's rules of schema resolution. The library's own check repeats a problem for every path that leads to it, which takes
@@ -29,12 +26,20 @@ final class AvroCheck {
     private final Findings findings;
     private final Deque<Pair> open = new ArrayDeque<>();
     private final IdentityHashMap<Schema, Set<Schema>> seen = new IdentityHashMap<>();
+    private final AvroAliases aliases;
 
-    AvroCheck(Findings findings) {
+    private AvroCheck(Findings findings, AvroAliases aliases) {
         this.findings = findings;
+        this.aliases = aliases;
     }
 
-    void run(Schema reader, Schema writer) {
+    static void run(Schema reader, Schema writer, Findings findings) {
+        AvroAliases aliases = new AvroAliases(reader);
+        aliases.findClashes(writer, findings);
+        new AvroCheck(findings, aliases).walk(reader, writer);
+    }
+
+    private void walk(Schema reader, Schema writer) {
         open.add(new Pair(reader, writer, "the value"));
         while (!open.isEmpty()) {
             Pair pair = open.removeFirst();
@@ -60,8 +65,11 @@ final class AvroCheck {
                             branch -> later(branch, writer, place),
                             () -> findings.add(place + " can be " + name(writer) + " in " + findings.writer
                                     + ", but its union in " + findings.reader + " lacks that type"));
-        } else if (reader.getType() != writer.getType() && !AvroResolution.promotes(reader, writer)) {
+        } else if (reader.getType() != writer.getType() && !promotes(reader, writer)) {
             findings.differs("the type of " + place, name(reader), name(writer));
+        } else if (!aliases.renamed(writer).equals(writer.getFullName()) && !hasFullName(reader, writer)) {
+            findings.add("the type " + writer.getFullName() + " of " + place + " would be read as "
+                    + aliases.renamed(writer) + ", which has that name as an alias in " + findings.reader);
         } else if (isNamed(reader)
                 && !hasFullName(reader, writer)
                 && !reader.getName().equals(writer.getName())) {
@@ -69,7 +77,7 @@ final class AvroCheck {
                     + findings.reader + ", which needs the other name as an alias");
         } else {
             compareContents(reader, writer, place);
-            compareLogicalTypes(reader.getLogicalType(), writer.getLogicalType(), place);
+            compareMeanings(reader, writer, place);
         }
     }
 
@@ -100,10 +108,11 @@ final class AvroCheck {
     private void compareField(Schema reader, Field field, Schema writer) {
         findings.step(1 + field.aliases().size());
         String place = "field " + reader.getName() + "." + field.name();
-        List<Field> written = Stream.concat(Stream.of(field.name()), field.aliases().stream())
-                .map(writer::getField)
-                .filter(Objects::nonNull)
-                .toList();
+        List<Field> written = AvroAliases.sources(field, writer);
+        if (!written.isEmpty() && writer.getField(field.name()) == null && !hasFullName(reader, writer)) {
+            findings.add("the alias of " + place + " applies only if " + reader.getFullName() + " has the alias "
+                    + writer.getFullName());
+        }
         written.forEach(source -> later(field.schema(), source.schema(), place));
         if (written.isEmpty() && !field.hasDefaultValue()) {
             findings.add(place + " is missing from " + findings.writer + " and has no default in " + findings.reader);
@@ -111,51 +120,72 @@ final class AvroCheck {
     }
 
     /** The bytes would be read without an error, but as another amount or time. */
-    private void compareLogicalTypes(@Nullable LogicalType reader, @Nullable LogicalType writer, String place) {
-        if (reader instanceof LogicalTypes.Decimal r && writer instanceof LogicalTypes.Decimal w) {
-            if (r.getScale() != w.getScale()) {
-                findings.differs("the scale of " + place, r.getScale(), w.getScale());
-            } else if (r.getPrecision() < w.getPrecision()) {
-                findings.differs("the precision of " + place, r.getPrecision(), w.getPrecision());
+    private void compareMeanings(Schema reader, Schema writer, String place) {
+        AvroMeaning read = AvroMeaning.of(reader);
+        AvroMeaning written = AvroMeaning.of(writer);
+        if (read.kind() == AvroMeaning.Kind.DECIMAL && written.kind() == AvroMeaning.Kind.DECIMAL) {
+            if (read.scale() != written.scale()) {
+                findings.differs("the scale of " + place, read.scale(), written.scale());
+            } else if (read.precision() != 0 && read.precision() < written.precision()) {
+                findings.differs("the precision of " + place, read.precision(), written.precision());
             }
-        } else if (reader != null && writer != null && !unit(reader).equals(unit(writer))) {
-            findings.differs("the logical type of " + place, reader.getName(), writer.getName());
+        } else if (read.kind() == AvroMeaning.Kind.DECIMAL && writer.getType() == Schema.Type.STRING) {
+            findings.differs("the type of " + place, "decimal", "string");
+        } else if (!unit(reader).isEmpty()
+                && !unit(writer).isEmpty()
+                && !unit(reader).equals(unit(writer))) {
+            findings.differs("the logical type of " + place, unit(reader), unit(writer));
         }
     }
 
-    private static String unit(LogicalType type) {
-        return type.getName().replace("local-", "");
+    /** Returns what a type counts, whether Avro or Kafka Connect declares it, or an empty string. Time zones make no difference. */
+    private static String unit(Schema type) {
+        AvroMeaning meaning = AvroMeaning.of(type);
+        TimeType time = meaning.time();
+        if (time != null) {
+            return (time.kind().name().replaceFirst(".*_", "") + "-"
+                            + time.unit().name())
+                    .toLowerCase(Locale.ROOT);
+        } else if (meaning.kind() == AvroMeaning.Kind.DECIMAL) {
+            return "decimal";
+        }
+        return type.getLogicalType() == null ? "" : type.getLogicalType().getName();
     }
 
-    /** Chooses the branch as a reader does: the same type if there is one, and otherwise the first promotion. */
+    /** Avro also promotes bytes to strings, but not all bytes are text. */
+    private static boolean promotes(Schema reader, Schema writer) {
+        return writer.getType() != Schema.Type.BYTES && AvroResolution.promotes(reader, writer);
+    }
+
+    /**
+     * Chooses the branch as a reader does: the same type if there is one, then a record of another namespace, and otherwise the first
+     * promotion.
+     */
     private Optional<Schema> branch(Schema union, Schema writer) {
-        Integer same = union.getIndexNamed(writer.getFullName());
+        Integer same = union.getIndexNamed(aliases.renamed(writer));
         if (same != null && union.getTypes().get(same).getType() == writer.getType()) {
             return Optional.of(union.getTypes().get(same));
         }
         findings.step(union.getTypes().size());
-        Predicate<Schema> named = branch -> branch.getType() == writer.getType() && isNamed(branch);
-        return Stream.<Predicate<Schema>>of(
-                        named.and(branch -> hasFullName(branch, writer)),
-                        named.and(branch -> branch.getName().equals(writer.getName())),
-                        branch -> AvroResolution.promotes(branch, writer))
-                .flatMap(matches -> union.getTypes().stream().filter(matches))
+        return union.getTypes().stream()
+                .filter(branch -> writer.getType() == Schema.Type.RECORD
+                        ? branch.getType() == Schema.Type.RECORD
+                                && branch.getName().equals(writer.getName())
+                        : promotes(branch, writer))
                 .findFirst();
     }
 
     private boolean hasFullName(Schema reader, Schema writer) {
-        Set<String> aliases = reader.getAliases();
-        findings.step(aliases.size());
-        return reader.getFullName().equals(writer.getFullName()) || aliases.contains(writer.getFullName());
+        return reader.getFullName().equals(aliases.renamed(writer));
     }
 
-    private static boolean isNamed(Schema schema) {
+    static boolean isNamed(Schema schema) {
         return schema.getType() == Schema.Type.RECORD
                 || schema.getType() == Schema.Type.ENUM
                 || schema.getType() == Schema.Type.FIXED;
     }
 
     private static String name(Schema schema) {
-        return schema.getType().getName() + (isNamed(schema) ? " " + schema.getName() : "");
+        return schema.getType().getName() + (isNamed(schema) ? " " + schema.getFullName() : "");
     }
 }

@@ -15,7 +15,7 @@ public final class Compatibility {
         Findings findings = new Findings(reader.name(), writer.name());
         try {
             if (reader.schema() instanceof AvroSchema r && writer.schema() instanceof AvroSchema w) {
-                new AvroCheck(findings).run(r.schema(), w.schema());
+                AvroCheck.run(r.schema(), w.schema(), findings);
             } else if (reader.schema() instanceof ProtobufSchema r && writer.schema() instanceof ProtobufSchema w) {
                 new ProtobufCheck(findings).run(r.file(), w.file());
             } else if (reader.schema() instanceof JsonSchema r && writer.schema() instanceof JsonSchema w) {
@@ -24,7 +24,7 @@ public final class Compatibility {
                 findings.differs(
                         "the format", reader.schema().type(), writer.schema().type());
             }
-        } catch (Findings.TooComplexException e) {
+        } catch (Findings.TooComplexException | StackOverflowError e) {
             findings.add("the schemas are too complex to compare, so check them yourself and use the level NONE");
         }
         return findings.sentences();

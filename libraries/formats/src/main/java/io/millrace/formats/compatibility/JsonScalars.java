@@ -33,6 +33,9 @@ final class JsonScalars {
         }
         switch (shape.kind()) {
             case INTEGER, FRACTION -> {
+                if (forbidsZeroFraction(reader) && shape.parts().stream().noneMatch(JsonScalars::forbidsZeroFraction)) {
+                    unmet.add("type");
+                }
                 bounds(reader, shape, "minimum", "exclusiveMinimum", 1, unmet);
                 bounds(reader, shape, "maximum", "exclusiveMaximum", -1, unmet);
                 if (reader.has("multipleOf") && !isMultiple(shape, number(reader.get("multipleOf")))) {
@@ -63,6 +66,11 @@ final class JsonScalars {
             default -> {}
         }
         return unmet;
+    }
+
+    /** In draft 4, 1.0 is not an integer. */
+    private static boolean forbidsZeroFraction(Subschema schema) {
+        return schema.draft() == 4 && !JsonKind.FRACTION.isAllowedBy(schema);
     }
 
     boolean isListed(JsonShape shape, Iterable<JsonNode> values) {

@@ -16,11 +16,11 @@ import java.util.stream.StreamSupport;
 
 /**
  * One alternative among the values that a schema allows. A shape may include values that the schema does not allow, because it
- * leaves out keywords such as {@code not}, but all shapes of a schema together include every value that it does allow.
+ * leaves out keywords such as {@code if}, but all shapes of a schema together include every value that it does allow.
  *
  * @param value the only value, or a missing node
  * @param parts the schemas that each value satisfies
- * @param excluded the schemas that no value satisfies, which are the other branches of a {@code oneOf}
+ * @param excluded the schemas that no value satisfies, which are those of {@code not} and the other branches of a {@code oneOf}
  */
 record JsonShape(JsonKind kind, JsonNode value, List<Subschema> parts, List<Subschema> excluded) {
 
@@ -30,9 +30,20 @@ record JsonShape(JsonKind kind, JsonNode value, List<Subschema> parts, List<Subs
 
     /** Returns the shapes of the values that satisfy all of the schemas. */
     static List<JsonShape> of(List<Subschema> schemas, Findings findings) {
+        return of(new Draft(List.of(), List.of(), List.of()), schemas, findings);
+    }
+
+    /** Returns the shapes of those of its values that also satisfy all of the schemas. */
+    List<JsonShape> and(List<Subschema> schemas, Findings findings) {
+        return of(new Draft(parts, List.of(), excluded), schemas, findings).stream()
+                .filter(shape -> shape.kind == kind && (!isConstant() || is(shape.value)))
+                .toList();
+    }
+
+    private static List<JsonShape> of(Draft start, List<Subschema> schemas, Findings findings) {
         List<JsonShape> shapes = new ArrayList<>();
         Deque<Draft> open = new ArrayDeque<>();
-        open.add(extend(new Draft(List.of(), List.of(), List.of()), schemas, findings));
+        open.add(extend(start, schemas, findings));
         while (!open.isEmpty()) {
             Draft draft = open.removeFirst();
             if (draft.choices().isEmpty()) {
@@ -58,12 +69,16 @@ record JsonShape(JsonKind kind, JsonNode value, List<Subschema> parts, List<Subs
     private static Draft extend(Draft draft, List<Subschema> schemas, Findings findings) {
         Set<Subschema> parts = new LinkedHashSet<>(draft.parts());
         List<Choice> choices = new ArrayList<>(draft.choices());
-        findings.step(20 + parts.size() + choices.size());
+        List<Subschema> excluded = new ArrayList<>(draft.excluded());
+        findings.step(20 + parts.size() + choices.size() + excluded.size() / 16);
         for (Deque<Subschema> open = new ArrayDeque<>(schemas); !open.isEmpty(); ) {
             Subschema schema = open.removeFirst();
             findings.step(1);
             if (parts.add(schema)) {
                 open.addAll(schema.conjuncts());
+                if (schema.has("not")) {
+                    excluded.add(schema.child("not"));
+                }
                 for (String keyword : List.of("anyOf", "oneOf")) {
                     if (schema.has(keyword)) {
                         choices.add(new Choice(schema.list(keyword), keyword.equals("oneOf")));
@@ -71,7 +86,7 @@ record JsonShape(JsonKind kind, JsonNode value, List<Subschema> parts, List<Subs
                 }
             }
         }
-        return new Draft(List.copyOf(parts), choices, draft.excluded());
+        return new Draft(List.copyOf(parts), choices, excluded);
     }
 
     private static void split(Draft draft, List<JsonShape> shapes, Findings findings) {

@@ -26,8 +26,9 @@ final class Subschema {
             Map.entry("else", DRAFT_7),
             Map.entry("dependentRequired", DRAFT_2019),
             Map.entry("dependentSchemas", DRAFT_2019),
-            Map.entry("minContains", DRAFT_2019),
-            Map.entry("maxContains", DRAFT_2019),
+            // The validator applies these wherever it applies contains.
+            Map.entry("minContains", 6),
+            Map.entry("maxContains", 6),
             Map.entry("unevaluatedItems", DRAFT_2019),
             Map.entry("unevaluatedProperties", DRAFT_2019),
             Map.entry("$recursiveRef", DRAFT_2019),
@@ -93,6 +94,10 @@ final class Subschema {
         return new Subschema(document, child.isMissingNode() ? BooleanNode.TRUE : child, draft);
     }
 
+    Subschema child(String keyword) {
+        return at(get(keyword));
+    }
+
     List<Subschema> list(String keyword) {
         List<Subschema> children = new ArrayList<>();
         get(keyword).forEach(child -> children.add(at(child)));
@@ -111,6 +116,17 @@ final class Subschema {
     List<Subschema> conjuncts() {
         List<Subschema> all = list("allOf");
         target("$ref").ifPresent(all::add);
+        return all;
+    }
+
+    /** Returns the other schemas that may apply to the same value, except for that of {@code not}. */
+    List<Subschema> inPlace() {
+        List<Subschema> all = new ArrayList<>();
+        List.of("allOf", "anyOf", "oneOf", "dependentSchemas", "dependencies")
+                .forEach(keyword -> all.addAll(list(keyword)));
+        List.of("if", "then", "else").forEach(keyword -> all.add(child(keyword)));
+        List.of("$ref", "$recursiveRef", "$dynamicRef")
+                .forEach(keyword -> target(keyword).ifPresent(all::add));
         return all;
     }
 

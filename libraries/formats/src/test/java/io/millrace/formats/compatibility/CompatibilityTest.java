@@ -6,12 +6,15 @@ import io.millrace.formats.schema.SchemaParser;
 import io.millrace.formats.schema.SchemaType;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each row has the writer, the reader, and the problem if there is one. Single quotes stand for double ones. */
 class CompatibilityTest {
@@ -29,6 +32,21 @@ class CompatibilityTest {
             'long'                                          | {'type':'long','logicalType':'timestamp-micros'} |
             {'type':'bytes','logicalType':'decimal','precision':5,'scale':2} | {'type':'bytes','logicalType':'decimal','precision':9,'scale':3} | the scale
             {'type':'bytes','logicalType':'decimal','precision':5,'scale':2} | {'type':'bytes','logicalType':'decimal','precision':9,'scale':2} |
+            {'type':'bytes','logicalType':'decimal','precision':2,'scale':4} | {'type':'bytes','logicalType':'decimal','precision':2,'scale':5} | the scale of the value is 4 in version 1, but 5
+            'string'                                        | {'type':'bytes','logicalType':'decimal','precision':9,'scale':2} | is string in version 1, but decimal
+            'string'                                        | 'bytes'                                         |
+            'bytes'                                         | 'string'                                        | is bytes in version 1, but string
+            'bytes'                                         | ['null','string']                               | lacks that type
+            {'type':'long','connect.name':'io.debezium.time.Timestamp'} | {'type':'long','connect.name':'io.debezium.time.MicroTimestamp'} | is timestamp-millis in version 1, but timestamp-micros
+            {'type':'long','connect.name':'io.debezium.time.Timestamp'} | {'type':'long','logicalType':'local-timestamp-millis'} |
+            {'type':'fixed','name':'F','size':1}            | {'type':'fixed','name':'F','size':1,'aliases':['F']} |
+            {'type':'record','name':'R','fields':[{'name':'a','type':{'type':'fixed','name':'F','size':1}}]} | {'type':'record','name':'R','fields':[{'name':'a','type':{'type':'fixed','name':'F','size':1}},{'name':'b','type':['null',{'type':'fixed','name':'G','size':1,'aliases':['F']}],'default':null}]} | would be read as G
+            {'type':'fixed','name':'a.F','size':1}          | ['null',{'type':'fixed','name':'b.F','size':1}] | can be fixed a.F in version 1, but its union
+            {'type':'fixed','name':'F','size':1}            | [{'type':'fixed','name':'F','size':1},{'type':'fixed','name':'G','size':2,'aliases':['F']}] | the size of G
+            [{'type':'fixed','name':'F','size':1},{'type':'fixed','name':'G','size':1}] | {'type':'fixed','name':'G','size':1,'aliases':['F']} | two branches
+            {'type':'record','name':'R','fields':[{'name':'a','type':'int'}]} | {'type':'record','name':'R','fields':[{'name':'a','type':'int'},{'name':'b','type':'int','aliases':['a']}]} | field a ambiguous
+            {'type':'record','name':'R','fields':[{'name':'a','type':'int'},{'name':'b','type':'int'}]} | {'type':'record','name':'R','fields':[{'name':'b','type':'int','aliases':['a']}]} | field a ambiguous
+            {'type':'record','name':'R','fields':[{'name':'a','type':'int'}]} | {'type':'record','name':'n.R','fields':[{'name':'b','type':'int','aliases':['a']}]} | only if n.R has the alias R
             """)
     void avro(String writer, String reader, String problem) {
         check(SchemaType.AVRO, writer, reader, problem);
@@ -45,13 +63,100 @@ class CompatibilityTest {
             message M { int32 a = 1; }                      | message M { sint32 a = 1; }                     | the type of field 1 (M.a) is int32 in version 1, but sint32
             message M { M next = 1; } message N {}          | message M { M next = 1; }                       | message N is missing
             package a; message M {}                         | package b; message M {}                         | the package
+            message M { int64 a = 1; }                      | message M { int32 a = 1; }                      | is int64 in version 1, but int32
+            message M { int32 a = 1; }                      | message M { uint64 a = 1; }                     | is int32 in version 1, but uint64
+            message M { fixed32 a = 1; }                    | message M { sfixed32 a = 1; }                   | is fixed32 in version 1, but sfixed32
+            message M { int32 a = 1; }                      | message M { bool a = 1; }                       | is int32 in version 1, but bool
+            message M { bytes a = 1; }                      | message M { string a = 1; }                     | is bytes in version 1, but string
+            message M { string a = 1; uint32 b = 2; sint32 c = 3; bool d = 4; } | message M { repeated bytes a = 1; int64 b = 2; sint64 c = 3; uint32 d = 4; } |
+            message M { repeated string a = 1; }            | message M { string a = 1; }                     | is repeated in version 1
+            message M { int32 a = 1; int32 b = 2; }         | message M { int32 b = 1; int32 a = 2; }         | field 1 (M.b) has the number 2 in version 1, and would take the values of a
+            message M { int32 a = 1; }                      | message M { int32 old_a = 1; string a = 2; }    |
+            message M { map<string,M> a = 1; }              | message M { map<string,M> renamed = 1; }        |
+            message M { repeated E m = 1; } message E { string key = 1; } | message M { map<string,int32> m = 1; } message E { string key = 1; } | is E in version 1, but a map
+            message M { E e = 1; } enum E { Z = 0; A = 1; B = 2; } | message M { E e = 1; } enum E { Z = 0; RENAMED = 1; C = 3; } |
+            message M { E e = 1; } enum E { Z = 0; A = 1; } | message M { E e = 1; } enum E { Z = 0; B = 1; A = 2; } | the number of A in enum E is 1 in version 1, but 2
+            message M { E e = 1; } enum E { Z = 0; A = 1; } | message M { F e = 1; } enum F { Z = 0; B = 1; } | enum F in the new schema lacks A = 1
+            message M { E e = 1; } enum E { Z = 0; A = 1; } | message M { F e = 1; } enum F { Z = 0; A = 1; } |
             """)
     void protobuf(String writer, String reader, String problem) {
         check(SchemaType.PROTOBUF, "syntax = 'proto3'; " + writer, "syntax = 'proto3'; " + reader, problem);
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {"%s paid = 2;", "repeated %s paid = 2;", "map<string, %s> paid = 2;", "oneof o { %s paid = 2; }"
+            })
+    void aFieldKeepsItsMessageType(String field) {
+        String file = "syntax = 'proto3'; import 'google/protobuf/timestamp.proto'; message M { " + field
+                + " } message Money { int64 cents = 1; }";
+        check(
+                SchemaType.PROTOBUF,
+                file.formatted("google.protobuf.Timestamp"),
+                file.formatted("Money"),
+                "is google.protobuf.Timestamp in version 1, but Money in the new schema");
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            optional int32 a = 1 [default = 5];             | optional int64 a = 1 [default = 5];             |
+            optional int32 a = 1 [default = 5];             | optional int32 a = 1;                           | the default of field 1 (M.a) is 5 in version 1, but 0
+            required int32 a = 1;                           | optional int32 a = 1 [default = 5];             |
+            optional E e = 1; enum E { A = 1; B = 2; }      | optional E e = 1; enum E { B = 2; A = 1; }      | the default of field 1 (M.e) is 1 in version 1, but 2
+            optional E e = 1; enum E { A = 1; B = 2; }      | optional E e = 1; enum E { A = 1; }             | lacks B = 2
+            optional int32 e = 1;                           | optional E e = 1; enum E { A = 0; }             | is int32 in version 1, but E
+            """)
+    void proto2(String writer, String reader, String problem) {
+        String file = "syntax = 'proto2'; message M { %s }";
+        check(SchemaType.PROTOBUF, file.formatted(writer), file.formatted(reader), problem);
+    }
+
+    /** CLOSED and SEALED forbid additional and unevaluated properties. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'oneOf':[{'properties':{'a':{}},CLOSED},{'properties':{'b':{}},CLOSED}] | 'oneOf':[{'properties':{'a':{}},CLOSED},{'properties':{'b':{}},CLOSED},{'properties':{'c':{}},CLOSED}] |
+            'oneOf':[{'properties':{'a':{}},CLOSED},{'properties':{'b':{}},CLOSED}] | 'oneOf':[{'properties':{'a':{},'z':{}},CLOSED},{'properties':{'b':{}},CLOSED}] |
+            'oneOf':[{'properties':{'a':{}},CLOSED},{'properties':{'b':{}},CLOSED}] | 'oneOf':[{'properties':{'a':{},'b':{}},CLOSED},{'properties':{'b':{}},CLOSED}] | several branches
+            'oneOf':[{'properties':{'a':{}},CLOSED}]        | 'oneOf':[{'properties':{'a':{}},CLOSED},{'properties':{'b':{}},CLOSED}] | several branches
+            'oneOf':[{'required':['a']},{'required':['b']}] | 'oneOf':[{'required':['a']},{'required':['b']},{'required':['c']}] | several branches
+            'type':'object','required':['m'],'properties':{'m':{'type':'object','required':['k'],'properties':{'k':{'const':1}}}} | 'oneOf':[{'properties':{'m':{'properties':{'k':{'const':1}}}}},{'properties':{'m':{'properties':{'k':{'const':2}}}}}] |
+            'properties':{'a':{}},SEALED                    | 'properties':{'a':{},'b':{'type':'string'}},SEALED |
+            'allOf':[{'properties':{'a':{}}}],SEALED        | 'allOf':[{'properties':{'a':{},'b':{'type':'string'}}}],SEALED |
+            'oneOf':[{'properties':{'a':{}},'required':['a']},{'properties':{'b':{}},'required':['b']}],SEALED | 'oneOf':[{'properties':{'a':{}},'required':['a']},{'properties':{'b':{}},'required':['b']},{'properties':{'c':{}},'required':['c']}],SEALED |
+            'properties':{'a':{},'b':{}},SEALED             | 'properties':{'a':{}},SEALED                    | unevaluatedProperties
+            'anyOf':[{'properties':{'a':{}}},{}],SEALED     | 'anyOf':[{'properties':{'a':{'type':'string'}}},{}],SEALED | unevaluatedProperties
+            'contains':{'const':1},'minContains':3          | 'contains':{'const':1},'minContains':2          |
+            'contains':{'const':1},'minContains':3          | 'contains':{'type':'integer'}                   |
+            'contains':{'const':1},'minContains':0          | 'contains':{'const':1}                          | contains
+            'contains':{'const':1},'maxContains':2          | 'contains':{'const':1},'maxContains':3          |
+            'contains':{'const':1},'maxContains':2          | 'contains':{'type':'integer'},'maxContains':2   | contains
+            'dependentSchemas':{'a':{'required':['x']},'b':{'required':['y']}} | 'dependentSchemas':{'a':{'required':['x']}} |
+            'dependentSchemas':{'a':{'required':['x']}}     | 'dependentSchemas':{'a':{'required':['y']}}     | dependentSchemas
+            'dependentRequired':{'a':['x','y']}             | 'dependentRequired':{'a':['x']}                 |
+            'properties':{'a':{}},CLOSED                    | 'properties':{'a':{},'b':{}},'dependentRequired':{'b':['a']},CLOSED |
+            'dependentRequired':{'a':['x']}                 | 'dependentRequired':{'a':['x','y']}             | dependentRequired
+            'not':{'type':'number'}                         | 'not':{'type':'integer'}                        |
+            'not':{'type':'integer'}                        | 'not':{'type':'number'}                         | "not"
+            'propertyNames':{'maxLength':3}                 | 'propertyNames':{'maxLength':4}                 |
+            'propertyNames':{'maxLength':3}                 | 'propertyNames':{'maxLength':2}                 | propertyNames
+            'if':{'required':['a']},'then':{'required':['b','c']} | 'if':{'required':['a']},'then':{'required':['b']} |
+            'if':{'required':['a']},'then':{'required':['b']} | 'if':{'required':['a']},'then':{'required':['c']} | "if"
+            'type':'object','required':['k'],'properties':{'k':{'enum':[1]}} | 'properties':{'k':{'enum':[1,2]}},'if':{'properties':{'k':{'const':2}}},'then':{'required':['b']} |
+            'properties':{'a':{}}                           | 'properties':{'a':{'default':1}},'required':['a'] | $.a is required
+            'type':'string'                                 | 'type':'string','format':'date'                 | violates "format"
+            """)
+    void json2020(String writer, String reader, String problem) {
+        UnaryOperator<String> schema = keywords -> "{'$schema':'https://json-schema.org/draft/2020-12/schema',"
+                + keywords.replace("CLOSED", "'additionalProperties':false")
+                        .replace("SEALED", "'unevaluatedProperties':false")
+                + "}";
+        check(SchemaType.JSON, schema.apply(writer), schema.apply(reader), problem);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'type':'integer'}                              | {'$schema':'http://json-schema.org/draft-04/schema#','type':'integer'} | violates "type"
+            {'contains':{}}                                 | {'contains':{},'maxContains':2}                 | "contains"
             {'type':'object'}                               | {'type':'object','properties':{'a':{'type':'string'}}} | only to an object that has "additionalProperties": false
             {'additionalProperties':false}                  | {'properties':{'a':{'type':'string'}},'additionalProperties':false} |
             {'properties':{'a':{}},'additionalProperties':false} | {'additionalProperties':false}             | $.a is allowed in version 1, but not in the new schema
@@ -93,6 +198,37 @@ class CompatibilityTest {
                 .collect(Collectors.joining(",", "{'allOf':[", "]}"));
         check(SchemaType.JSON, choices, "{'type':'object'}", "too complex");
         check(SchemaType.JSON, choices, choices, null);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            100 | 'required':['k'],'properties':{'k':{'const':%d},%s} |
+            30  | 'properties':{'k%d':{},%s}                          |
+            500 | 'properties':{'k%d':{},%s}                          | too complex
+            """)
+    void anEventTypeIsAddedToManyOthers(int count, String event, String problem) {
+        String fields = IntStream.range(0, 10)
+                .mapToObj("'f%d':{'type':'string'}"::formatted)
+                .collect(Collectors.joining(","));
+        IntFunction<String> events = size -> IntStream.range(0, size)
+                .mapToObj(i -> "{'type':'object','additionalProperties':false," + event.formatted(i, fields) + "}")
+                .collect(Collectors.joining(",", "{'oneOf':[", "]}"));
+        check(SchemaType.JSON, events.apply(count), events.apply(count + 1), problem);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'oneOf':[{'type':'null'},{'type':'object','properties':{'n':%s}}]}",
+                "{'additionalProperties':%s}",
+                "{'contains':%s}",
+                "{'not':{'not':%s}}"
+            })
+    void aLongChainOfReferencesEnds(String link) {
+        String chain = IntStream.range(0, 210)
+                .mapToObj(i -> "'d" + i + "':" + link.formatted("{'$ref':'#/definitions/d" + (i + 1) + "'}"))
+                .collect(Collectors.joining(",", "{'$ref':'#/definitions/d0','definitions':{", ",'d210':%s}}"));
+        check(SchemaType.JSON, chain.formatted("{}"), chain.formatted("{'type':'null'}"), "too complex");
     }
 
     @Test

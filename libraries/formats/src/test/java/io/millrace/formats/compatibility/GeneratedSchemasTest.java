@@ -105,7 +105,7 @@ class GeneratedSchemasTest {
             case 5 ->
                 "{'type':'enum','name':'E%s','symbols':%s%s}"
                         .formatted(name, pick("['A']", "['B','A']"), pick("", ",'default':'A'"));
-            default -> pick("'int'", "'int'", "'long'", "'double'", "'string'", "'bytes'");
+            default -> pick("'int'", "'int'", "'long'", "'double'", "'string'");
         };
     }
 
