@@ -201,6 +201,43 @@ class RegistryApiTest {
     }
 
     @Test
+    void aHistoryWithAnIncompatibleChangeStaysUsable() {
+        configure(config("s").setMode(RegistryMode.REGISTRY_MODE_IMPORT));
+        var unused = at(2).registerSchema(
+                        payment("google.protobuf.Timestamp paid = 2;").setId(1).build());
+        unused = at(2).registerSchema(payment("Money paid = 2;").setId(2).build());
+        configure(config("s")
+                .setMode(RegistryMode.REGISTRY_MODE_READWRITE)
+                .setCompatibility(CompatibilityLevel.COMPATIBILITY_LEVEL_FULL_TRANSITIVE));
+        assertThat(at(2).registerSchema(payment("Money paid = 2;").build()).getVersion())
+                .as("its producers keep working")
+                .isEqualTo(2);
+
+        RegisterSchemaRequest next = payment("Money paid = 2; string note = 3;").build();
+        assertThat(rejected(RegistryError.INCOMPATIBLE_SCHEMA, () -> at(2).registerSchema(next)))
+                .hasMessageContainingAll(
+                        "Version 2 is already incompatible with version 1",
+                        "delete version 1 softly",
+                        "is google.protobuf.Timestamp in version 1, but Money in the new schema");
+        var deleted = at(1).deleteSubject(DeleteSubjectRequest.newBuilder()
+                .setSubject("s")
+                .setVersion(1)
+                .build());
+        assertThat(deleted.getVersionsList()).containsExactly(1);
+        assertThat(at(2).registerSchema(next).getVersion()).isEqualTo(3);
+        assertThat(schema(2, 1).getId()).isEqualTo(1);
+    }
+
+    private static RegisterSchemaRequest.Builder payment(String fields) {
+        return RegisterSchemaRequest.newBuilder()
+                .setSubject("s")
+                .setSource(SchemaSource.newBuilder()
+                        .setType(SchemaType.SCHEMA_TYPE_PROTOBUF)
+                        .setText("syntax = 'proto3'; import 'google/protobuf/timestamp.proto'; message Payment { "
+                                + fields + " } message Money { int64 cents = 1; }"));
+    }
+
+    @Test
     void aReadOnlyRegistryStillFindsWhatItHas() {
         SchemaVersion first = register("s", record("a"));
         configure(config("open").setMode(RegistryMode.REGISTRY_MODE_READWRITE));

@@ -258,18 +258,36 @@ final class Registrations {
                                 + " takes too long. Delete old versions, or use a level that is not transitive.");
             }
             compiler.trim();
-            Side old = new Side("version " + version.getVersion(), compiler.parsed(state, state.schemaOf(version)));
-            List<String> problems = new ArrayList<>();
-            if (!level.name().contains("FORWARD")) {
-                problems.addAll(Compatibility.problems(fresh, old));
+            Side old = side(state, version);
+            List<String> problems = problems(fresh, old, level);
+            if (problems.isEmpty()) {
+                continue;
             }
-            if (!level.name().contains("BACKWARD")) {
-                problems.addAll(Compatibility.problems(old, fresh));
+            // An import, another level or earlier rules may have left a history that no schema can continue.
+            StoredVersion latest = versions.getFirst();
+            if (!version.equals(latest)
+                    && !problems(side(state, latest), old, level).isEmpty()) {
+                problems.addFirst("Version " + latest.getVersion() + " is already incompatible with " + old.name()
+                        + ". To go on from the latest version, use a level that is not transitive, or delete "
+                        + old.name() + " softly, which keeps its records readable.");
             }
-            if (!problems.isEmpty()) {
-                return problems;
-            }
+            return problems;
         }
         return List.of();
+    }
+
+    private Side side(RegistryState state, StoredVersion version) {
+        return new Side("version " + version.getVersion(), compiler.parsed(state, state.schemaOf(version)));
+    }
+
+    private static List<String> problems(Side later, Side earlier, CompatibilityLevel level) {
+        List<String> problems = new ArrayList<>();
+        if (!level.name().contains("FORWARD")) {
+            problems.addAll(Compatibility.problems(later, earlier));
+        }
+        if (!level.name().contains("BACKWARD")) {
+            problems.addAll(Compatibility.problems(earlier, later));
+        }
+        return problems;
     }
 }
