@@ -145,6 +145,8 @@ class ArchitectureTest {
                     .and(not(nameMatching(
                             "io.millrace.proto.api.v1.(StreamOrigins?|CopyKind|KeptRules|(Record|Forget)OriginRequest"
                                     + "|FunctionSpec|FailureDestination)(\\$.*)?")))
+                    // So is the ledger of erasures, which mirrors and backups copy.
+                    .and(not(nameMatching("io.millrace.proto.api.v1.Erasure(OrBuilder|Entry|Follower)?(\\$.*)?")))
                     // ACLs and quotas are stored as these values too, so that they read back exactly as they were
                     // written. A caller is a plain value that selects a quota.
                     .and(not(

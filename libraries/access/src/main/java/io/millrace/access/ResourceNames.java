@@ -54,6 +54,11 @@ public record ResourceNames(String region, String account, String clusterId, Loo
             return List.of();
         }
 
+        /** Returns the streams that an erasure in those of a name also changes, each with its own name. */
+        default List<Map.Entry<String, Namesake>> copies(String name) {
+            return List.of();
+        }
+
         /** Returns what users have defined, such as queues. */
         default Definitions definitions() {
             return Definitions.NONE;

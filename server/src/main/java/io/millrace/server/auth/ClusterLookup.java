@@ -12,8 +12,10 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.queue.Queues;
 import io.millrace.node.iterator.IteratorTokens;
+import io.millrace.node.job.erase.ErasedCopies;
 import io.millrace.proto.storage.v1.DefinitionState;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -83,10 +85,25 @@ final class ClusterLookup implements ResourceNames.Lookup {
 
     @Override
     public List<ResourceNames.Namesake> namesakes(String name) {
+        return named(image.get(), name).stream().map(ClusterLookup::namesake).toList();
+    }
+
+    @Override
+    public List<Map.Entry<String, ResourceNames.Namesake>> copies(String name) {
         MetadataImage now = image.get();
-        return Stream.concat(DeletedStreams.named(now, name).stream(), now.stream(name).stream())
-                .map(stream -> new ResourceNames.Namesake(stream.uid(), stream.isDeleted(), stream.tags()))
+        return new ErasedCopies(now, name, named(now, name))
+                .streams().stream()
+                        .map(copy -> Map.entry(DeletedStreams.publicName(copy), namesake(copy)))
+                        .toList();
+    }
+
+    private static List<StreamInfo> named(MetadataImage image, String name) {
+        return Stream.concat(DeletedStreams.named(image, name).stream(), image.stream(name).stream())
                 .toList();
+    }
+
+    private static ResourceNames.Namesake namesake(StreamInfo stream) {
+        return new ResourceNames.Namesake(stream.uid(), stream.isDeleted(), stream.tags());
     }
 
     @Override

@@ -27,7 +27,7 @@ final class ErasureActions {
 
     private ErasureActions() {}
 
-    /** An erasure also reaches the deleted streams of its name. */
+    /** An erasure also reaches the deleted streams of its name, and their copies unless that is denied. */
     private static List<Permission> erase(EraseKeysRequest request, ResourceNames names) {
         String name = request.getStreamName();
         List<Permission> erasing = List.of(new Permission(ERASE, names.stream(name)));
@@ -39,6 +39,15 @@ final class ErasureActions {
         if (streams.stream().anyMatch(Namesake::isDeleted)) {
             needed.addAll(
                     IndirectPermissions.onDeleted(erasing, streams.stream().filter(Namesake::isDeleted)));
+        }
+        if (!request.getDryRun()) {
+            names.lookup().copies(name).forEach(copy -> {
+                Permission spared = Permission.unlessDenied(ERASE, names.stream(copy.getKey()));
+                needed.add(
+                        copy.getValue().isDeleted()
+                                ? spared.onDeleted(copy.getValue().tags())
+                                : spared);
+            });
         }
         return needed;
     }

@@ -17,6 +17,10 @@ public final class ErasedCopies {
                 .toList();
     }
 
+    public List<StreamInfo> streams() {
+        return copies.stream().map(Target::stream).toList();
+    }
+
     /** Returns what an erasure of a root means for each copy. */
     public List<Erasure> erasures(Erasure ofRoot) {
         return copies.stream().flatMap(copy -> copy.erasures(ofRoot).stream()).toList();

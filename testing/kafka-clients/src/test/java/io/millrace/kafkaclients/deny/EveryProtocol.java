@@ -81,6 +81,13 @@ final class EveryProtocol implements AutoCloseable {
                         assertThat(outcome).as(way).containsAnyOf(KAFKA_REFUSAL, "has copies of records of " + origin));
     }
 
+    /** Asserts that each way is refused because of a Deny on the stream itself. */
+    void assertDenied(String stream) {
+        assertThat(attempts(stream))
+                .allSatisfy(
+                        (way, outcome) -> assertThat(outcome).as(way).containsAnyOf(KAFKA_REFUSAL, "explicit deny"));
+    }
+
     /** Returns whether one call shows records, which is quicker than trying all. */
     boolean reads(String stream) {
         return (stream.startsWith(Queues.OWN_STREAM_PREFIX) ? peek(queueOf(stream)) : fetch(stream)).equals(SERVED);
