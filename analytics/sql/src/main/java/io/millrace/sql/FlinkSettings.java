@@ -14,7 +14,7 @@ final class FlinkSettings {
 
     private FlinkSettings() {}
 
-    /** Flink's REST port accepts jobs from anyone who can reach it, so no port is open to other machines. */
+    /** Flink's ports have no authentication, so none is open to other machines. */
     static Map<String, String> embedded() {
         Map<String, String> settings = common();
         settings.put("execution.target", "local");
@@ -27,6 +27,7 @@ final class FlinkSettings {
                         "taskmanager.bind-host")
                 .forEach(key -> settings.put(key, LOOPBACK));
         settings.put("rest.bind-port", "0");
+        settings.put(ClosedRestPort.ENABLED.key(), "true");
         settings.put("parallelism.default", "1");
         // The JobManager and the TaskManager are one process, so a missed heartbeat only means that it was suspended.
         settings.put("heartbeat.timeout", "1 d");

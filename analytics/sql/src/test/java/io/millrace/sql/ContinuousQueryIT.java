@@ -10,6 +10,8 @@ import io.millrace.testkit.cluster.TestCluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -117,6 +119,24 @@ class ContinuousQueryIT {
         }
         assertThat(totals("count_a")).containsExactly("1", "2", "3", "4");
         assertThat(totals("count_b")).containsExactly("1", "2");
+    }
+
+    @Test
+    void theRestPortServesNobody() throws IOException {
+        server.streams().create("private", 1);
+        server.streams().create("kept", 1);
+        server.streams().put("private", "k", "1");
+        int port = TestPorts.next();
+        try (Sql query = start("INSERT INTO kept SELECT * FROM `private`", "--set", "rest.bind-port=" + port)) {
+            query.await("the query runs", () -> !server.streams().texts("kept").isEmpty());
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                socket.setSoTimeout((int) Await.LIMIT.toMillis());
+                socket.getOutputStream()
+                        .write("GET /jobs HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+
+                assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            }
+        }
     }
 
     @Test
