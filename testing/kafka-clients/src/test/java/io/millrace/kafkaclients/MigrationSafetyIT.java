@@ -32,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -966,6 +967,37 @@ class MigrationSafetyIT {
                 "\ufeffsecurity.protocol=SASL_PLAINTEXT\n" + properties);
         return "migrate --check --from kafka://127.0.0.1:" + kafka.saslPort() + " --kafka-config " + file
                 + " --timeout 2m --endpoint " + cluster.endpoint();
+    }
+
+    @Test
+    void aDenyCoversTheCopyBeforeThePromotion() throws Exception {
+        source.createTopics(List.of(new NewTopic("wages", 1, (short) 1))).all().get();
+        write("wages", 1);
+        // Kafka lets everybody use a topic only while it has no ACL.
+        List<AclBinding> acls = Stream.of(
+                        new AccessControlEntry("User:*", "*", AclOperation.ALL, AclPermissionType.ALLOW),
+                        new AccessControlEntry("User:intern", "*", AclOperation.READ, AclPermissionType.DENY))
+                .map(entry ->
+                        new AclBinding(new ResourcePattern(ResourceType.TOPIC, "wages", PatternType.LITERAL), entry))
+                .toList();
+        source.createAcls(acls).all().get();
+        Await.until(
+                "the broker has the ACLs",
+                () -> source.describeAcls(acls.get(1).toFilter())
+                                .values()
+                                .toCompletionStage()
+                                .toCompletableFuture()
+                                .join()
+                                .size()
+                        == 1);
+        List<String> words = new ArrayList<>(command("wages", "--once"));
+        words.remove("--skip-acls");
+
+        assertThat(Commands.run(words.toArray(String[]::new))).startsWith("0");
+
+        assertThat(Commands.millrace(cluster, "stream", "origins", "wages")).contains("DENY User:intern READ");
+        assertThat(promote("wages")).startsWith("0");
+        assertThat(Commands.millrace(cluster, "stream", "origins", "wages")).contains("has no origins");
     }
 
     private void allow(ResourceType type, String name, AclOperation operation) throws Exception {

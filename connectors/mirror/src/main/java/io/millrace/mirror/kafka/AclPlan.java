@@ -4,12 +4,18 @@ import io.millrace.access.acl.AclValidation;
 import io.millrace.common.error.MillraceException;
 import io.millrace.mirror.migration.Finding;
 import io.millrace.proto.api.v1.Acl;
+import io.millrace.proto.api.v1.CopyKind;
+import io.millrace.proto.api.v1.KeptAcl;
+import io.millrace.proto.api.v1.KeptRules;
+import io.millrace.proto.api.v1.StreamOrigin;
+import io.millrace.proto.api.v1.StreamOrigins;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclBinding;
 
@@ -19,6 +25,9 @@ import org.apache.kafka.common.acl.AclBinding;
  * @param acls the ACLs to create, with every Deny before the first Allow, so that an interrupted copy allows nothing extra
  */
 record AclPlan(List<Acl> acls, List<Finding> findings) {
+    static final StreamOrigins NO_DENIES =
+            StreamOrigins.newBuilder().setDigest("").build();
+
     private static final Set<Acl.Operation> ADMINISTRATION = EnumSet.of(
             Acl.Operation.ALL, Acl.Operation.ALTER, Acl.Operation.ALTER_CONFIGS, Acl.Operation.CLUSTER_ACTION);
 
@@ -59,6 +68,35 @@ record AclPlan(List<Acl> acls, List<Finding> findings) {
                     + ". Their wildcards and prefixes also cover this cluster's other streams and groups."));
         }
         return new AclPlan(acls, findings);
+    }
+
+    /** Returns the Denies that a copy of a topic keeps until the promotion creates the ACLs. */
+    StreamOrigins denies(String topic) {
+        KeptRules.Builder kept = KeptRules.newBuilder();
+        // Every Deny precedes the first Allow.
+        acls.stream()
+                .takeWhile(acl -> acl.getEffect() == Acl.Effect.DENY)
+                .filter(acl -> acl.getResourceType() == Acl.ResourceType.TOPIC
+                        && (acl.getOperation() == Acl.Operation.READ || acl.getOperation() == Acl.Operation.ALL))
+                .filter(acl -> acl.getPatternType() == Acl.PatternType.PREFIXED
+                        ? topic.startsWith(acl.getResourceName())
+                        : !isOfOneTopic(acl) || topic.equals(acl.getResourceName()))
+                .sorted(Comparator.comparing(Acl::toString))
+                .forEach(acl -> kept.addAcls(KeptAcl.newBuilder()
+                        .setAcl(acl)
+                        .setIdentity(AclValidation.check(acl).getIdentity())));
+        return kept.getAclsCount() == 0
+                ? NO_DENIES
+                : StreamOrigins.newBuilder()
+                        .addOrigins(StreamOrigin.newBuilder()
+                                .setKind(CopyKind.COPY_KIND_MIRROR)
+                                .setStreamName(topic)
+                                .setClusterId("Kafka")
+                                .setKept(kept)
+                                .setMirrored(true))
+                        .setDigest(UUID.nameUUIDFromBytes(kept.build().toByteArray())
+                                .toString())
+                        .build();
     }
 
     private static boolean isOfOneTopic(Acl acl) {

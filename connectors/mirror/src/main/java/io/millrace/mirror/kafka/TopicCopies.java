@@ -5,6 +5,7 @@ import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Parallel;
 import io.millrace.mirror.migration.Finding;
 import io.millrace.mirror.migration.MigrationException;
+import io.millrace.proto.api.v1.StreamOrigins;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -158,7 +159,11 @@ final class TopicCopies implements AutoCloseable {
             topic.warnings().stream().filter(warned::add).forEach(context.notices());
         });
         topicProblems.clear();
-        Parallel.each(topics(), executor, topic -> follow(topic, originals.get(topic.name()), all));
+        AclPlan acls = AclPlan.of(scope.acls() ? source.acls() : List.of(), scope.topics());
+        Parallel.each(
+                topics(),
+                executor,
+                topic -> follow(topic, originals.get(topic.name()), acls.denies(topic.name()), all));
         topics().removeIf(topic -> !originals.containsKey(topic.name()) && !topic.isMirror());
         running.clear();
         topics().forEach(topic -> running.putAll(topic.partitions()));
@@ -176,13 +181,13 @@ final class TopicCopies implements AutoCloseable {
         each(ofSameTopics(firsts), PartitionCopy::followFirst);
     }
 
-    private void follow(TopicCopy topic, @Nullable SourceTopic original, boolean reload) {
+    private void follow(TopicCopy topic, @Nullable SourceTopic original, StreamOrigins denies, boolean reload) {
         try {
             if (original == null) {
                 topic.detach();
                 topic.load();
-            } else if (reload || !topic.follows(original)) {
-                topic.follow(original);
+            } else if (reload || !topic.follows(original, denies)) {
+                topic.follow(original, denies);
             } else if (topic.isMirror()) {
                 // Another command may have promoted it, and its groups must then be left alone.
                 topic.load();

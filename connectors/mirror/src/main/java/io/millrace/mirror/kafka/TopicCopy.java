@@ -14,6 +14,7 @@ import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.MirroredSettings;
 import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.api.v1.StreamLayout;
+import io.millrace.proto.api.v1.StreamOrigins;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -85,12 +86,16 @@ final class TopicCopy {
         followed = Optional.empty();
     }
 
-    boolean follows(SourceTopic topic) {
-        return followed.equals(Optional.of(topic));
+    boolean follows(SourceTopic topic, StreamOrigins denies) {
+        return followed.equals(Optional.of(topic)) && (!isMirror() || has(denies));
+    }
+
+    private boolean has(StreamOrigins denies) {
+        return layout.getMirroredOriginsDigest().equals(denies.getDigest());
     }
 
     /** Creates the stream or adapts it to the topic, and reads where its partitions stand. */
-    void follow(SourceTopic topic) {
+    void follow(SourceTopic topic, StreamOrigins denies) {
         boolean exists = load();
         if (exists && !topic.isSourceOf(layout)) {
             detach();
@@ -100,7 +105,11 @@ final class TopicCopy {
             return;
         }
         if (!exists || isMirror()) {
-            await(() -> send(topic, topic.settingsWhileCopying()), topic.partitions());
+            await(() -> send(topic, topic.settingsWhileCopying(), denies), topic.partitions());
+            if (!has(denies)) {
+                throw new MigrationException("This cluster cannot keep the topic's Denies yet."
+                        + " Run 'millrace cluster finalize-upgrade', or add --skip-acls.");
+            }
             Map<Integer, ImportState> states = new Imports(calls).describe(name, layout.getStreamUid());
             layout.getShardsList().stream()
                     .collect(Collectors.groupingBy(LayoutShard::getPartition))
@@ -129,7 +138,7 @@ final class TopicCopy {
                 request.putPromotedAt(shard.getNumber(), copy.end() - shard.getBaseOffset());
             }
         }
-        followed.ifPresent(topic -> await(() -> send(topic, topic.settings()), topic.partitions()));
+        followed.ifPresent(topic -> await(() -> send(topic, topic.settings(), AclPlan.NO_DENIES), topic.partitions()));
         MirroredSettings intended = withoutPlacement(layout);
         layout = calls.call(MirrorStreamServiceGrpc.getPromoteStreamMethod(), request.build());
         if (!withoutPlacement(layout).equals(intended)) {
@@ -190,11 +199,14 @@ final class TopicCopy {
                 + " is, add --keep-deleted " + name + ". To leave it alone, add --exclude " + name + ".";
     }
 
-    private StreamLayout send(SourceTopic topic, MirroredSettings settings) {
+    private StreamLayout send(SourceTopic topic, MirroredSettings settings, StreamOrigins denies) {
+        FollowSourceRequest.Builder request = FollowSourceRequest.newBuilder();
+        if (!has(denies)) {
+            request.setOrigins(denies);
+        }
         return calls.call(
                 MirrorStreamServiceGrpc.getFollowSourceMethod(),
-                FollowSourceRequest.newBuilder()
-                        .setStreamName(name)
+                request.setStreamName(name)
                         .setOwner(OWNER)
                         .setPartitionCount(topic.partitions())
                         .setLineage(Lineage.newBuilder().setOrigin(topic.origin()))
