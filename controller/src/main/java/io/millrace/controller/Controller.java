@@ -466,7 +466,7 @@ public final class Controller implements AutoCloseable {
     }
 
     /** Returns the view of the controller that its services use. */
-    ControllerBackend backend() {
+    public ControllerBackend backend() {
         return running().face();
     }
 

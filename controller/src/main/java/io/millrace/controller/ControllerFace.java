@@ -14,10 +14,12 @@ import io.millrace.controller.cluster.ControllerBackend;
 import io.millrace.controller.cluster.TimeKeeper;
 import io.millrace.controller.command.Creators;
 import io.millrace.controller.command.Response;
+import io.millrace.controller.delivery.command.Authors;
 import io.millrace.controller.encryption.EncryptingProposer;
 import io.millrace.controller.liveness.Liveness;
 import io.millrace.controller.liveness.NodeReport;
 import io.millrace.controller.log.MetadataProposer;
+import io.millrace.controller.origin.ShareOrigins;
 import io.millrace.controller.placement.LeaderBalancer;
 import io.millrace.controller.publish.ImageFollower;
 import io.millrace.controller.publish.ImagePublisher;
@@ -92,7 +94,9 @@ record ControllerFace(
         }
         MetadataEntry undoable = GraceCommands.withGrace(
                 controller.purger().keeping(command, image()), controller.retentionGrace(), image().cluster());
-        return commands.propose(Creators.named(undoable, Callers.current(), image()));
+        MetadataEntry complete = ShareOrigins.addTo(
+                undoable, controller.stateMachine().coordination().kafkaGroups(), image());
+        return commands.propose(Creators.named(complete, Callers.current(), image()));
     }
 
     @Override
@@ -124,6 +128,7 @@ record ControllerFace(
                         Kind.BALANCER.ofAll(balancer.report().imbalances()),
                         Kind.PLACEMENT.ofAll(duties.imbalances()),
                         controller.purger().findings(image()),
+                        Kind.AUTHOR.ofAll(Authors.stopped(image())),
                         controller.retentionFindings(),
                         controller.agingFindings(),
                         controller.overdueBackup().stream().toList(),

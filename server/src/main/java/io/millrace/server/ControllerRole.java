@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.access.ArnScope;
 import io.millrace.common.encryption.MasterKeys;
+import io.millrace.common.env.Timers;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.metadata.MetadataImage;
@@ -17,6 +18,7 @@ import io.millrace.controller.memory.MemoryLimit;
 import io.millrace.controller.placement.PlacementSettings;
 import io.millrace.controller.registry.SubjectAccess;
 import io.millrace.controller.undelete.PurgePolicy;
+import io.millrace.node.share.ReadDenials;
 import io.millrace.raft.Founding;
 import io.millrace.raft.RaftHost;
 import io.millrace.raft.RaftMember;
@@ -40,6 +42,7 @@ final class ControllerRole implements AutoCloseable {
 
     private final Controller controller;
     private final CommandLog<MetadataResult> log;
+    private volatile Optional<Timers.Timer> authors = Optional.empty();
 
     /** Gives the metadata group to the Raft host, which is not started yet. */
     ControllerRole(
@@ -94,6 +97,11 @@ final class ControllerRole implements AutoCloseable {
         return controller.image();
     }
 
+    /** Begins to pause the deliveries and functions of denied authors. */
+    void useDenials(ReadDenials denials, Timers timers) {
+        authors = Optional.of(AuthorWatch.start(controller.backend(), denials, timers));
+    }
+
     void useSubjectAccess(SubjectAccess access) {
         controller.useSubjectAccess(access);
     }
@@ -110,6 +118,7 @@ final class ControllerRole implements AutoCloseable {
 
     @Override
     public void close() {
+        authors.ifPresent(Timers.Timer::cancel);
         controller.close();
     }
 

@@ -223,6 +223,9 @@ public final class Server implements AutoCloseable {
         CallerGuard guard = new CallerGuard(config, context, live, roles.usableImage(cluster));
         closing.push(guard::close);
         roles.controller().ifPresent(role -> role.useSubjectAccess(guard.subjectAccess()));
+        roles.controller()
+                .ifPresent(role -> role.useDenials(
+                        guard.readDenials(), context.environment().timers()));
         roles.node().ifPresent(role -> role.useDenials(guard.readDenials()));
         List<ServerInterceptor> interceptors = new ArrayList<>(guard.ofNetwork());
         interceptors.add(calls);

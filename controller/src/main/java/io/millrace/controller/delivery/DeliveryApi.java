@@ -2,6 +2,7 @@ package io.millrace.controller.delivery;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.delivery.EndpointKeys;
@@ -99,8 +100,14 @@ public final class DeliveryApi implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return calls.bind(DeliveryServiceGrpc.getServiceDescriptor())
-                .write(DeliveryServiceGrpc.getCreateDeliveryMethod(), this::create, this::changed)
-                .write(DeliveryServiceGrpc.getUpdateDeliveryMethod(), this::update, this::changed)
+                .write(
+                        DeliveryServiceGrpc.getCreateDeliveryMethod(),
+                        request -> cycle.by(Callers.current(), create(request)),
+                        this::changed)
+                .write(
+                        DeliveryServiceGrpc.getUpdateDeliveryMethod(),
+                        request -> cycle.by(Callers.current(), update(request)),
+                        this::changed)
                 .read(
                         DeliveryServiceGrpc.getDescribeDeliveryMethod(),
                         request ->
@@ -112,7 +119,9 @@ public final class DeliveryApi implements BindableService {
                         this::changed)
                 .write(
                         DeliveryServiceGrpc.getResumeDeliveryMethod(),
-                        request -> cycle.move(request.getName(), DefinitionStage.DEFINITION_STAGE_UPDATING),
+                        request -> cycle.by(
+                                Callers.current(),
+                                cycle.move(request.getName(), DefinitionStage.DEFINITION_STAGE_UPDATING)),
                         this::changed)
                 .later(DeliveryServiceGrpc.getDeleteDeliveryMethod(), this::delete)
                 .later(DeliveryServiceGrpc.getReportDeliveryMethod(), this::report)

@@ -2,6 +2,7 @@ package io.millrace.controller.delivery;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.delivery.EndpointKeys;
 import io.millrace.common.delivery.FieldChecks;
@@ -24,6 +25,7 @@ import io.millrace.controller.group.state.ConsumerGroup;
 import io.millrace.controller.stall.StalledSource;
 import io.millrace.controller.stall.Stalls;
 import io.millrace.proto.api.v1.BlockedSource;
+import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.CreateFunctionRequest;
 import io.millrace.proto.api.v1.FunctionCounts;
 import io.millrace.proto.api.v1.FunctionInfo;
@@ -97,16 +99,16 @@ public final class FunctionApi implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return calls.bind(FunctionServiceGrpc.getServiceDescriptor())
-                .readLater(FunctionServiceGrpc.getCreateFunctionMethod(), request -> change(create(request)))
-                .readLater(FunctionServiceGrpc.getUpdateFunctionMethod(), request -> change(update(request)))
+                .later(FunctionServiceGrpc.getCreateFunctionMethod(), request -> asAuthor(() -> create(request)))
+                .later(FunctionServiceGrpc.getUpdateFunctionMethod(), request -> asAuthor(() -> update(request)))
                 .read(FunctionServiceGrpc.getDescribeFunctionMethod(), request -> shown(find(request.getName())))
                 .read(FunctionServiceGrpc.getListFunctionsMethod(), this::listFunctions)
                 .readLater(
                         FunctionServiceGrpc.getPauseFunctionMethod(),
                         request -> change(move(request, DefinitionStage.DEFINITION_STAGE_PAUSED)))
-                .readLater(
+                .later(
                         FunctionServiceGrpc.getResumeFunctionMethod(),
-                        request -> change(move(request, DefinitionStage.DEFINITION_STAGE_UPDATING)))
+                        request -> asAuthor(() -> move(request, DefinitionStage.DEFINITION_STAGE_UPDATING)))
                 .readLater(
                         FunctionServiceGrpc.getDeleteFunctionMethod(),
                         request -> change(move(request, DefinitionStage.DEFINITION_STAGE_DELETING)))
@@ -268,6 +270,12 @@ public final class FunctionApi implements BindableService {
             }
         }));
         return stored;
+    }
+
+    /** Only the thread of the call knows its caller. */
+    private CompletableFuture<FunctionInfo> asAuthor(Supplier<MetadataEntry> command) {
+        Caller caller = Callers.current();
+        return backend.upToDate().thenCompose(current -> change(cycle.by(caller, command.get())));
     }
 
     private CompletableFuture<FunctionInfo> change(MetadataEntry entry) {

@@ -7,7 +7,9 @@ import io.millrace.common.metadata.Definitions;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.coordination.CoordinationState;
+import io.millrace.controller.delivery.command.Authors;
 import io.millrace.controller.liveness.Liveness;
+import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.storage.v1.DefinitionStage;
 import io.millrace.proto.storage.v1.DefinitionState;
 import io.millrace.proto.storage.v1.MetadataEntry;
@@ -37,6 +39,11 @@ record LifeCycle(String kind, AdminBackend backend, Supplier<CoordinationState> 
                             + " another name, or give up the group's checkpoints and delete it with `millrace group delete "
                             + group + "`.");
         }
+    }
+
+    /** Returns a command that also makes a caller the author of its definition. */
+    MetadataEntry by(Caller caller, MetadataEntry command) {
+        return Authors.by(caller, command, backend.image());
     }
 
     /** Pauses, resumes or deletes a definition. */

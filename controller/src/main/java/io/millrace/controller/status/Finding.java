@@ -52,6 +52,7 @@ public record Finding(Kind kind, String text) {
         PRUNING(Level.WARNING),
         RESTORE(Level.WARNING),
         IDLE_GROUPS(Level.WARNING),
+        AUTHOR(Level.WARNING),
         METADATA_MEMORY(Level.WARNING),
         RETENTION_GRACE(Level.NOTE),
         DELETED_STREAMS(Level.NOTE);

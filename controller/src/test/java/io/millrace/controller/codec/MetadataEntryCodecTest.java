@@ -194,6 +194,7 @@ class MetadataEntryCodecTest {
                 CommandCase.SET_RETENTION_HOLD,
                 CommandCase.FENCE_STREAM,
                 CommandCase.RECORD_ORIGIN,
+                CommandCase.STOP_DEFINITION,
                 CommandCase.FORGET_ORIGIN,
                 CommandCase.ERASURE,
                 CommandCase.TOPIC,

@@ -14,6 +14,7 @@ import io.millrace.controller.cluster.command.NodeHandlers;
 import io.millrace.controller.command.Creators;
 import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Stamp;
+import io.millrace.controller.delivery.command.Authors;
 import io.millrace.controller.delivery.command.DefinitionHandlers;
 import io.millrace.controller.encryption.command.EncryptionHandlers;
 import io.millrace.controller.erasure.command.ErasureCommands;
@@ -56,6 +57,7 @@ public final class CommandHandlers {
      */
     public static Outcome decide(MetadataImage image, Stamp stamp, MetadataEntry entry) {
         Outcome outcome = GraceCommands.keepFormerLimits(image, stamp, entry, handle(image, stamp, entry));
+        outcome = Authors.follow(image, entry, outcome);
         outcome = Creators.chargeNewStreams(image, outcome, entry.getCreator());
         outcome = EncryptionHandlers.encryptNewStreams(image, outcome, entry.getNewStreamKeyId());
         return OriginCommands.follow(image, entry, outcome);
@@ -148,6 +150,7 @@ public final class CommandHandlers {
             case DEMOTE_STREAM -> MirrorSwitches.demote(image, stamp, entry.getDemoteStream());
             case RECORD_ORIGIN -> OriginCommands.handleRecord(image, entry.getRecordOrigin());
             case FORGET_ORIGIN -> OriginCommands.handleForget(image, entry.getForgetOrigin());
+            case STOP_DEFINITION -> Authors.handleStop(image, entry.getStopDefinition());
             case COORDINATION -> throw new IllegalArgumentException("a consumer group command cannot be applied here");
             case REGISTRY -> throw new IllegalArgumentException("a registry command cannot be applied here");
             case COMMAND_NOT_SET ->

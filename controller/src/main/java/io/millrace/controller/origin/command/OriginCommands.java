@@ -121,6 +121,11 @@ public final class OriginCommands {
         }
         if (raises) {
             implied.ofEverything();
+            entry.getEarlierOriginsList()
+                    .forEach(earlier -> image.stream(earlier.getStreamUid())
+                            .ifPresent(copy -> image.stream(earlier.getOriginUid())
+                                    .ifPresent(origin -> edits.add(
+                                            copy, CopyOrigins.entry(image, Kind.of(earlier.getKind()), origin)))));
         }
         records.stream()
                 .filter(MetadataRecord::hasStreamGone)

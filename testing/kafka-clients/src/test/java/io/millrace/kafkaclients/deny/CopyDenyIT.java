@@ -5,25 +5,40 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.client.AccessClient;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.MillraceClient;
+import io.millrace.client.NewAccessKey;
 import io.millrace.client.NewMessage;
 import io.millrace.client.QueueClient;
 import io.millrace.client.QueueSettings;
 import io.millrace.client.ReceiveOptions;
 import io.millrace.common.auth.Callers;
 import io.millrace.mirror.cluster.MirrorRun;
+import io.millrace.proto.api.v1.AccountServiceGrpc;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.CopyKind;
+import io.millrace.proto.api.v1.DeleteAccessKeyRequest;
+import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliveryServiceGrpc;
+import io.millrace.proto.api.v1.DeliveryStatus;
+import io.millrace.proto.api.v1.DescribeDeliveryRequest;
+import io.millrace.proto.api.v1.FunctionInfo;
+import io.millrace.proto.api.v1.FunctionRequest;
+import io.millrace.proto.api.v1.FunctionServiceGrpc;
+import io.millrace.proto.api.v1.FunctionSpec;
+import io.millrace.proto.api.v1.FunctionStatus;
 import io.millrace.proto.api.v1.OriginServiceGrpc;
 import io.millrace.proto.api.v1.PutResourcePolicyRequest;
 import io.millrace.proto.api.v1.RecordOriginRequest;
 import io.millrace.proto.api.v1.Resource;
+import io.millrace.proto.api.v1.ResumeDeliveryRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.TestHandlers;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -232,6 +247,66 @@ class CopyDenyIT {
             denyByPolicy("bonus", "hal");
             denied.assertDenied(saved, "bonus");
         }
+    }
+
+    @Test
+    void theOutputsOfADeletedOrDeniedUserStopUntilSomebodyTakesThemOver() throws IOException {
+        here.source("sales", "sales", TEXT);
+        Files.createDirectories(cluster.delivered().resolve("free"));
+        NewAccessKey leaver = Deny.NONE.user(cluster, "leaver", "");
+        Map<String, NewAccessKey> authors = Map.of("left", leaver, "barred", Deny.NONE.user(cluster, "barred", ""));
+        authors.forEach((name, key) -> {
+            try (Intruder author = new Intruder(cluster, key)) {
+                FunctionSpec.Builder function = FunctionSpec.newBuilder()
+                        .setStreamName("sales")
+                        .setStart(Scene.OLDEST)
+                        .setUrl(handlers.serve(name, (event, attempt) -> TestHandlers.Reply.OK));
+                assertThat(OutputRoutes.creates(author, name, function)
+                                && OutputRoutes.creates(author, name, OutputRoutes.delivery("sales")))
+                        .as(author::lastRefusal)
+                        .isTrue();
+            }
+        });
+
+        here.call(
+                AccountServiceGrpc.getDeleteAccessKeyMethod(),
+                DeleteAccessKeyRequest.newBuilder().setId(leaver.key().id()).build());
+        cluster.client().access().deleteIdentity("user/leaver");
+        assertThat(paused("left")).hasSize(2).allMatch(reason -> reason.contains("user/leaver was deleted"));
+        assertThat(paused("barred")).isEmpty();
+        denyByPolicy("sales", "barred");
+        Await.until("both are paused", () -> paused("barred").size() == 2);
+        assertThat(paused("barred")).allMatch(reason -> reason.contains("user/barred is denied reading sales"));
+        assertThat(here.millrace("cluster", "status")).contains("The function barred has stopped");
+
+        try (Intruder heir = new Intruder(cluster, Deny.NONE.user(cluster, "heir", ""))) {
+            heir.attempt(
+                    DeliveryServiceGrpc.getResumeDeliveryMethod(),
+                    ResumeDeliveryRequest.newBuilder().setName("barred").build());
+            heir.attempt(
+                    FunctionServiceGrpc.getResumeFunctionMethod(),
+                    FunctionRequest.newBuilder().setName("barred").build());
+        }
+        assertThat(paused("barred")).isEmpty();
+        denyByPolicy("sales", "barred", "heir");
+        Await.until("both are paused again", () -> paused("barred").size() == 2);
+        assertThat(paused("barred")).allMatch(reason -> reason.contains("user/heir"));
+    }
+
+    /** Returns the reasons of the delivery and the function with a name, as far as they are paused. */
+    private static List<String> paused(String name) {
+        Delivery delivery = here.call(
+                DeliveryServiceGrpc.getDescribeDeliveryMethod(),
+                DescribeDeliveryRequest.newBuilder().setName(name).build());
+        FunctionInfo function = here.call(
+                FunctionServiceGrpc.getDescribeFunctionMethod(),
+                FunctionRequest.newBuilder().setName(name).build());
+        return Stream.concat(
+                        Stream.of(delivery.getStatusReason())
+                                .filter(it -> delivery.getStatus() == DeliveryStatus.DELIVERY_PAUSED),
+                        Stream.of(function.getStatusReason())
+                                .filter(it -> function.getStatus() == FunctionStatus.FUNCTION_PAUSED))
+                .toList();
     }
 
     private static EveryProtocol user(TestCluster of, Deny deny, String name, String prefix) {
