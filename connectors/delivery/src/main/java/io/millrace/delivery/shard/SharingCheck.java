@@ -45,6 +45,7 @@ final class SharingCheck {
 
     private volatile boolean allowsWrites;
     private volatile Optional<Stall> stall = Optional.empty();
+    private volatile Optional<Stall> unknown = Optional.empty();
     private volatile boolean closed;
 
     /** @param workers returns the IDs of the workers in the delivery's group */
@@ -81,7 +82,7 @@ final class SharingCheck {
     }
 
     Optional<Stall> stall() {
-        return stall;
+        return stall.or(() -> unknown.filter(_ -> !allowsWrites));
     }
 
     void close() {
@@ -92,10 +93,16 @@ final class SharingCheck {
         try {
             check();
             allowsWrites = missing.isEmpty();
+            unknown = Optional.empty();
         } catch (MillraceException e) {
-            LOG.debug("The servers that use {} are unknown for now", directories, e);
+            unknown = Optional.of(new Stall(
+                    Stall.Cause.CHECKPOINT,
+                    unknown.map(Stall::sinceMillis).orElseGet(environment.time()::wallMillis),
+                    "the delivery's group cannot be described, so it is not known whether its servers share the"
+                            + " directory " + directories.getFirst().directory() + ": " + e.getMessage()));
         } catch (IOException | RuntimeException e) {
             LOG.debug("The marks in {} cannot be used", directories, e);
+            unknown = Optional.empty();
             allowsWrites = overdue.isEmpty(); // A write reports what is wrong with the directory.
         }
         var unused = environment.timers().after(allowsWrites ? INTERVAL : INTERVAL_IN_DOUBT, () -> {

@@ -2,6 +2,8 @@ package io.millrace.delivery.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import io.millrace.delivery.sink.ServerMarks;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
@@ -17,13 +19,21 @@ class SharingCheckTest {
 
     private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
     private final List<String> workers = new ArrayList<>();
+    private boolean isAvailable = true;
 
     @TempDir
     Path root;
 
+    private List<String> describe() {
+        if (!isAvailable) {
+            throw new MillraceException(ErrorCode.UNAVAILABLE, "no leader");
+        }
+        return workers;
+    }
+
     private SharingCheck join(String server, String disk) throws IOException {
         ServerMarks marks = new ServerMarks(Files.createDirectories(root.resolve(disk)), "archive");
-        SharingCheck check = new SharingCheck(server, List.of(marks), () -> workers, environment, Runnable::run);
+        SharingCheck check = new SharingCheck(server, List.of(marks), this::describe, environment, Runnable::run);
         workers.add(check.newWorkerId());
         assertThat(check.allowsWrites()).isFalse();
         check.start();
@@ -59,6 +69,24 @@ class SharingCheckTest {
         environment.runFor(Duration.ofSeconds(2));
         assertThat(second.allowsWrites()).isTrue();
         assertThat(second.stall()).isEmpty();
+    }
+
+    @Test
+    void aGroupThatCannotBeDescribedIsNamedWhileItHoldsUpTheWrites() throws IOException {
+        isAvailable = false;
+        long began = environment.time().wallMillis();
+        SharingCheck check = join("a:1", "shared");
+        environment.runFor(Duration.ofMinutes(1));
+        assertThat(check.allowsWrites()).isFalse();
+        assertThat(check.stall().orElseThrow().reason()).contains("group cannot be described", "no leader");
+        assertThat(check.stall().orElseThrow().sinceMillis()).isEqualTo(began);
+
+        for (boolean available : List.of(true, false)) {
+            isAvailable = available;
+            environment.runFor(Duration.ofMinutes(1));
+            assertThat(check.allowsWrites()).isTrue();
+            assertThat(check.stall()).isEmpty();
+        }
     }
 
     @Test
