@@ -341,7 +341,9 @@ class TypedValuesIT {
         client.deliveries().delete(delivery);
         List<Path> files;
         try (Stream<Path> all = Files.walk(directory.resolve("lake").resolve(delivery))) {
-            files = all.filter(Files::isRegularFile).toList();
+            files = all.filter(Files::isRegularFile)
+                    .filter(file -> !file.getFileName().toString().startsWith(".start-"))
+                    .toList();
         }
         List<String> errors = new ArrayList<>();
         for (Path file : files) {

@@ -1,12 +1,6 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.objectstore.ObjectStore;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 
 /**
  * Tells whether a delivery was resumed or updated after it had reported a loss, which is how users accept one. The definition does
@@ -15,41 +9,23 @@ import java.util.Optional;
  */
 public record LossConsent(ObjectStore bucket, Target target, String stream) {
 
-    private static final int MAX_BYTES = 100;
-
     /** Accepts the losses that have been reported so far. */
     public void give(long salt) {
-        if (target.keepsPositions() && bucket.exists(key(""))) {
-            write("", Long.toString(salt));
+        if (target.keepsPositions() && notes().exists("")) {
+            notes().write("", Long.toString(salt));
         }
     }
 
     /** Returns whether a loss is accepted. If it is not, the caller must report it. */
     boolean covers(String loss) {
-        String current = read("").orElseGet(() -> write("", "0"));
-        return !read("-" + loss).orElseGet(() -> write("-" + loss, current)).equals(current);
+        Notes notes = notes();
+        String current = notes.read("").orElseGet(() -> notes.write("", "0"));
+        return !notes.read("-" + loss)
+                .orElseGet(() -> notes.write("-" + loss, current))
+                .equals(current);
     }
 
-    private String key(String suffix) {
-        return target.errorFolder(stream) + ".missing-" + target.id() + suffix;
-    }
-
-    private String write(String suffix, String text) {
-        bucket.write(
-                key(suffix),
-                ObjectBytes.of(text.getBytes(StandardCharsets.UTF_8)),
-                new ObjectStore.Traits(target.route().traits().bucketOwner(), ""));
-        return text;
-    }
-
-    /** Without the permission to list, S3 denies reading a missing object. */
-    private Optional<String> read(String suffix) {
-        return (bucket.exists(key(suffix)) ? bucket.read(key(suffix)) : Optional.<InputStream>empty()).map(object -> {
-            try (object) {
-                return new String(object.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+    private Notes notes() {
+        return new Notes(bucket, target, stream, "missing");
     }
 }

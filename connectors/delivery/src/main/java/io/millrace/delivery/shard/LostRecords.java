@@ -12,12 +12,14 @@ import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Positions;
 import io.millrace.delivery.destination.TableException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends a table the records between its positions and the progress of a delivery. Any server may do so at any time, because the
- * table skips what it has. A table without a position for a shard or its ancestors is taken for a new one, which is owed nothing.
+ * table skips what it has. A table that has neither a position nor a {@link FirstCommit} for a shard or its ancestors is a new
+ * one, which is owed nothing.
  * An instance serves one comparison. Not thread-safe; calls block.
  */
 final class LostRecords {
@@ -57,13 +60,13 @@ final class LostRecords {
      * What the commits of a shard build on.
      *
      * @param identity that of the table's positions
-     * @param origin the last record that went to an earlier table, if this server knows of one
+     * @param first absent if this server has never seen the table without a position for the shard
      * @param required see {@link Continuity#required}
      */
-    record Basis(String identity, Optional<Mark> origin, List<Mark> required) {
+    record Basis(String identity, Optional<FirstCommit> first, List<Mark> required) {
 
         Basis requiring(Mark end) {
-            return new Basis(identity, origin, List.of(end));
+            return new Basis(identity, first, List.of(end));
         }
     }
 
@@ -71,7 +74,9 @@ final class LostRecords {
     private final Source source;
     private final BiConsumer<List<Mark>, List<ConsumerRecord>> sender;
     private final Map<Integer, ShardDescription> shards;
+    private final Function<Set<Integer>, Positions> table;
     private final Positions positions;
+    private final Notes notes;
 
     /** The results of {@link #completeClosed}, which the children of a split share. */
     private final Map<Integer, List<Mark>> closed = new HashMap<>();
@@ -85,6 +90,8 @@ final class LostRecords {
         this.parts = parts;
         this.source = source;
         this.sender = sender;
+        this.table = table;
+        notes = new Notes(parts.store(), parts.target(), source.stream(), "start");
         shards = source.shards().get().stream().collect(Collectors.toMap(it -> number(it.shardId()), it -> it));
         positions = table.apply(shards.keySet().stream()
                 .flatMap(shard -> Stream.concat(Stream.of(shard), parents(shard).stream()))
@@ -110,33 +117,79 @@ final class LostRecords {
      */
     Basis complete(int shard, Optional<Mark> progress, Optional<Basis> earlier, BooleanSupplier isStopping) {
         Optional<Basis> same = earlier.filter(it -> it.identity().equals(positions.identity()));
-        Optional<Mark> origin = same.flatMap(Basis::origin);
+        Optional<FirstCommit> known = same.flatMap(Basis::first);
         Optional<Mark> own = positions.of(shard);
         if (own.isPresent()) {
             Mark end = progress.orElse(own.get());
             return new Basis(
                     positions.identity(),
-                    origin,
+                    known,
                     own.get().isBefore(end)
                             ? new Gap(shard, own, progress, List.of(own.get()), isStopping).fill()
                             : List.of(end));
         }
-        List<Mark> ancestors = completeParents(shard, isStopping);
-        if (progress.isEmpty() || (same.isEmpty() && ancestors.isEmpty())) {
-            return new Basis(positions.identity(), progress, ancestors);
-        }
-        Optional<Mark> from = ancestors.isEmpty() ? origin : beginning(shard);
+        Optional<FirstCommit> noted = known.or(() -> noted(shard));
+        List<Mark> ancestors = completeParents(shard, noted, isStopping);
+        FirstCommit first = noted.orElseGet(() -> {
+            boolean isNewTable = same.isEmpty() && ancestors.isEmpty();
+            FirstCommit next = new FirstCommit(isNewTable ? progress : Optional.empty(), ancestors);
+            notes.write(noteOf(shard), next.text());
+            return next;
+        });
+        Optional<Mark> from = ancestors.isEmpty() ? first.origin() : beginning(shard);
+        boolean isOwed = progress.filter(end -> from.map(it -> it.isBefore(end)).orElse(true))
+                .isPresent();
         return new Basis(
                 positions.identity(),
-                origin,
-                from.equals(progress) ? ancestors : new Gap(shard, from, progress, ancestors, isStopping).fill());
+                Optional.of(first),
+                isOwed ? new Gap(shard, from, progress, ancestors, isStopping).fill() : ancestors);
     }
 
-    private List<Mark> completeParents(int shard, BooleanSupplier isStopping) {
-        return parents(shard).stream()
+    private Optional<FirstCommit> noted(int shard) {
+        return notes.read(noteOf(shard)).map(text -> FirstCommit.parse(shard, text));
+    }
+
+    /** A catalog chooses the identity, so it is not put into a name as it is. */
+    private String noteOf(int shard) {
+        return "-" + UUID.nameUUIDFromBytes(positions.identity().getBytes(StandardCharsets.UTF_8)) + "-" + shard;
+    }
+
+    private List<Mark> completeParents(int shard, Optional<FirstCommit> first, BooleanSupplier isStopping) {
+        List<Mark> marks = parents(shard).stream()
                 .flatMap(parent -> completeClosed(parent, isStopping).stream())
                 .distinct()
                 .toList();
+        first.stream()
+                .flatMap(it -> it.ancestors().stream())
+                .filter(end -> !marks.contains(end))
+                .forEach(this::requireReached);
+        return marks;
+    }
+
+    /** Checks the end of a finished shard, of which the table has all that the stream has. Iceberg drops the positions of expired shards. */
+    private void requireReached(Mark end) {
+        Optional<Mark> reached = table.apply(Set.of(end.shard())).of(end.shard());
+        if (reached.map(it -> it.isBefore(end)).orElseGet(() -> shards.containsKey(end.shard()))) {
+            long from = reached.map(it -> it.sequence().offset() + 1).orElse(0L);
+            requireConsent(
+                    new ShardId(end.shard()).toString(),
+                    from,
+                    Math.max(1, end.sequence().offset() + 1 - from));
+        }
+    }
+
+    /** Stalls because lost records have left the stream, until the user accepts that. */
+    private void requireConsent(String shardId, long from, long missed) {
+        String loss = "the table has lost commits, and up to " + missed + " of their records, from offset " + from
+                + " of " + shardId + ", are no longer in the stream";
+        if (!new LossConsent(parts.store(), parts.target(), source.stream()).covers(shardId + "-" + from)) {
+            String name = parts.target().name();
+            throw new TableException(loss + "; restore a later state of the database or catalog, or go on without"
+                    + " them with `millrace delivery pause " + name + "` and `millrace delivery resume " + name
+                    + "`");
+        }
+        LOG.warn("Delivery {} goes on although {}", SafeText.of(parts.target().name()), loss);
+        parts.series().expired(missed);
     }
 
     /** Returns the positions that show that the table has all of a finished shard, or none if it has gone to another table. */
@@ -144,9 +197,12 @@ final class LostRecords {
         List<Mark> marks = closed.get(shard);
         if (marks == null) {
             Optional<Mark> own = positions.of(shard);
-            marks = own.map(List::of).orElseGet(() -> completeParents(shard, isStopping));
-            if (!marks.isEmpty() && shards.containsKey(shard)) {
-                marks = new Gap(shard, own.or(() -> beginning(shard)), Optional.empty(), marks, isStopping).fill();
+            Optional<FirstCommit> first = own.isPresent() ? Optional.empty() : noted(shard);
+            marks = own.map(List::of).orElseGet(() -> completeParents(shard, first, isStopping));
+            if ((!marks.isEmpty() || first.isPresent()) && shards.containsKey(shard)) {
+                Optional<Mark> from =
+                        marks.isEmpty() ? first.flatMap(FirstCommit::origin) : own.or(() -> beginning(shard));
+                marks = new Gap(shard, from, Optional.empty(), marks, isStopping).fill();
             }
             closed.put(shard, marks);
         }
@@ -197,6 +253,7 @@ final class LostRecords {
                 } while (!isLast(event));
             }
             // The offsets at the end of a finished shard may have had no records, or ones that the delivery gave up.
+            // Its children know its last commit.
             if (until.isPresent() && !offset(until).equals(offset(after))) {
                 requireNoneMissed(until.get());
             }
@@ -274,7 +331,6 @@ final class LostRecords {
             }
         }
 
-        /** Stalls if lost records have left the stream, until the user accepts that. */
         private void requireNoneMissed(Mark next) {
             if (missed <= 0) {
                 return;
@@ -285,19 +341,7 @@ final class LostRecords {
                     .map(it -> it.sequence().offset() + 1)
                     .findFirst()
                     .orElse(0L);
-            String loss = "the table has lost commits, and up to " + missed + " of their records, from offset " + from
-                    + " of " + shardId + ", are no longer in the stream";
-            if (!new LossConsent(parts.store(), parts.target(), source.stream()).covers(shardId + "-" + from)) {
-                String name = parts.target().name();
-                throw new TableException(loss + "; restore a later state of the database or catalog, or go on without"
-                        + " them with `millrace delivery pause " + name + "` and `millrace delivery resume " + name
-                        + "`");
-            }
-            LOG.warn(
-                    "Delivery {} goes on although {}",
-                    SafeText.of(parts.target().name()),
-                    loss);
-            parts.series().expired(missed);
+            requireConsent(shardId, from, missed);
             missed = 0;
         }
     }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A database, which has a delivery's table or the catalog of its Iceberg table, goes back to an earlier state. */
@@ -183,15 +184,71 @@ class LostCommitsIT {
     @EnumSource
     void aQuietShardGetsItsOnlyCommitBack(Kind destination) {
         create(destination, "");
+        backUpBeforeTheFirstCommit();
+        deliver(3, 3);
+        restore();
+        deliver(0, 3);
+    }
+
+    private void backUpBeforeTheFirstCommit() {
         if (kind == Kind.POSTGRESQL) {
             String id = cluster.client().deliveries().describe(name).id();
             String query = "SELECT count(*) FROM millrace_batches WHERE id = 'position/" + id + "'";
             Await.until("the first comparison", () -> postgres.sql(query).equals("1"));
         }
         backUp();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL,false", "ICEBERG,false", "POSTGRESQL,true"})
+    void aTakeoverSendsAllCommitsOfAShardAgain(Kind destination, boolean isSplit) {
+        create(destination, "");
+        backUpBeforeTheFirstCommit();
         deliver(3, 3);
+        if (isSplit) {
+            run("stream split " + name + " 0");
+        }
+        deliver(1, 4);
+        pause();
         restore();
-        deliver(0, 3);
+        assertThat(rows()).isZero();
+        resume();
+        deliver(1, 5);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theExpiredEndOfAParentStallsTheDeliveryUntilItIsResumed(Kind destination) throws Exception {
+        create(destination, "");
+        deliver(1, 1);
+        backUp();
+        deliver(2, 3);
+        run("stream split " + name + " 0");
+        deliver(1, 4);
+        pause();
+        deleteBefore(3);
+        restore();
+        resume();
+        awaitLossOfTwoRecords();
+        assertThat(rows()).isEqualTo(1);
+        pause();
+        resume();
+        deliver(0, 2);
+    }
+
+    private void deleteBefore(long offset) throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+            admin.deleteRecords(Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(offset)))
+                    .all()
+                    .get();
+        }
+    }
+
+    private void awaitLossOfTwoRecords() {
+        Await.until(
+                "the stall",
+                () -> run("delivery describe " + name).contains("up to 2 of their records, from offset 1 of"),
+                () -> run("delivery describe " + name));
     }
 
     @ParameterizedTest
@@ -219,18 +276,11 @@ class LostCommitsIT {
         backUp();
         deliver(2, 3);
         pause();
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
-            admin.deleteRecords(Map.of(new TopicPartition(name, 0), RecordsToDelete.beforeOffset(3)))
-                    .all()
-                    .get();
-        }
+        deleteBefore(3);
         restore();
         put("{'id':9}");
         resume();
-        Await.until(
-                "the stall",
-                () -> run("delivery describe " + name).contains("up to 2 of their records, from offset 1 of"),
-                () -> run("delivery describe " + name));
+        awaitLossOfTwoRecords();
         assertThat(rows()).isEqualTo(1);
         pause();
         resume();
@@ -264,7 +314,7 @@ class LostCommitsIT {
         deliver(0, 2);
         restore();
         put("{'id':0,'n':2}");
-        String query = "SELECT * FROM " + name + " ORDER BY id";
+        String query = "SELECT id, n FROM " + name + " ORDER BY id";
         Await.until("both rows", () -> postgres.sql(query).equals("0|2\n1|1"), () -> postgres.sql(query));
     }
 }
