@@ -272,6 +272,7 @@ class OutputErasureIT {
             deliver("rows", "lake", "rows", "--schema ids --freshness 1s --postgres " + login);
             deliver("lake", "lake", "lake", "--schema ids --freshness 1s --iceberg shop.lake --catalog " + login);
             awaitStored("rows", base64(OTHER));
+            awaitStored("lake", base64(OTHER));
             Path bucket = directory.resolve("buckets/lake");
             Await.until(
                     "the errors are published",
