@@ -8,9 +8,11 @@ import io.millrace.proto.api.v1.DeleteStreamRequest;
 import io.millrace.proto.api.v1.DemoteStreamRequest;
 import io.millrace.proto.api.v1.EndRetentionGraceRequest;
 import io.millrace.proto.api.v1.EraseKeysRequest;
+import io.millrace.proto.api.v1.ErasureLedgerServiceGrpc;
 import io.millrace.proto.api.v1.ErasureServiceGrpc;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
+import io.millrace.proto.api.v1.ImportErasureRequest;
 import io.millrace.proto.api.v1.ImportServiceGrpc;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
@@ -34,6 +36,7 @@ final class RemovalRoutes {
             Route.of("a deletion", RemovalRoutes::delete),
             Route.of("a shorter retention", RemovalRoutes::shorten),
             Route.of("the end of a grace period", RemovalRoutes::endGrace).mayFail(),
+            Route.of("an imported erasure", RemovalRoutes::importErasure).mayFail(),
             Route.of("a released hold", RemovalRoutes::releaseHold).mayFail(),
             Route.of("a config", RemovalRoutes::configure),
             Route.of("a trim", RemovalRoutes::trim),
@@ -46,6 +49,15 @@ final class RemovalRoutes {
             Route.of("a mirror's import", scene -> mirror(scene, "imported"), RemovalRoutes::importNothing));
 
     private RemovalRoutes() {}
+
+    private static void importErasure(Scene scene) {
+        scene.intruder.attempt(
+                ErasureLedgerServiceGrpc.getImportErasureMethod(),
+                ImportErasureRequest.newBuilder()
+                        .setStreamName(scene.secret)
+                        .setStreamUid(scene.layout(scene.secret).getStreamUid())
+                        .build());
+    }
 
     private static void delete(Scene scene) {
         scene.intruder.attempt(
