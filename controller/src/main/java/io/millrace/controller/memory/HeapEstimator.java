@@ -71,6 +71,9 @@ public final class HeapEstimator {
                         + total(
                                 image.erasures().rows(),
                                 rows -> total(rows, row -> 170L + row.encoded().size()))
+                        + total(
+                                image.erasures().formerOutputs(),
+                                outputs -> message(outputs, 150L + STRING * outputs.getTitlesCount()))
                         + total(image.erasures().followers(), follower -> message(follower, 350))
                         + total(image.balance().moved(), partitions -> 100L * (1 + partitions.size())));
     }

@@ -93,6 +93,8 @@ final class ClusterLookup implements ResourceNames.Lookup {
         MetadataImage now = image.get();
         return new ErasedCopies(now, name, named(now, name))
                 .streams().stream()
+                        // No policy can name the stream of a standalone queue.
+                        .filter(copy -> !Queues.isOwnStream(now, copy.name()))
                         .map(copy -> Map.entry(DeletedStreams.publicName(copy), namesake(copy)))
                         .toList();
     }

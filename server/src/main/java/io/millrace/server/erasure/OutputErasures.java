@@ -94,7 +94,9 @@ public final class OutputErasures implements OutputErasure {
         OutputsPosition at = position(request);
         Recipients recipients = Recipients.of(now, request.getStreamUid());
         if (recipients.isEmpty()) {
-            return CompletableFuture.completedFuture(EraseOutputsResponse.getDefaultInstance());
+            return CompletableFuture.completedFuture(EraseOutputsResponse.newBuilder()
+                    .addAllDestinations(recipients.destinations())
+                    .build());
         }
         if (request.getContinuation().isEmpty()) {
             return CompletableFuture.completedFuture(response(restarting(at), "Restarting deliveries and functions.")

@@ -11,6 +11,7 @@ import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.FunctionInfo;
 import io.millrace.proto.api.v1.FunctionSpec;
+import io.millrace.proto.storage.v1.FormerOutputs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  *
  * @param functions including those of the queues over the stream
  */
-record Recipients(List<Delivery> deliveries, List<FunctionInfo> functions) {
+record Recipients(List<Delivery> deliveries, List<FunctionInfo> functions, FormerOutputs deleted) {
 
     static Recipients of(MetadataImage image, long streamUid) {
         Optional<String> name = image.stream(streamUid).map(StreamInfo::name);
@@ -34,7 +35,8 @@ record Recipients(List<Delivery> deliveries, List<FunctionInfo> functions) {
                         .toList(),
                 Functions.in(image).stream()
                         .filter(it -> name.equals(Optional.of(FunctionEngine.source(image, it))))
-                        .toList());
+                        .toList(),
+                image.erasures().formerOutputsOf(streamUid));
     }
 
     boolean isEmpty() {
@@ -85,6 +87,12 @@ record Recipients(List<Delivery> deliveries, List<FunctionInfo> functions) {
                 all.add("function " + function.getName()
                         + ": any handler or failure bucket that an update has replaced");
             }
+        }
+        deleted.getTitlesList()
+                .forEach(title -> all.add("the deleted " + title
+                        + ": its destination, and the failed records that it has left in a bucket"));
+        if (deleted.getMore() > 0) {
+            all.add("the same for " + deleted.getMore() + " more deleted deliveries and functions");
         }
         return all;
     }

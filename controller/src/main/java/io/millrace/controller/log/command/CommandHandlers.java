@@ -17,6 +17,7 @@ import io.millrace.controller.command.Stamp;
 import io.millrace.controller.delivery.command.Authors;
 import io.millrace.controller.delivery.command.DefinitionHandlers;
 import io.millrace.controller.encryption.command.EncryptionHandlers;
+import io.millrace.controller.erasure.command.DeletedOutputs;
 import io.millrace.controller.erasure.command.ErasureCommands;
 import io.millrace.controller.mirror.command.FollowSourceHandler;
 import io.millrace.controller.mirror.command.MirrorSwitches;
@@ -60,7 +61,7 @@ public final class CommandHandlers {
         outcome = Authors.follow(image, entry, outcome);
         outcome = Creators.chargeNewStreams(image, outcome, entry.getCreator());
         outcome = EncryptionHandlers.encryptNewStreams(image, outcome, entry.getNewStreamKeyId());
-        return OriginCommands.follow(image, entry, outcome);
+        return OriginCommands.follow(image, entry, DeletedOutputs.follow(image, entry, outcome));
     }
 
     private static Outcome handle(MetadataImage image, Stamp stamp, MetadataEntry entry) {

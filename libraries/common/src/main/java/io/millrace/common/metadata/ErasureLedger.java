@@ -7,6 +7,7 @@ import io.millrace.proto.api.v1.ErasureEntry;
 import io.millrace.proto.api.v1.ErasureFollower;
 import io.millrace.proto.storage.v1.ErasureGone;
 import io.millrace.proto.storage.v1.ErasureRecord;
+import io.millrace.proto.storage.v1.FormerOutputs;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import java.util.Collection;
 import java.util.List;
@@ -22,14 +23,16 @@ import org.pcollections.TreePMap;
  * @param unapplied the entries that the servers have yet to apply, in the same order
  * @param restored the number of entries in the state RESTORED, for each stream that has any
  * @param followers by stream and name
+ * @param formerOutputs by the UID of their stream
  */
 public record ErasureLedger(
         TreePMap<Long, TreePMap<Long, Row>> rows,
         TreePMap<Long, TreePMap<Long, Row>> unapplied,
         TreePMap<Long, Integer> restored,
-        TreePMap<String, ErasureFollower> followers) {
+        TreePMap<String, ErasureFollower> followers,
+        TreePMap<Long, FormerOutputs> formerOutputs) {
     public static final ErasureLedger NONE =
-            new ErasureLedger(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+            new ErasureLedger(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 
     /**
      * An entry. It stays encoded, because its objects would take several times the memory.
@@ -121,6 +124,10 @@ public record ErasureLedger(
                 .toList();
     }
 
+    public FormerOutputs formerOutputsOf(long streamUid) {
+        return formerOutputs.getOrDefault(streamUid, FormerOutputs.getDefaultInstance());
+    }
+
     public static String key(ErasureFollower follower) {
         return follower.getStreamUid() + "/" + follower.getName();
     }
@@ -134,6 +141,13 @@ public record ErasureLedger(
                         change.getEntryGone().getNumber());
             case FOLLOWER -> with(followers.plus(key(change.getFollower()), change.getFollower()));
             case FOLLOWER_GONE -> with(followers.minus(key(change.getFollowerGone())));
+            case FORMER_OUTPUTS ->
+                new ErasureLedger(
+                        rows,
+                        unapplied,
+                        restored,
+                        followers,
+                        formerOutputs.plus(change.getFormerOutputs().getStreamUid(), change.getFormerOutputs()));
             case RECORD_NOT_SET ->
                 throw new IllegalArgumentException("a metadata record is from a newer version; upgrade this server");
         };
@@ -141,8 +155,13 @@ public record ErasureLedger(
 
     /** A stream that is gone has nothing to apply, and its mirrors cannot follow it. */
     ErasureLedger withoutStream(long streamUid) {
-        ErasureLedger ledger = with(followers.minusAll(
-                followers.subMap(streamUid + "/", streamUid + "0").keySet()));
+        ErasureLedger ledger = new ErasureLedger(
+                rows,
+                unapplied,
+                restored,
+                followers.minusAll(
+                        followers.subMap(streamUid + "/", streamUid + "0").keySet()),
+                formerOutputs.minus(streamUid));
         for (Row row : unappliedOf(streamUid)) {
             ledger = ledger.with(row.entry().toBuilder()
                     .setState(ErasureEntry.State.STATE_APPLIED)
@@ -155,11 +174,15 @@ public record ErasureLedger(
         // An iterator over flatMap would buffer the records of a whole stream.
         return Stream.concat(
                 all().toList().stream().map(row -> recordOf(row.entry())),
-                followers.values().stream().map(ErasureLedger::recordOf));
+                Stream.concat(
+                        followers.values().stream().map(ErasureLedger::recordOf),
+                        formerOutputs.values().stream()
+                                .map(outputs ->
+                                        recordOf(ErasureRecord.newBuilder().setFormerOutputs(outputs)))));
     }
 
     private ErasureLedger with(TreePMap<String, ErasureFollower> others) {
-        return new ErasureLedger(rows, unapplied, restored, others);
+        return new ErasureLedger(rows, unapplied, restored, others, formerOutputs);
     }
 
     private ErasureLedger with(ErasureEntry entry) {
@@ -177,14 +200,16 @@ public record ErasureLedger(
                 plus(rest.rows, row),
                 row.state() == ErasureEntry.State.STATE_APPLIED ? rest.unapplied : plus(rest.unapplied, row),
                 rest.counted(row, 1),
-                followers);
+                followers,
+                formerOutputs);
     }
 
     private ErasureLedger without(long streamUid, long number) {
         Row row = rows.getOrDefault(streamUid, TreePMap.empty()).get(number);
         return row == null
                 ? this
-                : new ErasureLedger(minus(rows, row), minus(unapplied, row), counted(row, -1), followers);
+                : new ErasureLedger(
+                        minus(rows, row), minus(unapplied, row), counted(row, -1), followers, formerOutputs);
     }
 
     private TreePMap<Long, Integer> counted(Row row, int change) {

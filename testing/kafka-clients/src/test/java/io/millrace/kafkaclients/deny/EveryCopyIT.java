@@ -203,6 +203,8 @@ class EveryCopyIT {
                     .containsExactly(false, hadOther));
             if (place == Place.DESTINATION) {
                 assertThat(result).contains("delivery destination: a bucket");
+            } else if (place == Place.FAILURE_STREAM) {
+                assertThat(result).contains("the deleted function failure-stream");
             } else if (place == Place.BACKUP) {
                 there.restore(backups().toString(), source, name);
                 assertThat(there.cluster().streams().texts(name)).containsExactly(OTHER);
