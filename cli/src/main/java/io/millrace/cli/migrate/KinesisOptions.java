@@ -67,6 +67,9 @@ final class KinesisOptions implements SourceOptions {
             description = "Promote although records may have expired in Kinesis before they were copied.")
     private boolean acceptMissingRecords;
 
+    @Option(names = "--skip-denies", description = "Copy a Kinesis stream although its policy may deny reading it.")
+    private boolean skipDenies;
+
     @Override
     public Migration open(String address, MillraceClient destination, Consumer<String> notices) {
         if (!region.matches("[a-z0-9-]+")) {
@@ -86,6 +89,7 @@ final class KinesisOptions implements SourceOptions {
                         (table, scan, copy) -> notices.accept(store(destination, table, scan, copy)),
                         keyId,
                         acceptMissingRecords,
+                        skipDenies,
                         notices),
                 calls,
                 destination.environment().time());

@@ -47,12 +47,14 @@ class ExpiringKinesisIT {
 
     private final KinesisServers servers = KinesisServers.shared();
     private final String stream = "expiring-" + UUID.randomUUID();
+    private final String arn = "arn:aws:kinesis:us-east-1:111111111111:stream/" + stream;
     private final NavigableMap<Integer, String> records = new ConcurrentSkipListMap<>();
     private final Set<Integer> served = ConcurrentHashMap.newKeySet();
     private final List<String> notices = new ArrayList<>();
     private volatile long arrivalSeconds = Instant.now().getEpochSecond();
     private volatile long millisBehind;
     private volatile BooleanSupplier garbles = () -> false;
+    private volatile Map<String, String> policy = Map.of("Policy", "{}");
     private HttpServer mock;
 
     @BeforeEach
@@ -67,7 +69,8 @@ class ExpiringKinesisIT {
             JsonNode request = JSON.readTree(exchange.getRequestBody());
             byte[] body =
                     garbles.getAsBoolean() ? new byte[] {'{'} : JSON.writeValueAsBytes(respond(operation, request));
-            exchange.sendResponseHeaders(200, body.length);
+            boolean fails = operation.equals("GetResourcePolicy") && policy.containsKey("__type");
+            exchange.sendResponseHeaders(fails ? 400 : 200, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
         });
@@ -92,6 +95,25 @@ class ExpiringKinesisIT {
         assertThat(copy().call("DescribeStreamSummary", Map.of("StreamName", stream))
                         .toString())
                 .contains("KMS", "\"RetentionPeriodHours\":24");
+    }
+
+    @Test
+    void aPolicyThatMayDenyReadingPreventsTheCopy() {
+        String document = """
+                {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Action": "kinesis:%s", "Resource": "%s",
+                 "Principal": {"AWS": "arn:aws:iam::111111111111:user/intern"}}]}""";
+        policy = Map.of("Policy", document.formatted("PutRecord", arn));
+        assertThat(migrate("--check")).startsWith("0:");
+        policy = Map.of("__type", "UnknownOperationException");
+        assertThat(migrate("--check")).startsWith("0:");
+
+        policy = Map.of("__type", "AccessDeniedException");
+        assertThat(migrate("--once")).startsWith("1:").contains("kinesis:GetResourcePolicy", "--skip-denies");
+        policy = Map.of("Policy", document.formatted("Get*", arn));
+        assertThat(migrate("--once")).startsWith("1:").contains("has a Deny", "--skip-denies");
+        assertThat(served).isEmpty();
+
+        assertThat(migrate("--once --skip-denies")).startsWith("0:");
     }
 
     @Test
@@ -255,6 +277,7 @@ class ExpiringKinesisIT {
                         (table, items, copy) -> {},
                         "",
                         false,
+                        false,
                         notices::add),
                 ClusterCalls.of(client),
                 client.environment().time());
@@ -284,7 +307,8 @@ class ExpiringKinesisIT {
             case "DescribeStreamSummary" ->
                 Map.of(
                         "StreamDescriptionSummary",
-                        Map.of("StreamARN", stream, "RetentionPeriodHours", 24, "EncryptionType", "KMS"));
+                        Map.of("StreamARN", arn, "RetentionPeriodHours", 24, "EncryptionType", "KMS"));
+            case "GetResourcePolicy" -> policy;
             case "ListShards" ->
                 Map.of(
                         "Shards",

@@ -150,6 +150,7 @@ final class SimulatedKinesis extends SimulatedSource {
                                 clusters.call("copy", "ImportLeases", () -> importLeases(table, scan, copy)),
                         "",
                         false,
+                        true,
                         notices),
                 calls,
                 clusters);

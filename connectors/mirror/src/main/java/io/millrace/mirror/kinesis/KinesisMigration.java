@@ -64,6 +64,7 @@ public final class KinesisMigration implements Migration {
      * @param storeLeases stores the translated tables
      * @param keyId the master key of the copy; if it is empty, the copy of an encrypted stream gets the default key
      * @param acceptMissingRecords whether a copy is promoted although records may have expired before they were copied
+     * @param skipDenies whether the stream is copied although its resource policy may deny reading it
      * @param notices receives sentences for the user
      */
     public record Settings(
@@ -75,6 +76,7 @@ public final class KinesisMigration implements Migration {
             LeaseStore storeLeases,
             String keyId,
             boolean acceptMissingRecords,
+            boolean skipDenies,
             Consumer<String> notices) {}
 
     public KinesisMigration(Settings settings, ClusterCalls calls, TimeSource time) {
@@ -98,7 +100,13 @@ public final class KinesisMigration implements Migration {
         findings.add(Finding.warning(
                 "Kinesis does not list the readers of a stream, so they were not checked. Firehose streams, Lambda functions,"
                         + " and KCL applications that --kcl-table does not name, stay with the source."));
-        String key = keyId(original.summary());
+        JsonNode summary = original.summary();
+        if (!settings.skipDenies()) {
+            original.denies(summary.path("StreamARN").asText())
+                    .ifPresent(cause -> findings.add(Finding.error(cause + " Policies are not copied. Give this"
+                            + " cluster's users the Denies that they need, and then add --skip-denies.")));
+        }
+        String key = keyId(summary);
         if (!key.isEmpty()) {
             findings.add(Finding.note("A new copy is encrypted with this cluster's master key " + key
                     + ". Reading an encrypted source needs kms:Decrypt."));

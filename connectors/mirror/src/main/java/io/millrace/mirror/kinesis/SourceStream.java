@@ -2,13 +2,20 @@ package io.millrace.mirror.kinesis;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import io.millrace.access.ArnScope;
+import io.millrace.access.policy.PolicyDocument;
+import io.millrace.access.policy.PolicyType;
+import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.id.ShardId;
+import io.millrace.mirror.migration.MigrationException;
 import io.millrace.proto.api.v1.LayoutShard;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Describes the stream in Kinesis and its shards. Calls block.
@@ -17,9 +24,40 @@ import java.util.Map;
  * @param name the name of the stream
  */
 record SourceStream(AwsCalls kinesis, String name) {
+    /** Emulators of Kinesis lack the operation. */
+    private static final Pattern NO_POLICY =
+            Pattern.compile("failed with (ResourceNotFound|UnknownOperation)Exception");
 
     JsonNode summary() {
         return kinesis.call("DescribeStreamSummary", Map.of("StreamName", name)).path("StreamDescriptionSummary");
+    }
+
+    /** Returns a sentence if the stream's resource policy may keep somebody from reading it. */
+    Optional<String> denies(String arn) {
+        String subject = "The resource policy of stream " + name;
+        String policy;
+        try {
+            policy = kinesis.call("GetResourcePolicy", Map.of("ResourceARN", arn))
+                    .path("Policy")
+                    .asText("");
+        } catch (MigrationException e) {
+            return NO_POLICY.matcher(String.valueOf(e.getMessage())).find()
+                    ? Optional.empty()
+                    : Optional.of(subject + " may deny reading it, and looking at it needs kinesis:GetResourcePolicy ("
+                            + e.getMessage() + ").");
+        }
+        return mayDeny(policy, arn)
+                ? Optional.of(subject + " has a Deny that may cover reading it.")
+                : Optional.empty();
+    }
+
+    /** Amazon accepts documents that Millrace does not, and returns an empty one if there is none. */
+    private static boolean mayDeny(String policy, String arn) {
+        try {
+            return PolicyDocument.parse(PolicyType.RESOURCE, policy).mayDeny(ArnScope.readActions(false), arn);
+        } catch (MillraceException unsupported) {
+            return policy.contains("\"Deny\"");
+        }
     }
 
     /** Returns all shards in the order of their numbers. */
