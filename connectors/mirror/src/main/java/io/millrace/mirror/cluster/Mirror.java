@@ -61,6 +61,7 @@ public final class Mirror {
     final DeletionDelay delay;
     final ErasureMirror erasures;
     private final GroupConfigMirror groupConfigs;
+    private final UpgradeWatch upgrade;
     private final Semaphore auditRoom = UnmatchedKeys.room();
     private final Map<String, TombstoneAudit> audits = new ConcurrentHashMap<>();
 
@@ -71,6 +72,7 @@ public final class Mirror {
         this.context = context;
         groupConfigs = new GroupConfigMirror(source, destination);
         erasures = new ErasureMirror(source, destination, context);
+        upgrade = new UpgradeWatch(source, destination, context);
         delay = new DeletionDelay(settings.deletionDelay(), context);
     }
 
@@ -175,13 +177,14 @@ public final class Mirror {
     /** Adds the Denies on the source unless the copy has them. No record is copied while they cannot be read. */
     private void addDenies(StreamLayout original, Optional<StreamLayout> copy, FollowSourceRequest.Builder request) {
         String stream = original.getStreamName();
+        String known = copy.map(StreamLayout::getMirroredOriginsDigest).orElse("");
+        if ((original.hasOriginsDigest() && original.getOriginsDigest().equals(known))
+                || upgrade.precedesOrigins(!original.hasOriginsDigest())) {
+            return;
+        }
         if (!original.hasOriginsDigest()) {
             throw new MirrorException(
                     "The source cannot tell who is denied reading stream " + stream + ". Upgrade its servers.");
-        }
-        if (original.getOriginsDigest()
-                .equals(copy.map(StreamLayout::getMirroredOriginsDigest).orElse(""))) {
-            return;
         }
         try {
             request.setOrigins(
