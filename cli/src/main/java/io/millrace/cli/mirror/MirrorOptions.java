@@ -1,5 +1,7 @@
 package io.millrace.cli.mirror;
 
+import io.millrace.cli.backup.ErasurePlaces;
+import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.input.EndpointConverter;
@@ -20,6 +22,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
@@ -110,6 +113,15 @@ final class MirrorOptions {
         return !from.isEmpty();
     }
 
+    private static Optional<String> save(Cluster cluster, String place) {
+        try {
+            ErasurePlaces.save(cluster, place);
+            return Optional.empty();
+        } catch (CommandFailure e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
     /** Connects to both clusters, and returns the exit code of the work. */
     int run(ConnectionOptions connection, ToIntFunction<Mirror> work) throws IOException {
         if (!hasSource()) {
@@ -131,7 +143,8 @@ final class MirrorOptions {
                                 connection.context().environment().time(),
                                 streamThreads,
                                 shardThreads,
-                                connection::remark)));
+                                connection::remark,
+                                place -> save(cluster, place))));
             } catch (MirrorException e) {
                 throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
             } catch (MillraceException e) {

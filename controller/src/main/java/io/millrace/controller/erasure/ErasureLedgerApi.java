@@ -11,6 +11,7 @@ import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.CommandRefusals;
 import io.millrace.controller.erasure.command.ErasureCommands;
 import io.millrace.proto.api.v1.ErasureEntry;
+import io.millrace.proto.api.v1.ErasureFollower;
 import io.millrace.proto.api.v1.ErasureLedgerServiceGrpc;
 import io.millrace.proto.api.v1.ImportErasureRequest;
 import io.millrace.proto.api.v1.ImportErasureResponse;
@@ -97,6 +98,11 @@ public final class ErasureLedgerApi implements BindableService {
                 .findFirst()
                 .map(row -> ImportErasureResponse.newBuilder()
                         .setApplied(row.state() == ErasureEntry.State.STATE_APPLIED)
+                        .addAllUnsavedPlaces(image.erasures().followersOf(0).stream()
+                                .filter(place -> row.state() == ErasureEntry.State.STATE_APPLIED
+                                        && place.getApplied() < row.number())
+                                .map(ErasureFollower::getName)
+                                .toList())
                         .build());
     }
 
@@ -108,6 +114,7 @@ public final class ErasureLedgerApi implements BindableService {
         return ErasureCommands.entry(ErasureCommand.newBuilder()
                 .setRecord(RecordErasure.newBuilder()
                         .setImported(true)
+                        .setSourceClusterId(request.getSourceClusterId())
                         .setErasure(request.getErasure().toBuilder()
                                 .setStreamName(request.getStreamName())
                                 .setStreamUid(request.getStreamUid()))));

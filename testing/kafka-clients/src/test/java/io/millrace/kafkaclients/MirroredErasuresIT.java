@@ -119,6 +119,34 @@ class MirroredErasuresIT {
         assertThat(east.streams().texts("forced.diverged-1")).containsExactly("saved");
     }
 
+    @Test
+    void anErasureDoesNotReturnToItsClusterToEraseWhatWasWrittenThereLater() {
+        east.streams().create("returns");
+        east.streams().put("returns", "ann", "erased");
+        assertThat(erase(east, "returns")).startsWith("0:");
+        assertThat(mirror(east, west, "run", "returns", "--once")).startsWith("0:");
+        east.streams().put("returns", "ann", "written afterward");
+        assertThat(millrace(west, "mirror", "promote", "returns", "--force")).startsWith("0:");
+
+        assertThat(mirror(west, east, "rejoin", "returns")).startsWith("0:");
+        assertThat(mirror(west, east, "run", "returns", "--once")).startsWith("0:");
+
+        assertThat(east.streams().texts("returns.diverged-1")).containsExactly("written afterward");
+    }
+
+    @Test
+    void anErasureFailsAtASourceThatAPromotionHasMadeReadOnly() {
+        east.streams().create("demoted");
+        east.streams().put("demoted", "ann", "promoted");
+        assertThat(mirror(east, west, "run", "demoted", "--once")).startsWith("0:");
+        assertThat(mirror(east, west, "promote", "demoted")).startsWith("0:");
+
+        String result = erase(east, "demoted");
+
+        assertThat(west.streams().texts("demoted")).containsExactly("promoted");
+        assertThat(result).startsWith("1:").contains("If it was promoted, erase the keys there");
+    }
+
     private static boolean has(TestCluster cluster, String stream, String text) {
         return millrace(cluster, "get", stream).contains(text);
     }

@@ -7,6 +7,7 @@ import io.millrace.proto.api.v1.ErasureEntry;
 import io.millrace.proto.api.v1.ErasureFollower;
 import io.millrace.proto.api.v1.ErasureLedgerServiceGrpc;
 import io.millrace.proto.api.v1.ImportErasureRequest;
+import io.millrace.proto.api.v1.ImportErasureResponse;
 import io.millrace.proto.api.v1.ListErasuresRequest;
 import io.millrace.proto.api.v1.ListErasuresResponse;
 import io.millrace.proto.api.v1.StreamLayout;
@@ -57,41 +58,62 @@ final class ErasureMirror {
         Optional<ErasureFollower> known = follower(source, original, copy.getClusterId());
         Optional<ListErasuresResponse> due =
                 known.flatMap(it -> list(source, name, it.getApplied())).filter(page -> page.getEntriesCount() > 0);
-        boolean isStranded = due.isPresent() && !canApply;
-        Check last =
-                checks.put(name, new Check(copy.getStreamUid(), context.time().monotonicNanos(), isStranded));
-        if (isStranded && (last == null || !last.isStranded())) {
-            context.notices()
-                    .accept("The erasures of stream " + name
-                            + " fail at its source until the upgrade of this cluster is finalized.");
-        }
-        if (due.isEmpty() || isStranded) {
+        if (due.isEmpty() || !canApply) {
+            note(copy, due.map(any -> "The upgrade of this cluster is not finalized."));
             return true;
         }
         ErasureFollower before = known.orElseThrow();
         ErasureFollower.Builder after = before.toBuilder();
         boolean isApplied = true;
+        Optional<String> unsaved = Optional.empty();
         for (ErasureEntry entry : due.get().getEntriesList()) {
             if (isApplied || entry.getNumber() > before.getReceived()) {
-                isApplied &= destination
-                        .call(
-                                ErasureLedgerServiceGrpc.getImportErasureMethod(),
-                                ImportErasureRequest.newBuilder()
-                                        .setStreamName(name)
-                                        .setStreamUid(copy.getStreamUid())
-                                        .setErasure(entry.getErasure())
-                                        .build())
-                        .getApplied();
+                ImportErasureResponse response = take(entry, original, copy);
+                if (isApplied && unsaved.isEmpty()) {
+                    unsaved = response.getUnsavedPlacesList().stream()
+                            .flatMap(place -> context.saveErasures().apply(place).stream())
+                            .reduce((one, other) -> one + " " + other);
+                }
+                isApplied &= response.getApplied();
                 after.setReceived(Math.max(after.getReceived(), entry.getNumber()));
-                if (isApplied) {
+                if (isApplied && unsaved.isEmpty()) {
                     after.setApplied(entry.getNumber());
                 }
             }
         }
+        note(copy, unsaved);
+        if (unsaved.isPresent()) {
+            // An erasure waits for an entry that was received, but only an operator or the next backup can help here.
+            after.setReceived(after.getApplied());
+        }
         if (!after.build().equals(before)) {
             source.call(ErasureLedgerServiceGrpc.getFollowErasuresMethod(), after.build());
         }
-        return isApplied && !due.get().getMore();
+        return isApplied && (unsaved.isPresent() || !due.get().getMore());
+    }
+
+    /** An entry never returns to the cluster that it came from, where it would erase later records from copies that are new since. */
+    private ImportErasureResponse take(ErasureEntry entry, StreamLayout original, StreamLayout copy) {
+        return entry.getSourceClusterId().equals(copy.getClusterId())
+                ? ImportErasureResponse.newBuilder().setApplied(true).build()
+                : destination.call(
+                        ErasureLedgerServiceGrpc.getImportErasureMethod(),
+                        ImportErasureRequest.newBuilder()
+                                .setStreamName(copy.getStreamName())
+                                .setStreamUid(copy.getStreamUid())
+                                .setErasure(entry.getErasure())
+                                .setSourceClusterId(original.getClusterId())
+                                .build());
+    }
+
+    /** Notes a look at the ledger, and reports an obstacle once. */
+    private void note(StreamLayout copy, Optional<String> obstacle) {
+        String name = copy.getStreamName();
+        Check last =
+                checks.put(name, new Check(copy.getStreamUid(), context.time().monotonicNanos(), obstacle.isPresent()));
+        if (obstacle.isPresent() && (last == null || !last.isStranded())) {
+            context.notices().accept("The erasures of stream " + name + " fail at its source. " + obstacle.get());
+        }
     }
 
     /** Returns another cluster as a follower of a stream, and adds it if necessary. Empty if the stream's cluster has no ledger yet. */

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** A mirror from a source into this cluster. All its lasting state is in the two clusters, so any number may run at once. Thread-safe. */
@@ -51,8 +52,20 @@ public final class Mirror {
      *
      * @param streams copies streams in parallel; its tasks wait for those of {@code shards}
      * @param notices receives sentences for the operator, from any thread
+     * @param saveErasures saves the ledger of erasures in a place of this cluster's backups, and returns why it could not
      */
-    public record Context(TimeSource time, Executor streams, Executor shards, Consumer<String> notices) {}
+    public record Context(
+            TimeSource time,
+            Executor streams,
+            Executor shards,
+            Consumer<String> notices,
+            Function<String, Optional<String>> saveErasures) {
+
+        /** Creates a context that cannot write to backups. */
+        public Context(TimeSource time, Executor streams, Executor shards, Consumer<String> notices) {
+            this(time, streams, shards, notices, place -> Optional.of("The erasure was not saved in " + place + "."));
+        }
+    }
 
     final Site source;
     final Site destination;

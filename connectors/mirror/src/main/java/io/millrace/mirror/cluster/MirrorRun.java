@@ -103,17 +103,20 @@ public final class MirrorRun {
     /** An erasure at the source waits until it hears that the copy has applied it, which needs the records that it covers. */
     private void awaitErasures(String stream) {
         var unused = new Waits(mirror.destination.calls(), this::notice)
-                .until("the servers have applied the erasures of stream " + stream, () -> {
-                    StreamLayout original = mirror.original(stream);
-                    Optional<StreamLayout> copy = mirror.destination.find(stream);
-                    if (copy.isEmpty()
-                            || !mirror.follows(original, copy)
-                            || mirror.erasures.follow(original, copy.get())) {
-                        return Optional.of(stream);
-                    }
-                    var unusedStep = mirror.step(original, copy);
-                    return Optional.empty();
-                });
+                .until(
+                        "the servers have applied the erasures of stream " + stream
+                                + ", whose failures 'millrace cluster status' shows",
+                        () -> {
+                            StreamLayout original = mirror.original(stream);
+                            Optional<StreamLayout> copy = mirror.destination.find(stream);
+                            if (copy.isEmpty()
+                                    || !mirror.follows(original, copy)
+                                    || mirror.erasures.follow(original, copy.get())) {
+                                return Optional.of(stream);
+                            }
+                            var unusedStep = mirror.step(original, copy);
+                            return Optional.empty();
+                        });
     }
 
     /**

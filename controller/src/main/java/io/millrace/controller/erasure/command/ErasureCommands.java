@@ -86,6 +86,10 @@ public final class ErasureCommands {
             return CommandRefusals.validation("An erasure needs a salt, the hashes of 1 to " + MAX_KEYS
                     + " keys, and one end for each of its open shards, whose numbers ascend.");
         }
+        if (command.getSourceClusterId().length() > MAX_NAME) {
+            return CommandRefusals.validation(
+                    "The cluster ID of a source may have at most " + MAX_NAME + " characters.");
+        }
         ClusterInfo cluster = image.cluster();
         long number = cluster.nextUid();
         Erasure erasure = given.toBuilder()
@@ -101,6 +105,7 @@ public final class ErasureCommands {
         records.add(ErasureLedger.recordOf(ErasureEntry.newBuilder()
                 .setNumber(number)
                 .setErasure(erasure)
+                .setSourceClusterId(command.getSourceClusterId())
                 .setState(command.getImported() ? ErasureEntry.State.STATE_PENDING : ErasureEntry.State.STATE_APPLIED)
                 .setNeededNumber(repeated.filter(row -> command.getFoundNothing()
                                 && stamp.nowMillis() - row.recordedMillis() < keptMillis(stream))

@@ -37,7 +37,7 @@ final class ErasureLedgerActions {
             call(ErasureLedgerServiceGrpc.getImportErasureMethod(), Effect.DESTROYS)
                     .needsOnStream("millrace:MirrorStream", it -> it.getStreamName())
                     .since(FeatureLevels.ERASURE_LEDGER, FEATURE)
-                    .logs("stream_name !stream_uid")
+                    .logs("stream_name !stream_uid source_cluster_id")
                     .logsIn("Erasure", "!id stream_name !stream_uid !stream_created_millis !origin !recorded_millis")
                     .logsIn("Erasure", "!with_aggregates !next_shard_number !open_shards !ends !copied_from !queue"));
 

@@ -1,7 +1,6 @@
 package io.millrace.node.job.erase;
 
 import io.millrace.common.metadata.MetadataImage;
-import io.millrace.common.metadata.StreamInfo;
 import io.millrace.proto.api.v1.ErasureFollower;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +34,12 @@ record Followers(List<String> places, List<ErasureFollower> applying, List<Erasu
                 silent);
     }
 
-    /** The cluster that follows a mirror stream is its source, which has no records from it. */
+    /** The cluster that follows a mirror stream is its source, which has no records from it, or else its successor. */
     private static boolean isCopy(MetadataImage image, long streamUid) {
-        return image.stream(streamUid).filter(StreamInfo::isMirror).isPresent();
+        return image.stream(streamUid)
+                .filter(stream ->
+                        stream.isMirror() && stream.mirror().getSuccessor().isEmpty())
+                .isPresent();
     }
 
     static String waitingFor(ErasureFollower mirror) {
@@ -48,6 +50,8 @@ record Followers(List<String> places, List<ErasureFollower> applying, List<Erasu
     static String remains(ErasureFollower mirror) {
         return "Cluster " + mirror.getName() + " has the records of stream " + mirror.getStreamName()
                 + ", and no mirror has taken this erasure there. Let 'millrace mirror run' copy the stream to that cluster."
+                + " If that cluster's backups lack the erasure, run 'millrace erasure save' there."
+                + " If it was promoted, erase the keys there."
                 + " If its copy no longer exists, run 'millrace erasure forget " + mirror.getName() + "'.";
     }
 

@@ -251,6 +251,35 @@ class ErasedRestoreIT {
                 "rescued", 1, Files.createDirectory(directory.resolve("third")).toString(), rescue));
     }
 
+    @Test
+    void anErasureIsCompleteOnlyWhenTheBackupsOfAMirrorHaveIt() throws IOException {
+        Site source = start("source", 1, "");
+        Site standby = start("standby", 1, "");
+        String[] mirror = {
+            "mirror", "run", "dr", "--once", "--from", source.cluster().endpoint()
+        };
+        String[] erase = {"stream", "erase", STREAM, "--key", "leaves"};
+        source.cluster().streams().create(STREAM);
+        source.put(STREAM, "leaves", MARKER);
+        source.put(STREAM, "stays", "kept");
+        succeeds(standby.run(mirror));
+        Path backups = backUp(standby, "backups");
+        Path away = Files.move(backups, directory.resolve("away"));
+        assertThat(source.run(erase)).startsWith("1: ");
+
+        String unsaved = standby.run(mirror);
+        assertThat(source.run(erase)).startsWith("1: ").contains("'millrace erasure save' there");
+        assertThat(unsaved).contains("The erasure was not saved in " + backups);
+
+        Files.move(away, backups);
+        succeeds(standby.run(mirror));
+        succeeds(source.run(erase));
+        stop();
+        Site restored = restore("restored", 1, "", backups);
+        restored.awaitReadable();
+        assertThat(restored.texts(STREAM)).containsExactly("kept");
+    }
+
     private static void requireErased(Site site) {
         site.awaitReadable();
         assertThat(site.texts(STREAM)).containsExactly("kept");
