@@ -14,6 +14,9 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -145,6 +148,28 @@ class MirroredErasuresIT {
 
         assertThat(west.streams().texts("demoted")).containsExactly("promoted");
         assertThat(result).startsWith("1:").contains("If it was promoted, erase the keys there");
+    }
+
+    @Test
+    void aRepetitionWaitsForTheMirrorIfRecordsWereDeletedUnsearched() throws Exception {
+        east.streams().create("trimmed");
+        east.streams().put("trimmed", "ann", "erased");
+        assertThat(erase(east, "trimmed")).startsWith("0:");
+        east.streams().put("trimmed", "ann", "only in the copy");
+        assertThat(mirror(east, west, "run", "trimmed", "--once")).startsWith("0:");
+        try (Admin admin = east.kafka().admin(Map.of())) {
+            admin.deleteRecords(Map.of(new TopicPartition("trimmed", 0), RecordsToDelete.beforeOffset(2)))
+                    .all()
+                    .get();
+        }
+
+        String result = erase(east, "trimmed");
+
+        assertThat(west.streams().texts("trimmed")).containsExactly("only in the copy");
+        assertThat(result).startsWith("1:").contains("no mirror has taken this erasure there");
+        assertThat(mirror(east, west, "run", "trimmed", "--once")).startsWith("0:");
+        assertThat(erase(east, "trimmed")).startsWith("0:");
+        assertThat(west.streams().texts("trimmed")).isEmpty();
     }
 
     private static boolean has(TestCluster cluster, String stream, String text) {

@@ -171,6 +171,9 @@ public final class ErasureSteps {
                 maxStepBytes());
         state.setOffset(step.offset()).setFound(state.getFound() || step.erasedRecords() + step.keptAggregates() > 0);
         boolean unfinished = step.offset() < state.getShardEnd();
+        if (!unfinished && !state.getFound()) {
+            state.setFound(search.hasMissed(view.image(), number, ShardEraser.first(replica, shard)));
+        }
         if (unfinished && step.searchedBytes() == 0) {
             return waiting(
                     state.build(),

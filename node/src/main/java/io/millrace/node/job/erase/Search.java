@@ -11,6 +11,7 @@ import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.api.v1.Erasure;
 import io.millrace.proto.internal.v1.ErasureState;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -60,8 +61,34 @@ record Search(Target target, List<ByteString> keys, List<Erasure> erasures) {
                 .orElse(0);
     }
 
+    /**
+     * Returns whether a shard has lost records unsearched that are later than an erasure of the same keys. Mirrors and backups may
+     * still have those.
+     *
+     * @param first the shard's oldest offset
+     */
+    boolean hasMissed(MetadataImage image, int shardNumber, long first) {
+        Collection<Row> earlier = image.erasures().of(target.stream().uid());
+        if (first == 0 || keys.isEmpty() || earlier.isEmpty()) {
+            return false;
+        }
+        int keysHash = hashes(image).getKeyHashes().hashCode();
+        return earlier.stream()
+                .anyMatch(row -> row.keysHash() == keysHash && ErasureBounds.end(row.erasure(), shardNumber) < first);
+    }
+
     /** Returns the entries for the ledger, once the search of all shards has ended with a state. */
     List<Erasure> entries(MetadataImage image, ErasureState state) {
+        Erasure hashes = hashes(image);
+        return erasures.stream()
+                .map(erasure ->
+                        ErasureBounds.within(erasure, state.getShardNumber() + 1, state.getEndsMap()).toBuilder()
+                                .mergeFrom(hashes)
+                                .build())
+                .toList();
+    }
+
+    private Erasure hashes(MetadataImage image) {
         Erasure.Builder hashes = Erasure.newBuilder();
         if (!keys.isEmpty()) {
             // One salt for each stream makes a repeated erasure recognizable, and lets one hash of a key serve all
@@ -72,11 +99,6 @@ record Search(Target target, List<ByteString> keys, List<Erasure> erasures) {
                             .putLong(0, target.stream().uid()));
             hashes.setSalt(salt).setKeyHashes(new KeyHashes(salt).ofAll(keys));
         }
-        return erasures.stream()
-                .map(erasure ->
-                        ErasureBounds.within(erasure, state.getShardNumber() + 1, state.getEndsMap()).toBuilder()
-                                .mergeFrom(hashes.build())
-                                .build())
-                .toList();
+        return hashes.build();
     }
 }

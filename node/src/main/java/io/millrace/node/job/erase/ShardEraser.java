@@ -114,6 +114,10 @@ final class ShardEraser {
         return view(replica, shard).offsets().end();
     }
 
+    static long first(GroupReplica replica, ShardInfo shard) {
+        return view(replica, shard).offsets().first();
+    }
+
     private static ShardView view(GroupReplica replica, ShardInfo shard) {
         return replica.shard(shard.uid())
                 .filter(view -> !view.move().isMoving())
