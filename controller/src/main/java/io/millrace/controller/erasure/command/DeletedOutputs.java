@@ -62,9 +62,7 @@ public final class DeletedOutputs {
     /** A function can read a stream through a queue. */
     private static String source(MetadataImage image, DefinitionState definition) {
         return definition.getKind().equals(Functions.KIND)
-                ? Queues.find(
-                                image.definitions(),
-                                Functions.info(definition).getSpec().getQueueName())
+                ? Queues.find(image.definitions(), Functions.queueName(definition))
                         .orElse(definition)
                         .getStreamName()
                 : definition.getStreamName();

@@ -120,7 +120,7 @@ class DefinitionCommandsTest {
                 put(definition("e", "x").setStreamName("")),
                 ErrorCode.LIMIT_EXCEEDED,
                 "500 definitions of kind delivery");
-        world.accept(put(definition("e", "x").setKind("function")));
+        world.accept(put(definition("e", "").setKind("function")));
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.millrace.common.delivery.Deliveries;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
+import io.millrace.proto.api.v1.ErasureFollower;
 import io.millrace.proto.storage.v1.BalanceRecord;
 import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.proto.storage.v1.MetadataRecord.RecordCase;
@@ -95,6 +96,7 @@ class MetadataRecordsTest {
         samples.add(MetadataRecords.streamCreator(1, "user/alice"));
         samples.add(BalanceInfo.recordOf(BalanceRecord.newBuilder().setMoveGone(1)));
         samples.add(MetadataRecord.newBuilder().setGroupGone(1).build());
+        samples.add(ErasureLedger.recordOf(ErasureFollower.getDefaultInstance()));
         assertThat(samples.stream().map(MetadataRecord::getRecordCase).collect(Collectors.toSet()))
                 .isEqualTo(EnumSet.complementOf(EnumSet.of(RecordCase.RECORD_NOT_SET)));
     }
