@@ -89,7 +89,19 @@ class ErasureLedgerTest {
         assertThat(afterExpiry.getNeededNumber()).isEqualTo(afterExpiry.getNumber());
 
         ErasureEntry late = erase(35, false, "ann");
-        assertThat(world.image().erasures().all()).extracting(Row::entry).containsExactly(afterExpiry, late);
+        assertThat(world.image().erasures().all())
+                .extracting(Row::number)
+                .containsExactly(afterExpiry.getNumber(), late.getNumber());
+    }
+
+    @Test
+    void aRepetitionAfterAnInterruptedOneNeedsNewConfirmations() {
+        erase(10, true, "ann");
+        world.accept(ErasureCommands.entry(ErasureCommand.newBuilder().setRepeat(erasure(20, "ann"))));
+
+        ErasureEntry third = erase(20, false, "ann");
+
+        assertThat(third.getNeededNumber()).isEqualTo(third.getNumber());
     }
 
     @Test
@@ -163,10 +175,10 @@ class ErasureLedgerTest {
     }
 
     private ErasureEntry erase(long end, boolean found, String... keys) {
+        Erasure.Builder erasure = erasure(end, keys);
+        world.accept(ErasureCommands.entry(ErasureCommand.newBuilder().setRepeat(erasure)));
         world.accept(ErasureCommands.entry(ErasureCommand.newBuilder()
-                .setRecord(RecordErasure.newBuilder()
-                        .setErasure(erasure(end, keys))
-                        .setFoundNothing(!found))));
+                .setRecord(RecordErasure.newBuilder().setErasure(erasure).setFoundNothing(!found))));
         return last();
     }
 

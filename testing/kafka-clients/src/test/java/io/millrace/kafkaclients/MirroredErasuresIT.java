@@ -172,6 +172,23 @@ class MirroredErasuresIT {
         assertThat(west.streams().texts("trimmed")).isEmpty();
     }
 
+    @Test
+    void theMirrorOfAPurgedStreamFailsTheErasuresOfItsNameUntilItIsReplaced() {
+        east.streams().create("reused");
+        east.streams().put("reused", "ann", "REUSED-copied");
+        assertThat(mirror(east, west, "run", "reused", "--once")).startsWith("0:");
+        east.streams().delete("reused");
+        assertThat(millrace(east, "stream", "purge", "reused", "--yes")).startsWith("0:");
+        east.streams().create("reused");
+
+        assertThat(erase(east, "reused")).startsWith("1:").contains("has the records of stream reused");
+        west.streams().delete("reused");
+        assertThat(mirror(east, west, "run", "reused", "--once")).startsWith("0:");
+
+        assertThat(erase(east, "reused")).startsWith("0:");
+        assertThat(FileSearch.filesWith(directory.resolve("west"), "REUSED-")).isEmpty();
+    }
+
     private static boolean has(TestCluster cluster, String stream, String text) {
         return millrace(cluster, "get", stream).contains(text);
     }

@@ -79,7 +79,7 @@ class ObjectFormatsTest {
     @Test
     void documentsAreObjectsOnALineOfTheirOwn() throws UnprocessableException {
         assertThat(RecordFormat.DOCUMENT.pieces(utf8("{\"a\":\n 1}\r\n"), record(7), 3))
-                .containsExactly(utf8("7 s-" + new SequenceNumber(1, 0, 5) + "-2-3 {\"a\":  1}  \n"));
+                .containsExactly(utf8("7,1,0,5,2,3,aw== s-" + new SequenceNumber(1, 0, 5) + "-2-3 {\"a\":  1}  \n"));
         assertThat(RecordFormat.DOCUMENT.problem(utf8(" {}"))).isEmpty();
         assertThat(RecordFormat.DOCUMENT.problem(utf8("[{}]")).orElseThrow()).contains("documents must be objects");
         assertThat(RecordFormat.DOCUMENT.problem(utf8("{")).orElseThrow()).startsWith("the payload is not JSON");
@@ -91,7 +91,8 @@ class ObjectFormatsTest {
         assertThat(RecordFormat.TEXT.pieces(utf8(""), record(0), 0)).containsExactly(utf8(""), utf8("\n"));
         assertThat(RecordFormat.JSON.pieces(utf8("{}\n"), record(0), 0)).containsExactly(utf8("{}\n"));
         assertThat(RecordFormat.BYTES.pieces(utf8("a"), record(0), 0)).containsExactly(utf8("a"));
-        assertThat(RecordFormat.REQUEST.pieces(utf8("a"), record(7), 0)).containsExactly(utf8("7 YQ==\n"));
+        assertThat(RecordFormat.REQUEST.pieces(utf8("a"), record(7), 0))
+                .containsExactly(utf8("7,1,0,5,2,0,aw== YQ==\n"));
     }
 
     /** What a delivery counts as taken is what it gives back later. */

@@ -55,6 +55,7 @@ public final class ErasureCommands {
     public static Outcome handle(MetadataImage image, Stamp stamp, ErasureCommand command) {
         return switch (command.getCommandCase()) {
             case RECORD -> record(image, stamp, command.getRecord());
+            case REPEAT -> repeat(image, command.getRepeat());
             case ADVANCE -> advance(image, command.getAdvance());
             case FOLLOW -> follow(image, command.getFollow());
             case FORGET -> forget(image, command.getForget());
@@ -108,12 +109,25 @@ public final class ErasureCommands {
                 .setSourceClusterId(command.getSourceClusterId())
                 .setState(command.getImported() ? ErasureEntry.State.STATE_PENDING : ErasureEntry.State.STATE_APPLIED)
                 .setNeededNumber(repeated.filter(row -> command.getFoundNothing()
+                                && row.entry().getRepetitionsList().equals(List.of(given.getId()))
                                 && stamp.nowMillis() - row.recordedMillis() < keptMillis(stream))
                         .map(row -> row.entry().getNeededNumber())
                         .orElse(number))
                 .build()));
         lastPlace(image).map(ErasureLedger::recordOf).ifPresent(records::add);
         return Outcome.done(records);
+    }
+
+    private static Outcome repeat(MetadataImage image, Erasure erasure) {
+        return Outcome.done(image.erasures().of(erasure.getStreamUid()).stream()
+                .filter(row -> row.keysHash() == erasure.getKeyHashes().hashCode())
+                .map(Row::entry)
+                .filter(entry -> entry.getErasure().getCopiedFromList().equals(erasure.getCopiedFromList())
+                        && entry.getRepetitionsCount() < 2
+                        && !entry.getRepetitionsList().contains(erasure.getId()))
+                .map(entry -> ErasureLedger.recordOf(
+                        entry.toBuilder().addRepetitions(erasure.getId()).build()))
+                .toList());
     }
 
     private static boolean isValid(Erasure erasure) {
@@ -211,14 +225,25 @@ public final class ErasureCommands {
                     + (uid == 0 ? " places of backups" : " mirrors of stream " + follower.getStreamName())
                     + " as followers. Remove those that no longer exist with 'millrace erasure forget'.");
         }
-        return Outcome.done(ErasureLedger.recordOf(follower));
+        List<MetadataRecord> records = new ArrayList<>(List.of(ErasureLedger.recordOf(follower)));
+        if (before == null && uid != 0) {
+            // The other cluster has only one stream of this name, and applies its erasures to the deleted ones too.
+            image.erasures().followers().values().stream()
+                    .filter(other -> other.getName().equals(name)
+                            && other.getStreamName().equals(follower.getStreamName()))
+                    .forEach(other -> records.add(gone(other)));
+        }
+        return Outcome.done(records);
+    }
+
+    private static MetadataRecord gone(ErasureFollower follower) {
+        return ErasureLedger.recordOf(ErasureRecord.newBuilder().setFollowerGone(follower));
     }
 
     private static Outcome forget(MetadataImage image, String name) {
         List<MetadataRecord> records = new ArrayList<>(image.erasures().followers().values().stream()
                 .filter(follower -> follower.getName().equals(name))
-                .map(follower ->
-                        ErasureLedger.recordOf(ErasureRecord.newBuilder().setFollowerGone(follower)))
+                .map(ErasureCommands::gone)
                 .toList());
         BackupHistory history = image.cluster().backupHistory();
         history.last()

@@ -153,15 +153,9 @@ public record ErasureLedger(
         };
     }
 
-    /** A stream that is gone has nothing to apply, and its mirrors cannot follow it. */
+    /** A stream that is gone has nothing to apply. Its mirrors stay, because they still have its records. */
     ErasureLedger withoutStream(long streamUid) {
-        ErasureLedger ledger = new ErasureLedger(
-                rows,
-                unapplied,
-                restored,
-                followers.minusAll(
-                        followers.subMap(streamUid + "/", streamUid + "0").keySet()),
-                formerOutputs.minus(streamUid));
+        ErasureLedger ledger = new ErasureLedger(rows, unapplied, restored, followers, formerOutputs.minus(streamUid));
         for (Row row : unappliedOf(streamUid)) {
             ledger = ledger.with(row.entry().toBuilder()
                     .setState(ErasureEntry.State.STATE_APPLIED)

@@ -6,6 +6,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.MirrorName;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
@@ -63,7 +64,14 @@ final class ErasureRequests {
 
     /** Returns the streams of an erasure, in the order in which it searches them. */
     static List<Target> targets(MetadataImage image, EraseKeysRequest request, ErasureState state) {
-        return Target.withCopies(image, roots(image, request.getStreamName(), state.getLedgerStreamUid()));
+        // A mirror of a copy gets the entries of that copy, whose bounds cover the records that have yet to arrive.
+        return Target.withCopies(image, roots(image, request.getStreamName(), state.getLedgerStreamUid())).stream()
+                .filter(target -> target.isRoot()
+                        || state.getLedgerStreamUid() == 0
+                        || target.stream().isDeleted()
+                        || MirrorName.ofOwner(target.stream().mirror().getOwner())
+                                .isEmpty())
+                .toList();
     }
 
     /** Returns the stream at which an erasure stands. */

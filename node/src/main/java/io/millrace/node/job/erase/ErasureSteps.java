@@ -149,6 +149,9 @@ public final class ErasureSteps {
             return waiting(
                     before, "Waiting for the move of " + shard.id() + ", which 'millrace cluster balance' shows.");
         }
+        if (before.getShardNumber() == 0 && !before.hasShardEnd() && !request.getDryRun()) {
+            ledger.begin(search);
+        }
         ErasureState.Builder state = before.toBuilder().setShardNumber(number);
         if (number != before.getShardNumber()) {
             state.clearOffset().clearShardEnd();

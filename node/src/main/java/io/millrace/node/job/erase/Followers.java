@@ -4,16 +4,17 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.proto.api.v1.ErasureFollower;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The mirrors and places of backups that could still bring back the records of an erasure. Pure.
  *
  * @param applying the mirrors that have received the erasure
- * @param silent those that have not
+ * @param silent those that have not, and those of purged streams of the same name
  */
 record Followers(List<String> places, List<ErasureFollower> applying, List<ErasureFollower> silent) {
     /** @param needed the number that the followers of each stream must have applied, by its UID */
-    static Followers behind(MetadataImage image, Map<Long, Long> needed) {
+    static Followers behind(MetadataImage image, String name, Map<Long, Long> needed) {
         List<ErasureFollower> behind = needed.entrySet().stream()
                 .flatMap(stream -> image.erasures().followersOf(stream.getKey()).stream()
                         .filter(follower -> follower.getApplied() < stream.getValue())
@@ -31,7 +32,13 @@ record Followers(List<String> places, List<ErasureFollower> applying, List<Erasu
                 behind.stream()
                         .filter(it -> it.getStreamUid() != 0 && !silent.contains(it))
                         .toList(),
-                silent);
+                Stream.concat(
+                                silent.stream(),
+                                image.erasures().followers().values().stream()
+                                        .filter(it -> it.getStreamName().equals(name)
+                                                && image.stream(it.getStreamUid())
+                                                        .isEmpty()))
+                        .toList());
     }
 
     /** The cluster that follows a mirror stream is its source, which has no records from it, or else its successor. */

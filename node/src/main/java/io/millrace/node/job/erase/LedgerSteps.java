@@ -40,6 +40,12 @@ final class LedgerSteps {
         this.time = time;
     }
 
+    /** A repetition announces itself before it removes anything, so that no later one takes the stream for unchanged if it is interrupted. */
+    void begin(Search search) {
+        search.repetitions(confirmed(view, freshness))
+                .forEach(erasure -> change(ErasureCommand.newBuilder().setRepeat(erasure)));
+    }
+
     /** Stores the entries of a stream whose shards have been searched, and returns the state that knows their numbers. */
     ErasureState record(Search search, ErasureState state) {
         ErasureState.Builder next = state.toBuilder();
@@ -102,7 +108,7 @@ final class LedgerSteps {
 
     /** The first step tells the client which places lack the erasure, and the last one fails if anything remains. */
     ErasureSteps.Result awaitFollowers(String stream, ErasureState state) {
-        Followers behind = Followers.behind(confirmed(view, freshness), state.getNeededNumbersMap());
+        Followers behind = Followers.behind(confirmed(view, freshness), stream, state.getNeededNumbersMap());
         long nowMillis = time.clusterTime().millis();
         ErasureState.Builder next = state.toBuilder();
         if (state.getFollowersMillis() < 0) {

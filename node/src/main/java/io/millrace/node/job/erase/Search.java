@@ -77,6 +77,21 @@ record Search(Target target, List<ByteString> keys, List<Erasure> erasures) {
                 .anyMatch(row -> row.keysHash() == keysHash && ErasureBounds.end(row.erasure(), shardNumber) < first);
     }
 
+    /** Returns the erasures with their hashes if the ledger has an earlier one of the same keys, and otherwise none. */
+    List<Erasure> repetitions(MetadataImage image) {
+        Collection<Row> earlier = image.erasures().of(target.stream().uid());
+        if (keys.isEmpty() || earlier.isEmpty()) {
+            return List.of();
+        }
+        Erasure hashes = hashes(image);
+        return earlier.stream()
+                        .anyMatch(row -> row.keysHash() == hashes.getKeyHashes().hashCode())
+                ? erasures.stream()
+                        .map(erasure -> erasure.toBuilder().mergeFrom(hashes).build())
+                        .toList()
+                : List.of();
+    }
+
     /** Returns the entries for the ledger, once the search of all shards has ended with a state. */
     List<Erasure> entries(MetadataImage image, ErasureState state) {
         Erasure hashes = hashes(image);
