@@ -6,7 +6,6 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.CopyOrigins;
 import io.millrace.common.metadata.CopyOrigins.Kind;
-import io.millrace.common.metadata.CopyOrigins.Origin;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.command.World;
 import io.millrace.controller.delivery.FunctionCommands;
@@ -39,8 +38,9 @@ class OriginCommandsTest {
         world.stream("failed", 1);
 
         assertThat(origins("failed")).containsExactly(origin(Kind.FUNCTION_FAILURES, "orders"));
-        assertThat(CopyOrigins.copiesOf(world.image(), world.stream("orders").uid()))
-                .extracting(copy -> copy.stream().isDeleted())
+        assertThat(world.image().streams().values())
+                .filteredOn(stream -> !CopyOrigins.stored(stream).isEmpty())
+                .extracting(stream -> stream.isDeleted())
                 .containsExactly(false, false, true);
     }
 
@@ -118,8 +118,14 @@ class OriginCommandsTest {
     }
 
     private List<Origin> origins(String stream) {
-        return CopyOrigins.of(world.image(), world.stream(stream));
+        return CopyOrigins.stored(world.stream(stream)).stream()
+                .map(origin ->
+                        new Origin(Kind.of(origin.getKind()), origin.getStreamName(), CopyOrigins.localUid(origin)))
+                .distinct()
+                .toList();
     }
+
+    private record Origin(Kind kind, String streamName, long streamUid) {}
 
     private Origin origin(Kind kind, String stream) {
         return new Origin(kind, stream, world.stream(stream).uid());

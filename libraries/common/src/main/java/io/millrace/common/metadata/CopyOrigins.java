@@ -60,38 +60,7 @@ public final class CopyOrigins {
         }
     }
 
-    /**
-     * One origin, which may be gone.
-     *
-     * @param streamName its name when its records were copied
-     * @param streamUid 0 if it is unknown, or in another cluster
-     */
-    public record Origin(Kind kind, String streamName, long streamUid) {}
-
-    /** A stream, which may be a deleted one, that has records of another. */
-    public record Copy(Kind kind, StreamInfo stream) {}
-
     private CopyOrigins() {}
-
-    /** Returns the direct origins of a stream, oldest first. */
-    public static List<Origin> of(MetadataImage image, StreamInfo copy) {
-        return stored(copy).stream()
-                .map(origin -> new Origin(Kind.of(origin.getKind()), origin.getStreamName(), localUid(origin)))
-                .distinct()
-                .toList();
-    }
-
-    /** Returns the direct copies of the stream with a UID, which may be gone. They include deleted ones that are not being purged. */
-    public static List<Copy> copiesOf(MetadataImage image, long originUid) {
-        return image.streams().values().stream()
-                .filter(stream -> stream.status() != StreamStatus.DELETING)
-                .flatMap(stream -> stored(stream).stream()
-                        .filter(origin -> originUid != 0 && localUid(origin) == originUid)
-                        .map(origin -> Kind.of(origin.getKind()))
-                        .distinct()
-                        .map(kind -> new Copy(kind, stream)))
-                .toList();
-    }
 
     /** Returns the direct origins of a stream with what it keeps of their rules. */
     public static List<StreamOrigin> stored(StreamInfo copy) {

@@ -4,6 +4,7 @@ import io.millrace.common.erasure.ErasedRecords;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.CopyOrigins;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
@@ -51,7 +52,7 @@ final class BucketSweeper {
     Step step(GroupReplica replica, StreamInfo stream, ErasedRecords records, ErasureState state, long maxBytes) {
         NavigableSet<String> folders = objects.folders(
                 DeletedStreams.publicName(stream),
-                Stream.concat(Stream.of(stream.uid()), SavedStreams.replaced(view.image(), stream))
+                Stream.concat(Stream.of(stream.uid()), replaced(view.image(), stream))
                         .collect(Collectors.toSet()));
         if (objects.isUnconfirmed()) {
             return new Step(
@@ -79,6 +80,16 @@ final class BucketSweeper {
             next.getSweepBuilder().setFolder(folder).clearAfter().clearVersions();
         }
         return new Step(next.build(), folder == null, 0, "");
+    }
+
+    /** Returns the UIDs of the streams of this name that a rejoin has replaced, and that are gone. */
+    private static Stream<Long> replaced(MetadataImage image, StreamInfo stream) {
+        return image.streams().values().stream()
+                .flatMap(copy -> CopyOrigins.stored(copy).stream())
+                .filter(origin -> origin.getKind() == CopyOrigins.Kind.DIVERGED.stored()
+                        && origin.getStreamName().equals(DeletedStreams.publicName(stream)))
+                .map(CopyOrigins::localUid)
+                .filter(uid -> uid != 0 && image.stream(uid).isEmpty());
     }
 
     /** The search of one part of a listing. */
