@@ -124,7 +124,7 @@ record ControllerFace(
         return Stream.of(
                         Kind.MIRROR.ofAll(controller.mirrors().problems(image())),
                         Kind.RESTORE.ofAll(MirrorStreams.unfinishedRestores(image())),
-                        Kind.RESTORE.ofAll(ErasureLedger.unreadableStreams(image())),
+                        Kind.ERASURE.ofAll(ErasureLedger.unreadableStreams(image())),
                         Kind.BALANCER.ofAll(balancer.report().imbalances()),
                         Kind.PLACEMENT.ofAll(duties.imbalances()),
                         controller.purger().findings(image()),

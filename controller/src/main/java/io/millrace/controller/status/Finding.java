@@ -40,6 +40,7 @@ public record Finding(Kind kind, String text) {
         SLOW_CHANGE(Level.PROBLEM),
         CONTROLLER(Level.PROBLEM),
         MIRROR(Level.PROBLEM),
+        ERASURE(Level.PROBLEM),
         CERTIFICATE_EXPIRY(Level.PROBLEM),
         REJECTED_WRITES(Level.PROBLEM),
         HELD_RECORDS(Level.WARNING),

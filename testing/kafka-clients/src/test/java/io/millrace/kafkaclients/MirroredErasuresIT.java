@@ -3,6 +3,14 @@ package io.millrace.kafkaclients;
 import static io.millrace.cli.Commands.millrace;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.millrace.common.erasure.KeyHashes;
+import io.millrace.mirror.ClusterCalls;
+import io.millrace.proto.api.v1.DescribeLayoutRequest;
+import io.millrace.proto.api.v1.Erasure;
+import io.millrace.proto.api.v1.ErasureLedgerServiceGrpc;
+import io.millrace.proto.api.v1.ImportErasureRequest;
+import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.TestSettings;
@@ -13,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -187,6 +196,43 @@ class MirroredErasuresIT {
 
         assertThat(erase(east, "reused")).startsWith("0:");
         assertThat(FileSearch.filesWith(directory.resolve("west"), "REUSED-")).isEmpty();
+    }
+
+    /** The source keeps both records here, as if a copier had read the second one just before it was erased. */
+    @Test
+    void aCopyAppliesAnEntryToRecordsThatArriveAfterIt() {
+        east.streams().create("late");
+        east.streams().put("late", "ann", "LATE-first");
+        assertThat(mirror(east, west, "run", "late", "--once")).startsWith("0:");
+        east.streams().put("late", "ann", "LATE-second");
+        east.streams().put("late", "ann", "written afterward");
+        ClusterCalls calls = ClusterCalls.of(west.client());
+        ByteString salt = ByteString.copyFromUtf8("salt");
+        ImportErasureRequest request = ImportErasureRequest.newBuilder()
+                .setStreamName("late")
+                .setStreamUid(calls.call(
+                                MirrorStreamServiceGrpc.getDescribeLayoutMethod(),
+                                DescribeLayoutRequest.newBuilder()
+                                        .setStreamName("late")
+                                        .build())
+                        .getStreamUid())
+                .setErasure(Erasure.newBuilder()
+                        .setSalt(salt)
+                        .setKeyHashes(new KeyHashes(salt).ofAll(List.of(ByteString.copyFromUtf8("ann"))))
+                        .setNextShardNumber(1)
+                        .addOpenShards(0)
+                        .addEnds(2))
+                .build();
+        BooleanSupplier isApplied = () -> calls.call(ErasureLedgerServiceGrpc.getImportErasureMethod(), request)
+                .getApplied();
+
+        assertThat(isApplied.getAsBoolean()).isFalse();
+        Await.until(
+                "the first record is erased", () -> west.streams().texts("late").isEmpty());
+        assertThat(mirror(east, west, "run", "late", "--once")).startsWith("0:");
+        Await.until("the entry is applied", isApplied);
+
+        assertThat(west.streams().texts("late")).containsExactly("written afterward");
     }
 
     private static boolean has(TestCluster cluster, String stream, String text) {

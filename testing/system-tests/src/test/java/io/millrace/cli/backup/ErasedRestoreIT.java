@@ -116,6 +116,30 @@ class ErasedRestoreIT {
     }
 
     @Test
+    void aRestoredStreamCannotBeReadAndIsNotHealthyUntilItsErasuresAreApplied() throws IOException {
+        Site lost = start("lost", 1, "");
+        lost.cluster().streams().create(STREAM);
+        lost.put(STREAM, "leaves", MARKER);
+        lost.put(STREAM, "stays", "kept");
+        Path backups = backUp(lost, "backups");
+        lost.erase(STREAM, "leaves");
+        stop();
+        Site restored = prepare("restored", 1, "");
+        succeeds(Commands.run(
+                "cluster", "restore", "--config", restored.settings().getFirst(), "--from=" + backups));
+        // An erasure waits for the directory of a former replica.
+        Path obstacle = Files.createDirectories(restored.data().resolve("dev-1/groups/group-99"));
+        restored.cluster().start();
+
+        assertThat(restored.problems()).contains("Stream orders cannot be read");
+        assertThatThrownBy(() -> restored.cluster().kinesis().get(STREAM)).hasMessageContaining("cannot be read");
+
+        Files.delete(obstacle);
+        restored.awaitReadable();
+        assertThat(restored.cluster().kinesis().get(STREAM)).containsExactly("kept");
+    }
+
+    @Test
     void streamsThatWerePurgedBeforeTheErasureComeBackWithoutItsRecords() throws IOException {
         Site lost = start("lost", 1, "");
         for (String stream : List.of(STREAM, "other")) {
