@@ -3,7 +3,7 @@ package io.millrace.kafkaclients.deny;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaMethodCall;
+import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.millrace.cli.Commands;
@@ -50,7 +50,7 @@ class EveryCopyIT {
             "DeliveryEngine",
             "FunctionEngine",
             "GuardedStore",
-            "LossConsent",
+            "Notes",
             "OldVersions",
             "OutputStore",
             "PartitionNames",
@@ -138,7 +138,8 @@ class EveryCopyIT {
                                         .map(name -> "io.millrace." + name)
                                         .toList())
                         .stream()
-                        .filter(type -> type.getMethodCallsFromSelf().stream().anyMatch(EveryCopyIT::writes))
+                        .filter(type ->
+                                type.getCodeUnitAccessesFromSelf().stream().anyMatch(EveryCopyIT::writes))
                         .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""));
         List<Object> known = Stream.of(
                         Stream.of(Kind.values()),
@@ -153,7 +154,7 @@ class EveryCopyIT {
                 .containsExactlyInAnyOrderElementsOf(known);
     }
 
-    private static boolean writes(JavaMethodCall call) {
+    private static boolean writes(JavaCodeUnitAccess<?> call) {
         return call.getName().equals("getImportBlocksMethod")
                 || (call.getTargetOwner().isAssignableTo(ObjectStore.class)
                         && List.of("write", "copy").contains(call.getName()));

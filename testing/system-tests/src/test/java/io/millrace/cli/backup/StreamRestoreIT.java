@@ -801,22 +801,22 @@ class StreamRestoreIT {
     void recordsDoNotArriveWhereTheirSchemaIdsMeanSomethingElse() throws Exception {
         List<String> fields = List.of("net", "gross", "tax", "unused");
         IntStream.range(0, 4).forEach(i -> importSchema(client, fields.get(i), 701 + i));
-        createTopic("prices", 1, Map.of());
-        client.put("prices", "key", "plain".getBytes(UTF_8));
-        client.put("prices", "key", framed(701));
+        createTopic("quotes", 1, Map.of());
+        client.put("quotes", "key", "plain".getBytes(UTF_8));
+        client.put("quotes", "key", framed(701));
         try (KafkaProducer<String, String> producer = cluster.kafka().producer(Map.of())) {
-            ProducerRecord<String, String> record = new ProducerRecord<>("prices", "key", null);
+            ProducerRecord<String, String> record = new ProducerRecord<>("quotes", "key", null);
             record.headers().add("__key_schema_id", framed(703));
             producer.send(record).get();
         }
-        client.put("prices", "key", framed(702));
+        client.put("quotes", "key", framed(702));
         cluster.streams().create("unframed");
         client.put("unframed", "key", new byte[8]);
-        String place = backUp(directory.resolve("prices").toString());
+        String place = backUp(directory.resolve("quotes").toString());
         client.registry().delete("net", false);
         client.registry().delete("net", true);
 
-        assertThat(restore("prices", place, "--as", "prices-back", "--access-key", keyWithoutSchemas(cluster)))
+        assertThat(restore("quotes", place, "--as", "quotes-back", "--access-key", keyWithoutSchemas(cluster)))
                 .startsWith("0: ");
         try (TestCluster other = TestCluster.builder(directory.resolve("other"))
                 .servers(1)
@@ -826,23 +826,23 @@ class StreamRestoreIT {
                             + " --config " + settings + " --endpoint " + other.endpoint())
                     .split(" ", -1));
             importSchema(other.client(), "discount", 702);
-            assertThat(restore.apply("prices"))
+            assertThat(restore.apply("quotes"))
                     .startsWith("1: ")
                     .contains("701 (missing), 702 (another schema), 703 (missing).", "--without-schemas");
-            assertThat(ClusterCalls.of(other.client()).streams("prices"::equals))
+            assertThat(ClusterCalls.of(other.client()).streams("quotes"::equals))
                     .isEmpty();
             String limited = " --access-key " + keyWithoutSchemas(other);
             assertThat(restore.apply("unframed" + limited)).startsWith("0: ");
-            assertThat(restore.apply("prices --as anyway --without-schemas")).startsWith("0: ");
+            assertThat(restore.apply("quotes --as anyway --without-schemas")).startsWith("0: ");
 
             other.client().registry().delete("discount", false);
             other.client().registry().delete("discount", true);
             IntStream.range(0, 3).forEach(i -> importSchema(other.client(), fields.get(i), 701 + i));
-            assertThat(restore.apply("prices" + limited))
+            assertThat(restore.apply("quotes" + limited))
                     .startsWith("1: ")
                     .contains("701 (needs millrace:DescribeSchema");
-            assertThat(restore.apply("prices")).startsWith("0: ");
-            assertThat(other.streams().texts("prices")).hasSize(4);
+            assertThat(restore.apply("quotes")).startsWith("0: ");
+            assertThat(other.streams().texts("quotes")).hasSize(4);
         }
     }
 
