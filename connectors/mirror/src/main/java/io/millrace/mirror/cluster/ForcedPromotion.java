@@ -101,10 +101,7 @@ public final class ForcedPromotion {
                     .forEach(names::add);
             // A former source keeps the leases of the reshards that a rejoin has undone, until a mirror replaces them.
             if (copy.getLineage().getPromotions() > 0) {
-                names.addAll(leases.of(
-                        copy.getStreamName(),
-                        copy,
-                        other -> other.getStreamName().equals(Rejoin.savedName(copy))));
+                names.addAll(leases.of(copy.getStreamName(), copy, other -> false));
             }
         }
         return names;

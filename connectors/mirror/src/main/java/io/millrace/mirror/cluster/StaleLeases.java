@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
+import io.millrace.common.metadata.DivergedStreams;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.proto.api.v1.LayoutShard;
@@ -21,8 +22,8 @@ import java.util.function.Supplier;
  * Finds the lease tables that have followed a reshard which a stream lacks, because it has gone back to an earlier state. The KCL would
  * take the open parents for finished.
  *
- * <p>The table of an application with one stream does not name it. Such a table counts unless its leases contradict the stream, or show
- * that they belong to another one. The cluster is read once. Calls block.
+ * <p>The table of an application with one stream does not name it. Such a table counts unless its leases contradict the stream, or have a
+ * sequence number that only an unrelated stream has issued. Equal shards prove nothing. The cluster is read once. Calls block.
  */
 public final class StaleLeases {
     private final Supplier<Map<String, List<KclLease>>> tables;
@@ -57,37 +58,50 @@ public final class StaleLeases {
             return leases.stream().noneMatch(lease -> precedes(lease) || contradicts(lease));
         }
 
-        boolean hasIssuedOneOf(List<KclLease> leases) {
-            return leases.stream()
-                    .anyMatch(lease -> of(lease).isPresent() && epoch(lease).isPresent());
+        /** Streams of the same second have equal sequence numbers, so only a shard that this one lacks tells them apart. */
+        boolean cannotHaveIssued(KclLease lease) {
+            return of(lease).isEmpty() && epoch(lease).isPresent();
         }
     }
 
     public StaleLeases(ClusterCalls cluster) {
-        Site site = new Site(cluster);
-        tables = Suppliers.memoize(() -> {
-            Map<String, List<KclLease>> leases = new TreeMap<>();
-            site.tables().stream()
-                    .flatMap(name -> site.table(name).stream())
-                    .forEach(found -> leases.put(
-                            found.getTable().getTableName(),
-                            KclLease.in(found.getTable(), site.items(found.getTable()))));
-            return leases;
-        });
-        streams = Suppliers.memoize(() -> site.streams(any -> true).stream()
+        this(() -> tables(new Site(cluster)), () -> layouts(new Site(cluster)));
+    }
+
+    StaleLeases(Supplier<Map<String, List<KclLease>>> tables, Supplier<List<StreamLayout>> layouts) {
+        this.tables = Suppliers.memoize(tables::get);
+        streams =
+                Suppliers.memoize(() -> layouts.get().stream().map(Shards::new).toList());
+    }
+
+    private static Map<String, List<KclLease>> tables(Site site) {
+        Map<String, List<KclLease>> leases = new TreeMap<>();
+        site.tables().stream()
+                .flatMap(name -> site.table(name).stream())
+                .forEach(found -> leases.put(
+                        found.getTable().getTableName(), KclLease.in(found.getTable(), site.items(found.getTable()))));
+        return leases;
+    }
+
+    private static List<StreamLayout> layouts(Site site) {
+        return site.streams(any -> true).stream()
                 .flatMap(name -> site.find(name).stream())
-                .map(Shards::new)
-                .toList());
+                .toList();
     }
 
     /**
      * Returns the names of the tables.
      *
      * @param layout the shards with which the stream of this name is to continue
-     * @param isRelative tells the streams that continue the same shards under another name
+     * @param isRestored tells the streams that were restored from it under another name
      */
-    public List<String> of(String name, StreamLayout layout, Predicate<StreamLayout> isRelative) {
+    public List<String> of(String name, StreamLayout layout, Predicate<StreamLayout> isRestored) {
         Shards stream = new Shards(layout);
+        Predicate<StreamLayout> isRelative = isRestored
+                .or(other -> other.getStreamName().startsWith(DivergedStreams.prefix(name)))
+                .or(other -> other.getLineage()
+                        .getOrigin()
+                        .equals(layout.getLineage().getOrigin()));
         return tables.get().entrySet().stream()
                 .filter(table -> {
                     List<KclLease> unnamed = table.getValue().stream()
@@ -97,22 +111,19 @@ public final class StaleLeases {
                                     .anyMatch(lease -> lease.stream().equals(name) && stream.precedes(lease))
                             || (unnamed.stream().anyMatch(stream::precedes)
                                     && unnamed.stream().noneMatch(stream::contradicts)
-                                    && !belongElsewhere(unnamed, name, isRelative));
+                                    && !(unnamed.stream().anyMatch(stream::cannotHaveIssued)
+                                            && fitOnlyStrangers(unnamed, name, isRelative)));
                 })
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    private boolean belongElsewhere(List<KclLease> leases, String name, Predicate<StreamLayout> isRelative) {
-        List<Shards> all = streams.get().stream()
-                .filter(other -> !other.layout().getStreamName().equals(name))
+    private boolean fitOnlyStrangers(List<KclLease> leases, String name, Predicate<StreamLayout> isRelative) {
+        List<StreamLayout> fitting = streams.get().stream()
+                .filter(other -> !other.layout().getStreamName().equals(name) && other.explains(leases))
+                .map(Shards::layout)
                 .toList();
-        List<Shards> relatives =
-                all.stream().filter(other -> isRelative.test(other.layout())).toList();
-        return relatives.stream().noneMatch(relative -> relative.explains(leases))
-                && all.stream()
-                        .anyMatch(other ->
-                                other.explains(leases) && (!relatives.isEmpty() || other.hasIssuedOneOf(leases)));
+        return !fitting.isEmpty() && fitting.stream().noneMatch(isRelative);
     }
 
     private static boolean differs(String decimal, ByteString hashKey) {

@@ -474,8 +474,11 @@ class StreamRestoreIT {
         String place = backUpOneRecord("leased");
         String parent =
                 cluster.streams().read("leased").getFirst().sequenceNumber().toString();
-        client.admin().updateShardCount("leased", 2);
-        client.admin().awaitActive("leased", Await.LIMIT);
+        cluster.streams().create("lookalike");
+        for (String stream : List.of("leased", "lookalike")) {
+            client.admin().updateShardCount(stream, 2);
+            client.admin().awaitActive(stream, Await.LIMIT);
+        }
         cluster.streams().create("unrelated", 4);
         putEverywhere("unrelated");
         Map<String, String> unrelated = new TreeMap<>();
@@ -499,6 +502,7 @@ class StreamRestoreIT {
             assertThat(restore("leased", place)).startsWith("1: ").contains(": children, finished, several. ");
             assertThat(exists("leased")).isFalse();
             assertThat(restore("leased", place, "--as", "leased-back")).startsWith("0: ");
+            assertThat(restore("leased", place)).startsWith("1: ").contains(": children, finished, several. ");
             assertThat(restore("leased", place, "--keep-positions", "children,several"))
                     .startsWith("1: ")
                     .contains(": finished. ");

@@ -245,13 +245,10 @@ public final class TargetStream {
 
     /** Returns the lease tables that are ahead of the reshards of a backup's stream. */
     List<String> staleLeaseTables(BackedUpStream stream) {
-        Predicate<StreamLayout> isRelative = other -> other.getLineage()
-                        .getOrigin()
-                        .equals(stream.layout().getLineage().getOrigin())
-                || RestoreMark.of(other)
-                        .filter(mark -> mark.streamUid() == stream.info().uid())
-                        .isPresent();
-        return patiently(() -> Optional.of(new StaleLeases(calls).of(name, stream.layout(), isRelative)));
+        Predicate<StreamLayout> isRestored = other -> RestoreMark.of(other)
+                .filter(mark -> mark.streamUid() == stream.info().uid())
+                .isPresent();
+        return patiently(() -> Optional.of(new StaleLeases(calls).of(name, stream.layout(), isRestored)));
     }
 
     /** Gives the stream the positions of its consumers. It must not be writable yet. */
