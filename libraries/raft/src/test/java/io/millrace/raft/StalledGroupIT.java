@@ -207,7 +207,7 @@ class StalledGroupIT {
         CompletableFuture<Void> locked = new CompletableFuture<>();
         followers()
                 .forEach(node -> disk(node).beforeEachStep((step, path) -> {
-                    if (cluster.host(node).division(GROUP).getRaftLog().getFlushIndex() >= jointEntry) {
+                    if (division().getRaftLog().getNextIndex() > jointEntry + 1) {
                         locked.join();
                     }
                 }));
