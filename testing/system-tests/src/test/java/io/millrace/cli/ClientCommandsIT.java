@@ -210,9 +210,9 @@ class ClientCommandsIT {
         assertThat(run("get", "chain", "--offset", "2", "-o", "raw")).isZero();
         assertThat(cli.out).isEqualTo("r2\n");
         assertThat(run("topic", "add-partitions", "chain", "--total", "2")).isZero();
-        // The hash of "a" is in the lower half, which continues partition 0, and that of "b" is in the upper half.
+        // A topic places keys as Kafka's Java producer does: "a" in partition 0, and "d" in partition 1.
         assertThat(run("put", "chain", "r3", "r4", "-k", "a")).isZero();
-        assertThat(run("put", "chain", "other", "-k", "b")).isZero();
+        assertThat(run("put", "chain", "other", "-k", "d")).isZero();
 
         Map<String, String> fromOffset = Map.of(
                 "0",
