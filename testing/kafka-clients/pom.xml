@@ -12,6 +12,11 @@
   <name>Millrace :: Tests with Kafka clients</name>
   <description>Unmodified Kafka clients and tools against real servers.</description>
 
+  <properties>
+    <!-- One JVM runs all tests of this module, which takes over half an hour on two cores. -->
+    <test.timeout-seconds>3600</test.timeout-seconds>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
