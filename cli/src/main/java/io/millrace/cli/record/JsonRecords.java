@@ -15,6 +15,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKey;
 import io.millrace.common.record.Utf8;
 import io.millrace.formats.key.KeyNotation;
+import io.millrace.formats.record.Framing;
 import io.millrace.formats.record.PlainJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -130,9 +131,7 @@ final class JsonRecords {
             return Encoding.REQUIRED;
         }
         // A record with a schema ID can be valid UTF-8 too.
-        return isBase64(json, "data") || (value != null && value.length > 0 && value[0] == 0)
-                ? Encoding.NONE
-                : Encoding.OPTIONAL;
+        return isBase64(json, "data") || (value != null && Framing.isLikely(value)) ? Encoding.NONE : Encoding.OPTIONAL;
     }
 
     private static InputRecord.Key key(JsonNode json) {

@@ -6,6 +6,7 @@ import io.millrace.common.error.QuotedText;
 import io.millrace.formats.key.KeyNotation;
 import io.millrace.formats.key.TopicKeys;
 import io.millrace.formats.record.BadRecordException;
+import io.millrace.formats.record.Framing;
 import io.millrace.formats.record.PlainJson;
 import io.millrace.formats.record.RecordDecoder;
 import java.util.Optional;
@@ -15,7 +16,6 @@ import java.util.function.Consumer;
 final class ShownData {
 
     private static final int MAX_REMARKS = 5;
-    private static final int PREFIX_BYTES = 5;
 
     private final Optional<RecordDecoder> decoder;
     private final TopicKeys keys;
@@ -67,7 +67,7 @@ final class ShownData {
     /** Mentions each option once, if a record looks as though it needs it. */
     void suggestOptions(ReadRecord record, Optional<TopicKeys.Printed> key) {
         byte[] data = record.data();
-        if (decoder.isEmpty() && remarked == 0 && data.length > PREFIX_BYTES && data[0] == 0) {
+        if (decoder.isEmpty() && remarked == 0 && Framing.isLikely(data)) {
             remarked++;
             remarks.accept("If these are Avro, Protobuf or JSON Schema records, --decode prints them as JSON.");
         }

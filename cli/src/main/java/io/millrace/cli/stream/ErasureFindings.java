@@ -116,11 +116,29 @@ record ErasureFindings(KeyCensus census, List<KeyList.Entry> entries, Optional<K
             return Optional.of("The stream has similar keys, which are listed above. Erase them too, or add --exact if"
                     + " they are other keys.");
         }
+        if (!census.glue().foreignSchemas().isEmpty()) {
+            return Optional.of("The stream has keys in Glue's framing whose schemas are not in the subject "
+                    + census.glue().subject()
+                    + ", so your keys may remain with other fields. Name the subject of these schema IDs"
+                    + " with --key-schema: "
+                    + Joiner.on(", ").join(census.glue().foreignSchemas())
+                    + ". If they have several subjects, erase with each, and add --exact.");
+        }
         return Optional.of(census.versionsWithout())
                 .filter(versions -> !versions.isEmpty())
                 .map(versions -> "The stream has keys in these versions of their subject, which cannot express a key as"
                         + " it is written: " + Joiner.on(", ").join(versions) + ". If it has other fields there, erase"
                         + " it in that form too. Then add --exact.");
+    }
+
+    /** Returns why the keys may remain among those in Glue's framing. No option about spellings overrules this. */
+    Optional<String> undecoded() {
+        return census.glue()
+                .undecoded()
+                .map(id -> "Some keys of the stream have Glue's framing, but cannot be decoded with its schema version "
+                        + id
+                        + ", so they may be among yours. Import that schema, and repeat the command. If you mean only"
+                        + " keys without a schema, add --key-format.");
     }
 
     /** Quotes text for a shell. A line of a file may have characters that a terminal must not get. */

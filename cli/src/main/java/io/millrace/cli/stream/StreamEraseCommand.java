@@ -151,6 +151,7 @@ final class StreamEraseCommand implements Callable<Integer> {
                 .map(
                         cause -> "Some keys of the stream could not be decoded, and may be among yours: " + cause
                                 + " Repeat the command when the registry can be read, or add --key-format text if you mean only text.")
+                .or(before::undecoded)
                 .or(() -> list.isExact() ? Optional.empty() : before.doubt());
         if (remaining > 0 && result.keptAggregates() == 0) {
             failure = Optional.of("A second search still found " + Human.count(remaining, "record")

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** The cluster's registry for one page, with the viewer's permissions. After a failure, it asks no more. Not thread-safe. */
 final class ViewerRegistry implements Registry {
 
-    /** Binary data that merely begins with a zero byte names another schema in every record. */
+    /** Binary data that merely begins like a schema ID names another schema in every record. */
     private static final int MAX_REQUESTS = 200;
 
     private final Viewer viewer;

@@ -29,6 +29,16 @@ public interface Decoder {
      */
     Decoded decode(ConsumerRecord record, RecordStep step) throws UnprocessableException;
 
+    /**
+     * Returns how many bytes of a record {@link #decode} decompresses. If there are any, it fetches their schemas, so that the memory for
+     * decompression is not held while a registry is slow.
+     *
+     * @throws NotYetException if the record must be offered again
+     */
+    default int prepareCompressed(ConsumerRecord record, RecordStep step) {
+        return 0;
+    }
+
     /** Returns the JSON of a value that further steps process before it becomes a row. */
     default byte[] jsonForColumns(JsonNode value) throws BadRecordException {
         return PlainJson.bytes(value);

@@ -6,6 +6,7 @@ import io.millrace.client.RecordDetails;
 import io.millrace.common.env.TimeSource;
 import io.millrace.formats.column.SubjectColumns;
 import io.millrace.formats.record.BadRecordException;
+import io.millrace.formats.record.Framing;
 import io.millrace.formats.record.KeyDecoder;
 import io.millrace.formats.record.PlainJson;
 import io.millrace.formats.record.RecordDecoder;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes the records of one worker with the schemas of a registry. */
 public final class SchemaDecoder implements Decoder {
@@ -96,6 +98,29 @@ public final class SchemaDecoder implements Decoder {
         } catch (RegistryUnavailableException e) {
             throw new NotYetException(e.getMessage());
         }
+    }
+
+    @Override
+    public int prepareCompressed(ConsumerRecord record, RecordStep step) {
+        byte[] key = decodesKeys ? record.key() : null;
+        int bytes = compressedBytes(record.data()) + compressedBytes(key);
+        try {
+            if (bytes > 0) {
+                decoder(step).prefetch(record.data(), record.headers(), RecordDecoder.VALUE_HEADER);
+                keys.prefetch(key, record.headers());
+            }
+        } catch (RegistryUnavailableException e) {
+            throw new NotYetException(e.getMessage());
+        } catch (NotYetException e) {
+            throw e;
+        } catch (RuntimeException | StackOverflowError ignored) {
+            // Decoding fails in the same way, and sends only this record to the error output.
+        }
+        return bytes;
+    }
+
+    private static int compressedBytes(byte @Nullable [] data) {
+        return data != null && Framing.of(data).filter(Framing::isCompressed).isPresent() ? data.length : 0;
     }
 
     @Override

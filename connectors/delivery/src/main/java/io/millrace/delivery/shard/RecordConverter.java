@@ -17,11 +17,17 @@ record RecordConverter(DeliveryParts parts, List<RecordStep> steps, PayloadForma
                 format,
                 parts.target().deadLetters(),
                 parts.target().decoder());
-        return fitting(
-                record,
-                steps.stream().anyMatch(step -> step.kind() == RecordStep.Kind.DECOMPRESS_GZIP)
-                        ? parts.memory().decompressing(record.data().length, apply)
-                        : apply.get());
+        int compressed = compressedBytes(record);
+        return fitting(record, compressed > 0 ? parts.memory().decompressing(compressed, apply) : apply.get());
+    }
+
+    private int compressedBytes(ConsumerRecord record) {
+        if (RecordStep.decodes(steps)) {
+            return parts.target().decoder().prepareCompressed(record, steps.get(0));
+        }
+        return steps.stream().anyMatch(step -> step.kind() == RecordStep.Kind.DECOMPRESS_GZIP)
+                ? record.data().length
+                : 0;
     }
 
     /** A record that needs most of the memory might never find room, so it goes to the error output unchanged. */

@@ -46,6 +46,7 @@ public final class KeyCensus {
     private final SetMultimap<String, ByteBuffer> found = LinkedHashMultimap.create();
     private final Set<Integer> schemaIds = new HashSet<>();
     private final SetMultimap<List<?>, Similar> similar = LinkedHashMultimap.create();
+    private final GlueKeys glue;
     private long matches;
     private Optional<Similar> ambiguous = Optional.empty();
     private Optional<TopicKeys.Printed> example = Optional.empty();
@@ -60,6 +61,7 @@ public final class KeyCensus {
         this.keys = keys;
         matcher = keys.matcher(typed, notation);
         isGuess = notation.isEmpty();
+        glue = new GlueKeys(keys, isGuess && typed.stream().allMatch(KeyNotation::isBinary));
         Iterables.concat(typed, parts).forEach(text -> suspects.put(caseless(text), text));
         if (notation.equals(Optional.of(KeyNotation.SCHEMA))
                 && !keys.subject().writers().isEmpty()) {
@@ -80,6 +82,9 @@ public final class KeyCensus {
             Set<String> selecting = matcher.keysOf(record);
             selecting.forEach(typed -> found.put(typed, ByteBuffer.wrap(key)));
             counts.addAll(selecting);
+            if (matcher.comparesValues()) {
+                glue.add(key, record.headers());
+            }
             if (!selecting.isEmpty()) {
                 matches++;
                 ambiguous = ambiguous.or(
@@ -176,8 +181,22 @@ public final class KeyCensus {
         return unchecked;
     }
 
-    /** Returns the bytes that follow from the typed keys alone. They also reach aborted records, which no reader sees. */
+    /** Returns what was seen of the keys in Glue's framing. */
+    public GlueKeys glue() {
+        return glue;
+    }
+
+    /** Returns the bytes that follow from the typed keys and the stream's framings. They also reach aborted records, which no reader sees. */
     public Set<ByteBuffer> derivedBytes() {
+        Set<ByteBuffer> all = typedBytes();
+        matcher.knownEncodings().values().stream()
+                .flatMap(glue::framed)
+                .map(ByteBuffer::wrap)
+                .forEach(all::add);
+        return all;
+    }
+
+    private Set<ByteBuffer> typedBytes() {
         Set<ByteBuffer> all = new LinkedHashSet<>(matcher.plainBytes());
         matcher.knownEncodings().values().forEach(encoding -> all.add(ByteBuffer.wrap(encoding.bytes())));
         return all;
@@ -186,12 +205,12 @@ public final class KeyCensus {
     /** Returns the bytes in the records that do not follow from the typed keys, as with spaces in JSON or a schema ID in a header. */
     public Set<ByteBuffer> otherBytes() {
         found.asMap().forEach((typed, bytes) -> {
-            if (matcher.knownEncodings().containsKey(typed)) {
+            if (matcher.knownEncodings().containsKey(typed) || glue.hasFormats()) {
                 keys.requireOneMessage(
                         typed, bytes.stream().map(ByteBuffer::array).toList());
             }
         });
-        return Sets.difference(foundBytes(), derivedBytes()).immutableCopy();
+        return Sets.difference(foundBytes(), typedBytes()).immutableCopy();
     }
 
     /** Returns whether only reading can find all records, because the keys may have a schema. */

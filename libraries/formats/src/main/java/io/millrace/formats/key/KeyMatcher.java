@@ -82,6 +82,11 @@ public final class KeyMatcher {
                 .orElse(Set.of());
     }
 
+    /** Returns whether keys with a schema are compared by their values. */
+    boolean comparesValues() {
+        return !values.isEmpty();
+    }
+
     Set<ByteBuffer> plainBytes() {
         return plain.keySet();
     }

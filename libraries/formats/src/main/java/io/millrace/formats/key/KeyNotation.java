@@ -107,14 +107,22 @@ public enum KeyNotation {
                     .filter(key -> number.print(key).equals(Optional.of(typed.strip())))
                     .ifPresent(all::add);
         }
-        // Base64 is printed with padding, and only for keys that are not text. Many words decode to unrelated integers.
-        (hasHexPrefix(typed)
-                        ? HEX.parse(typed)
-                        : BASE64.parse(typed)
-                                .filter(key -> TEXT.print(key).isEmpty()
-                                        && BASE64.print(key).equals(Optional.of(typed))))
-                .ifPresent(all::add);
+        binary(typed).ifPresent(all::add);
         return all;
+    }
+
+    /** Returns whether a tool may have printed a key like this that is not text. */
+    static boolean isBinary(String typed) {
+        return binary(typed).isPresent();
+    }
+
+    private static Optional<byte[]> binary(String typed) {
+        // Base64 is printed with padding, and only for keys that are not text. Many words decode to unrelated integers.
+        return hasHexPrefix(typed)
+                ? HEX.parse(typed)
+                : BASE64.parse(typed)
+                        .filter(key ->
+                                TEXT.print(key).isEmpty() && BASE64.print(key).equals(Optional.of(typed)));
     }
 
     /** Returns the notation of integers that a key of this size may have. */

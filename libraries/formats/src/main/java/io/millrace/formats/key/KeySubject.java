@@ -12,6 +12,7 @@ import com.google.common.collect.Sets;
 import com.google.protobuf.Descriptors.Descriptor;
 import io.millrace.client.Header;
 import io.millrace.formats.record.BadRecordException;
+import io.millrace.formats.record.Framing;
 import io.millrace.formats.record.PlainJson;
 import io.millrace.formats.record.RecordDecoder;
 import io.millrace.formats.record.RecordEncoder;
@@ -22,7 +23,6 @@ import io.millrace.formats.schema.AvroSchema;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.ProtobufSchema;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -193,9 +193,12 @@ final class KeySubject {
 
     /** Returns the schema ID with which a key seems to begin, unless a header names its schema. */
     static OptionalInt leadingId(byte[] key, List<Header> headers) {
-        return key.length <= Integer.BYTES || key[0] != 0 || RecordDecoder.namesKeySchema(headers)
-                ? OptionalInt.empty()
-                : OptionalInt.of(ByteBuffer.wrap(key).getInt(1));
+        return framing(key, headers).map(Framing::id).orElse(OptionalInt.empty());
+    }
+
+    /** Returns how a key seems to begin, unless a header names its schema. */
+    static Optional<Framing> framing(byte[] key, List<Header> headers) {
+        return Framing.of(key).filter(it -> !RecordDecoder.namesKeySchema(headers));
     }
 
     /** Returns the IDs of the versions, or none if they cannot be read. */

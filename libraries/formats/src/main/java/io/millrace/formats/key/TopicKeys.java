@@ -45,7 +45,7 @@ public final class TopicKeys {
     /**
      * A key as text.
      *
-     * @param schemaId the ID with which the key begins, if it was decoded with a schema
+     * @param schemaId the ID of the schema that the key's first bytes name, if it was decoded with that
      */
     public record Printed(String text, KeyNotation notation, OptionalInt schemaId) {}
 
@@ -77,7 +77,9 @@ public final class TopicKeys {
                 return new Printed(
                         new String(PlainJson.bytes(value.get()), StandardCharsets.UTF_8),
                         wanted,
-                        KeySubject.leadingId(key, headers));
+                        glueFormat(key, headers)
+                                .map(it -> OptionalInt.of(it.schemaId()))
+                                .orElseGet(() -> KeySubject.leadingId(key, headers)));
             }
         } catch (BadRecordException tooLarge) {
             return print(key, headers, KeyNotation.HEX);
@@ -166,6 +168,10 @@ public final class TopicKeys {
         return new KeyMatcher(typed, notation, subject, decoder);
     }
 
+    Optional<RecordDecoder.GlueFormat> glueFormat(byte[] key, List<Header> headers) {
+        return decoder.glueFormat(key, headers);
+    }
+
     KeySubject subject() {
         return subject;
     }
@@ -237,6 +243,11 @@ public final class TopicKeys {
                     .filter(writer.encoder()::isFormatOf)
                     .forEach(key -> examples.putIfAbsent(
                             writer.message(), KeyNotation.HEX.print(key).orElseThrow()));
+        }
+        for (byte[] key : keys) {
+            glueFormat(key, List.of())
+                    .ifPresent(format -> examples.putIfAbsent(
+                            format.message(), KeyNotation.HEX.print(key).orElseThrow()));
         }
         if (examples.size() > 1) {
             throw invalid(

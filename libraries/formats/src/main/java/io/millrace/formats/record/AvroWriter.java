@@ -275,7 +275,11 @@ final class AvroWriter {
     }
 
     static void zigzag(long value, ByteArrayOutputStream out) {
-        long rest = (value << 1) ^ (value >> (Long.SIZE - 1));
+        varint((value << 1) ^ (value >> (Long.SIZE - 1)), out);
+    }
+
+    static void varint(long value, ByteArrayOutputStream out) {
+        long rest = value;
         for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
             out.write((int) (rest & 0x7f) | 0x80);
         }

@@ -5,7 +5,6 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import io.millrace.client.Header;
 import io.millrace.formats.schema.SchemaParser;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,17 +17,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a record names its schema: a zero byte and an ID of 4 bytes, or a one and a GUID of 16, in a header or before the data. For
- * Protobuf, the position of the message in its file follows.
+ * A key or value that names its schema, in a header or before the data. For Protobuf, the position of the message in its file follows.
  *
- * @param schema an {@link Integer} or a {@link UUID}
  * @param position continues after the ID
  * @param data the same input as {@code position}, unless the ID is in a header
  */
-record Frame(Object schema, Input position, Input data) {
-
-    private static final int ID = 0;
-    private static final int GUID = 1;
+record Frame(Framing framing, Input position, Input data) {
 
     /** Returns null if the record names no schema. */
     static @Nullable Frame of(byte[] data, List<Header> headers, String headerName) throws BadRecordException {
@@ -36,23 +30,35 @@ record Frame(Object schema, Input position, Input data) {
         for (Header candidate : headers) {
             header = candidate.name().equals(headerName) ? candidate.value() : header;
         }
-        Input in = new Input(header == null ? data : header);
-        int version = in.remaining() == 0 ? -1 : in.unsignedByte();
-        Object schema;
-        if (version == ID && in.remaining() >= Integer.BYTES) {
-            schema = (int) in.bigEndian(Integer.BYTES);
-        } else if (version == GUID && in.remaining() >= 2 * Long.BYTES) {
-            schema = new UUID(in.bigEndian(Long.BYTES), in.bigEndian(Long.BYTES));
-        } else if (header == null) {
-            return null;
-        } else {
+        byte[] named = header == null ? data : header;
+        Framing framing = Framing.of(named).orElse(null);
+        if (header != null && (framing == null || framing.isGlue())) {
             throw new BadRecordException("its header " + headerName + " holds no schema ID");
         }
-        return new Frame(schema, in, header == null ? in : new Input(data));
+        if (framing == null) {
+            return null;
+        }
+        Input in = new Input(named);
+        in.skip(framing.length());
+        return new Frame(framing, in, header == null ? in : new Input(data));
+    }
+
+    /** Returns an {@link Integer} or a {@link UUID}. */
+    Object schema() {
+        return framing.schema();
+    }
+
+    /** Returns the frame whose data can be read. */
+    Frame decompressed() throws BadRecordException {
+        if (!framing.isCompressed()) {
+            return this;
+        }
+        Input plain = GlueBody.inflate(data);
+        return new Frame(framing, plain, plain);
     }
 
     /**
-     * Reads the position of the message. Serializers disagree about it: some count the entry types of maps among the nested messages,
+     * Reads the position of the message in Confluent's framing. Serializers disagree about it: some count the entry types of maps among the nested messages,
      * others do not, and the KafkaJS client writes no position. Where that leaves a choice, the data decides, and then the reader.
      *
      * @param expected the message that the reader wants, if it wants only one
@@ -129,8 +135,7 @@ record Frame(Object schema, Input position, Input data) {
     /** The bytes before the data of a record. */
     static byte[] prefix(int id, @Nullable Descriptor message) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(
-                ByteBuffer.allocate(1 + Integer.BYTES).put((byte) ID).putInt(id).array());
+        out.writeBytes(new Framing(Framing.Kind.ID, id).bytes());
         Deque<Integer> indexes = new ArrayDeque<>();
         for (Descriptor type = message; type != null; type = type.getContainingType()) {
             indexes.push(type.getIndex());

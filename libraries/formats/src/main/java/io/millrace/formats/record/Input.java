@@ -1,6 +1,8 @@
 package io.millrace.formats.record;
 
 import com.google.common.base.Utf8;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -78,6 +80,11 @@ final class Input {
             throw new BadRecordException("a string is not valid UTF-8");
         }
         return text;
+    }
+
+    /** Returns the remaining bytes, without advancing. */
+    InputStream stream() {
+        return new ByteArrayInputStream(data, at, remaining());
     }
 
     Input slice(long length) throws BadRecordException {

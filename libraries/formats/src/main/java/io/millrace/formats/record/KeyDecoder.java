@@ -82,6 +82,13 @@ public final class KeyDecoder {
         return value;
     }
 
+    /** As {@link RecordDecoder#prefetch}. */
+    public void prefetch(byte @Nullable [] key, List<Header> headers) {
+        if (key != null && settings.decodes()) {
+            decoder.prefetch(key, headers, RecordDecoder.KEY_HEADER);
+        }
+    }
+
     /** Returns the JSON of a decoded key with trailing spaces if it would otherwise have the length of a binary integer. */
     public byte[] unambiguous(byte[] json, boolean isTombstone) {
         return isTombstone && settings.isInteger() && json.length <= Long.BYTES

@@ -44,7 +44,15 @@ public final class RecordDecoder {
         JsonNode read(Frame frame) throws BadRecordException;
     }
 
-    private record Prepared(Body body, int chars) {}
+    /**
+     * How a key in Glue's framing is written.
+     *
+     * @param message the name of a Protobuf message, or else empty
+     */
+    public record GlueFormat(Framing framing, int schemaId, String message) {}
+
+    /** @param messages those of a Protobuf schema, as Glue counts them */
+    private record Prepared(int id, List<Descriptor> messages, Body body, int chars) {}
 
     private final Registry registry;
     private final @Nullable ParsedSchema reader;
@@ -108,6 +116,40 @@ public final class RecordDecoder {
         }
     }
 
+    /** Returns how a key is written, or empty unless it has Glue's framing with a schema of the registry. */
+    public Optional<GlueFormat> glueFormat(byte[] key, List<Header> headers) {
+        try {
+            Frame frame = Frame.of(key, headers, KEY_HEADER);
+            if (frame == null || !frame.framing().isGlue()) {
+                return Optional.empty();
+            }
+            Prepared prepared = prepared(frame);
+            String name = prepared.messages().isEmpty()
+                    ? ""
+                    : GlueBody.readMessage(frame.decompressed().position(), prepared.messages())
+                            .getFullName();
+            return Optional.of(new GlueFormat(frame.framing(), prepared.id(), name));
+        } catch (BadRecordException plainKey) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Fetches the schema of a key or value, so that decoding it next need not wait for the registry.
+     *
+     * @param headerName {@link #KEY_HEADER} or {@link #VALUE_HEADER}
+     */
+    public void prefetch(byte[] data, List<Header> headers, String headerName) {
+        try {
+            Frame frame = Frame.of(data, headers, headerName);
+            if (frame != null) {
+                var unused = prepared(frame);
+            }
+        } catch (BadRecordException reportedByDecoding) {
+            // The problem is remembered.
+        }
+    }
+
     /** Returns whether a header, and not the key's first bytes, names the key's schema. */
     public static boolean namesKeySchema(List<Header> headers) {
         return headers.stream().anyMatch(header -> header.name().equals(KEY_HEADER));
@@ -136,13 +178,18 @@ public final class RecordDecoder {
         if (frame == null) {
             return Optional.empty();
         }
-        Prepared prepared = schemas.getIfPresent(frame.schema());
-        Body body = (prepared == null ? fetch(frame.schema()) : prepared).body();
+        Body body = prepared(frame).body();
+        Frame plain = frame.decompressed();
         try {
-            return Optional.of(body.read(frame));
+            return Optional.of(body.read(plain));
         } catch (BadRecordException e) {
             throw new BadRecordException("it does not match schema " + frame.schema() + ": " + e.getMessage());
         }
+    }
+
+    private Prepared prepared(Frame frame) throws BadRecordException {
+        Prepared prepared = schemas.getIfPresent(frame.schema());
+        return prepared == null ? fetch(frame.schema()) : prepared;
     }
 
     private Prepared fetch(Object id) throws BadRecordException {
@@ -157,7 +204,10 @@ public final class RecordDecoder {
         try {
             if (entry.isPresent()) {
                 SchemaLoader.Loaded loaded = SchemaLoader.load(registry, entry.get());
-                Prepared prepared = new Prepared(body(loaded.schema()), loaded.chars());
+                List<Descriptor> messages =
+                        loaded.schema() instanceof ProtobufSchema it ? GlueBody.messages(it.file()) : List.of();
+                Prepared prepared =
+                        new Prepared(loaded.id(), messages, body(loaded.schema(), messages), loaded.chars());
                 beforeNewSchema.check(loaded);
                 schemas.put(id, prepared);
                 return prepared;
@@ -171,7 +221,7 @@ public final class RecordDecoder {
         throw new BadRecordException(problem);
     }
 
-    private Body body(ParsedSchema writer) {
+    private Body body(ParsedSchema writer, List<Descriptor> messages) {
         if (writer instanceof AvroSchema avro) {
             AvroReader steps = new AvroReader(avro.schema(), (reader instanceof AvroSchema it ? it : avro).schema());
             return frame -> steps.read(frame.data());
@@ -179,7 +229,9 @@ public final class RecordDecoder {
         if (writer instanceof ProtobufSchema protobuf) {
             Descriptor expected = protobuf.message(message).orElse(null);
             return frame -> {
-                Descriptor written = frame.message(protobuf.file(), expected);
+                Descriptor written = frame.framing().isGlue()
+                        ? GlueBody.readMessage(frame.position(), messages)
+                        : frame.message(protobuf.file(), expected);
                 if (!message.isEmpty() && !written.equals(expected)) {
                     throw new BadRecordException("it is the message " + written.getFullName() + ", but only " + message
                             + " is read; choose the message with --message, or with 'subject.message' in SQL");

@@ -49,6 +49,11 @@ public final class RecordEncoder {
         return Bytes.concat(prefix, Arrays.copyOfRange(data, writer.prefix.length, data.length));
     }
 
+    /** Returns data that this encoder has written, in Glue's framing. */
+    public byte[] inGlueFraming(byte[] data, Framing framing) {
+        return GlueBody.write(framing, message, Arrays.copyOfRange(data, prefix.length, data.length));
+    }
+
     /** Encodes one JSON value. */
     public byte[] encode(byte[] json) throws BadRecordException {
         return encode(PlainJson.parse(json));

@@ -14,6 +14,7 @@ import io.millrace.common.record.SequenceNumber;
 import io.millrace.formats.record.RecordDecoder;
 import io.millrace.formats.registry.Registry;
 import io.millrace.formats.schema.SchemaType;
+import io.millrace.testkit.GlueSample;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -104,6 +105,61 @@ class TopicKeysTest {
         KeyCensus census = new KeyCensus(keys, List.of(typed), notation, List.of());
         Stream.of(stored).forEach(key -> census.add(record(key, new byte[1])));
         return census;
+    }
+
+    private GlueSample addGlue(String name) {
+        GlueSample sample = GlueSample.named(name);
+        add(SchemaType.valueOf(sample.type()), sample.schema());
+        return sample.withId(new UUID(-1, versions.size()));
+    }
+
+    @Test
+    void aKeyInGluesFramingIsFoundByItsValue() {
+        GlueSample seven = addGlue("key-7");
+        GlueSample eight = GlueSample.named("key-8").withId(seven.versionId());
+
+        KeyCensus census = census("{\"id\":7}", ANY, seven.plain(), seven.zlib(), eight.plain());
+
+        assertThat(census.foundBytes()).containsExactly(ByteBuffer.wrap(seven.plain()), ByteBuffer.wrap(seven.zlib()));
+        assertThat(census.otherBytes()).isEqualTo(census.foundBytes());
+        assertThat(census.glue().undecoded()).isEmpty();
+        assertThat(census.glue().foreignSchemas()).isEmpty();
+        assertThat(keys.guess(record(seven.zlib(), null)))
+                .contains(new TopicKeys.Printed("{\"id\":7,\"region\":\"eu\"}", KeyNotation.SCHEMA, OptionalInt.of(1)));
+        assertThat(census("{\"id\":7}", ANY, eight.plain(), eight.zlib()).derivedBytes())
+                .as("the bytes of aborted records")
+                .containsAll(census.foundBytes());
+        assertThatThrownBy(() -> keys.encode("{\"id\":7}", UNNAMED, sample(seven.plain())))
+                .hasMessageContaining("would not replace its records");
+    }
+
+    @Test
+    void gluesProtobufKeysAreToldApartByTheirMessage() {
+        GlueSample order = addGlue("protobuf-key");
+        GlueSample account = GlueSample.named("protobuf-account").withId(order.versionId());
+
+        assertThat(census("{\"id\":7}", SCHEMA, order.zlib()).derivedBytes())
+                .filteredOn(key -> key.get(0) != 0)
+                .containsExactly(ByteBuffer.wrap(order.zlib()));
+        assertThatThrownBy(census("{\"id\":7}", SCHEMA, order.zlib(), account.plain())::otherBytes)
+                .hasMessageContainingAll("fits several messages", "shop.Account is", "shop.OrderKey is");
+    }
+
+    @Test
+    void aGlueKeyThatCannotBeDecodedIsReportedUnlessBytesAreSought() {
+        GlueSample unknown = GlueSample.named("key-7");
+        byte[] hash = hex("ab".repeat(32));
+        String typedHash = "0x" + "ab".repeat(32);
+
+        assertThat(census("7", ANY, unknown.plain(), hash).glue().undecoded()).contains(unknown.versionId());
+        assertThat(census("7", SCHEMA, unknown.zlib()).glue().undecoded()).isPresent();
+        assertThat(census(typedHash, ANY, unknown.plain()).glue().undecoded()).isPresent();
+        assertThat(census(typedHash, ANY, unknown.plain(), hash).glue().undecoded())
+                .isEmpty();
+        assertThat(census("7", Optional.of(KeyNotation.TEXT), unknown.plain())
+                        .glue()
+                        .undecoded())
+                .isEmpty();
     }
 
     private List<byte[]> allEncodings(String typed) {
