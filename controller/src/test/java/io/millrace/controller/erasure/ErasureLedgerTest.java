@@ -113,26 +113,49 @@ class ErasureLedgerTest {
                 .build();
         MetadataEntry imported = ErasureLedgerApi.imported(world.image(), request);
         world.refuse(imported, ErrorCode.RESOURCE_IN_USE, "writable");
+        demote();
+        world.accept(imported);
+        world.ignore(imported);
+        assertThat(ErasureBounds.end(last().getErasure(), 0)).isEqualTo(Long.MAX_VALUE);
+
+        promote();
+
+        assertThat(last().getState()).isEqualTo(ErasureEntry.State.STATE_PENDING);
+        assertThat(IntStream.range(0, 3).mapToLong(shard -> ErasureBounds.end(last().getErasure(), shard)))
+                .containsExactly(4L, 0L, 0L);
+    }
+
+    /** The former source applies the first entry only within its bounds, so the repetition must reach it. */
+    @Test
+    void aRepetitionAfterAPromotionNeedsNewConfirmations() {
+        erase(10, true, "ann");
+        demote();
+        promote();
+
+        ErasureEntry repeated = erase(10, false, "ann");
+
+        assertThat(repeated.getErasure().getPromotions()).isEqualTo(1);
+        assertThat(repeated.getNeededNumber()).isEqualTo(repeated.getNumber());
+    }
+
+    private void demote() {
         world.accept(MetadataEntry.newBuilder()
                 .setDemoteStream(DemoteStreamRequest.newBuilder()
                         .setStreamName("s")
                         .setOwner("mirror")
-                        .setOrigin(world.image().cluster().clusterId() + "/" + request.getStreamUid()))
+                        .setOrigin(world.image().cluster().clusterId() + "/"
+                                + world.stream("s").uid()))
                 .build());
-        world.finish("s", shard -> 0).accept(imported);
-        world.ignore(imported);
-        assertThat(ErasureBounds.end(last().getErasure(), 0)).isEqualTo(Long.MAX_VALUE);
+        world.finish("s", shard -> 0);
+    }
 
+    private void promote() {
         world.accept(MetadataEntry.newBuilder()
                 .setPromoteStream(PromoteStreamRequest.newBuilder()
                         .setStreamName("s")
                         .setOwner("mirror")
                         .putPromotedAt(0, 4))
                 .build());
-
-        assertThat(last().getState()).isEqualTo(ErasureEntry.State.STATE_PENDING);
-        assertThat(IntStream.range(0, 3).mapToLong(shard -> ErasureBounds.end(last().getErasure(), shard)))
-                .containsExactly(4L, 0L, 0L);
     }
 
     @Test

@@ -8,8 +8,10 @@ import io.millrace.common.erasure.KeyHashes;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.Erasure;
+import io.millrace.proto.api.v1.ErasureEntry;
 import io.millrace.proto.api.v1.ErasureLedgerServiceGrpc;
 import io.millrace.proto.api.v1.ImportErasureRequest;
+import io.millrace.proto.api.v1.ListErasuresRequest;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
@@ -144,6 +146,35 @@ class MirroredErasuresIT {
         assertThat(mirror(west, east, "run", "returns", "--once")).startsWith("0:");
 
         assertThat(east.streams().texts("returns.diverged-1")).containsExactly("written afterward");
+    }
+
+    @Test
+    void anErasureThatReturnsThroughAThirdClusterSparesLaterRecords() {
+        try (TestCluster north =
+                TestCluster.builder(directory.resolve("north")).unlimited().start()) {
+            east.streams().create("third");
+            east.streams().put("third", "ann", "erased");
+            assertThat(erase(east, "third")).startsWith("0:");
+            assertThat(mirror(east, west, "run", "third", "--once")).startsWith("0:");
+            east.streams().put("third", "ann", "written afterward");
+            assertThat(millrace(west, "mirror", "promote", "third", "--force")).startsWith("0:");
+            assertThat(mirror(west, north, "run", "third", "--once")).startsWith("0:");
+            assertThat(millrace(north, "mirror", "promote", "third", "--force")).startsWith("0:");
+
+            assertThat(mirror(north, east, "rejoin", "third")).startsWith("0:");
+            assertThat(mirror(north, east, "run", "third", "--once")).startsWith("0:");
+
+            assertThat(east.streams().texts("third.diverged-2")).containsExactly("written afterward");
+            assertThat(ClusterCalls.of(east.client())
+                            .call(
+                                    ErasureLedgerServiceGrpc.getListErasuresMethod(),
+                                    ListErasuresRequest.newBuilder()
+                                            .setStreamName("third")
+                                            .build())
+                            .getEntriesList())
+                    .extracting(ErasureEntry::getState)
+                    .containsExactly(ErasureEntry.State.STATE_APPLIED);
+        }
     }
 
     @Test

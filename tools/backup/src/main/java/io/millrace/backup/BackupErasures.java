@@ -179,13 +179,7 @@ public final class BackupErasures {
                 List.of(name, roots.stream().map(StreamInfo::uid).toList()),
                 first -> new ErasedCopies(restored, name, roots));
         return Stream.concat(
-                namesakes.stream()
-                        .map(stream -> erasure.toBuilder()
-                                .setStreamUid(stream.uid())
-                                .clearOpenShards()
-                                .clearEnds()
-                                .mergeFrom(ErasureBounds.ALL)
-                                .build()),
+                namesakes.stream().map(stream -> ErasureBounds.forCopy(erasure, stream.uid())),
                 copies.erasures(erasure).stream());
     }
 

@@ -18,6 +18,7 @@ import io.millrace.controller.command.Stamp;
 import io.millrace.proto.api.v1.Erasure;
 import io.millrace.proto.api.v1.ErasureEntry;
 import io.millrace.proto.api.v1.ErasureFollower;
+import io.millrace.proto.api.v1.Lineage;
 import io.millrace.proto.storage.v1.AdvanceErasures;
 import io.millrace.proto.storage.v1.ErasureCommand;
 import io.millrace.proto.storage.v1.ErasureRecord;
@@ -93,10 +94,14 @@ public final class ErasureCommands {
         }
         ClusterInfo cluster = image.cluster();
         long number = cluster.nextUid();
+        Lineage lineage = MirrorStreams.lineage(cluster, stream);
+        long promotions = command.getImported() ? given.getPromotions() : lineage.getPromotions();
         Erasure erasure = given.toBuilder()
                 .setStreamName(DeletedStreams.publicName(stream))
                 .setStreamCreatedMillis(stream.createdMillis())
-                .setOrigin(MirrorStreams.lineage(cluster, stream).getOrigin())
+                .setOrigin(lineage.getOrigin())
+                .setPromotions(promotions)
+                .setBeforePromotion(promotions < lineage.getPromotions())
                 .setRecordedMillis(stamp.nowMillis())
                 .build();
         Optional<Row> repeated = command.getImported() ? Optional.empty() : repeated(image, erasure);
@@ -109,6 +114,7 @@ public final class ErasureCommands {
                 .setSourceClusterId(command.getSourceClusterId())
                 .setState(command.getImported() ? ErasureEntry.State.STATE_PENDING : ErasureEntry.State.STATE_APPLIED)
                 .setNeededNumber(repeated.filter(row -> command.getFoundNothing()
+                                && row.erasure().getPromotions() == promotions
                                 && row.entry().getRepetitionsList().equals(List.of(given.getId()))
                                 && stamp.nowMillis() - row.recordedMillis() < keptMillis(stream))
                         .map(row -> row.entry().getNeededNumber())

@@ -24,6 +24,20 @@ public final class ErasureBounds {
         return index < 0 ? Long.MAX_VALUE : erasure.getEnds(index);
     }
 
+    /** Returns an erasure that covers every record of its keys. */
+    public static Erasure unbounded(Erasure erasure) {
+        return erasure.toBuilder().clearOpenShards().clearEnds().mergeFrom(ALL).build();
+    }
+
+    /**
+     * Returns an erasure for another stream that has the records of its own, with their offsets. All of those are older than the
+     * erasure, unless a promotion lies between it and its arrival.
+     */
+    public static Erasure forCopy(Erasure erasure, long copyUid) {
+        return (erasure.getBeforePromotion() ? erasure : unbounded(erasure))
+                .toBuilder().setStreamUid(copyUid).build();
+    }
+
     /**
      * Returns an erasure that covers no record which a stream will get from now on. A restored or promoted stream needs that, because
      * it may lack offsets and shards that the erasure covers.

@@ -91,19 +91,15 @@ record Target(StreamInfo stream, boolean isRoot, boolean hasRecords, List<String
 
     /** Returns what an erasure of the root means for this stream. The results have different IDs. */
     List<Erasure> erasures(Erasure ofRoot) {
-        Erasure unbounded = ofRoot.toBuilder()
-                .setStreamUid(stream.uid())
-                .clearOpenShards()
-                .clearEnds()
+        Erasure ofCopy = ErasureBounds.forCopy(ofRoot, stream.uid()).toBuilder()
                 .setQueue(isQueue)
-                .mergeFrom(ErasureBounds.ALL)
                 .build();
         List<Erasure> erasures = new ArrayList<>();
         if (hasRecords) {
-            erasures.add(ofRoot.getStreamUid() == stream.uid() ? ofRoot : copiedPart(unbounded));
+            erasures.add(ofRoot.getStreamUid() == stream.uid() ? ofRoot : copiedPart(ofCopy));
         }
         if (!copiedFrom.isEmpty()) {
-            erasures.add(unbounded.toBuilder()
+            erasures.add(ErasureBounds.unbounded(ofCopy).toBuilder()
                     .setId(~ofRoot.getId())
                     .addAllCopiedFrom(ofRoot.getCopiedFromCount() == 0 ? copiedFrom : List.of())
                     .build());
