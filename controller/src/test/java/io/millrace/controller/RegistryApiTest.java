@@ -26,6 +26,7 @@ import io.millrace.proto.api.v1.DeleteSubjectRequest;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.GetRegisteredSchemaRequest;
 import io.millrace.proto.api.v1.GetSchemaVersionRequest;
+import io.millrace.proto.api.v1.ImportSchemaGuidRequest;
 import io.millrace.proto.api.v1.ListSubjectsRequest;
 import io.millrace.proto.api.v1.PutSchemaRequest;
 import io.millrace.proto.api.v1.RegisterSchemaRequest;
@@ -52,9 +53,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +69,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RegistryApiTest {
 
     private static final Stamp STAMP = new Stamp(0, Quotas.of(Limits.UNLIMITED), Optional.empty());
+
+    private static final String AMAZONS = "b7b4a7f0-9c96-4e4a-a687-fb5de9ef0c63";
 
     @TempDir
     Path directory;
@@ -98,6 +103,87 @@ class RegistryApiTest {
                         .getVersionsList())
                 .extracting(SubjectVersion::getSubject)
                 .containsExactly("a", "b");
+    }
+
+    @Test
+    void anAliasNamesItsSchemaUntilItsVersionIsRemoved() {
+        RegisteredSchema own = register("a", record("a")).getSchema();
+        register("z", record("x"));
+        SchemaVersion imported = alias("z", record("a"), 7, AMAZONS.toUpperCase(Locale.ROOT));
+        assertThat(imported.getSchema()).isEqualTo(own);
+        assertThat(alias("z", record("a"), 7, AMAZONS)).isEqualTo(imported);
+        assertThat(alias("z", record("a"), 0, own.getGuid())).isEqualTo(imported);
+        delete("z", false);
+
+        RegisteredSchema found = byGuid(AMAZONS);
+        assertThat(found.getGuid()).isEqualTo(AMAZONS);
+        assertThat(found.getId()).isEqualTo(own.getId());
+        assertThat(found.getVersionsList())
+                .extracting(it -> it.getSubject() + it.getVersion())
+                .containsExactly("z7", "a1");
+        RegistryState reloaded = RegistryState.EMPTY.apply(machine().registry().toRecords());
+        assertThat(reloaded.schemas(AMAZONS)).hasSize(1);
+        assertThat(reloaded.aliasCount()).isEqualTo(1);
+
+        delete("z", true);
+        rejected(RegistryError.SCHEMA_NOT_FOUND, () -> byGuid(AMAZONS));
+    }
+
+    @Test
+    void anAliasRebindsNeitherAGuidNorAVersion() {
+        String own = alias("a", record("a"), 0, AMAZONS).getSchema().getGuid();
+        for (String taken : List.of(own, AMAZONS)) {
+            assertThat(rejected(RegistryError.OPERATION_NOT_PERMITTED, () -> alias("b", record("b"), 0, taken)))
+                    .hasMessageContaining(taken + " belongs to another schema");
+        }
+        String free = new UUID(1, 1).toString();
+        rejected(RegistryError.OPERATION_NOT_PERMITTED, () -> alias("a", record("b"), 1, free));
+        configure(config("a").setMode(RegistryMode.REGISTRY_MODE_READONLY));
+        rejected(RegistryError.OPERATION_NOT_PERMITTED, () -> alias("a", record("a"), 1, free));
+        assertThat(machine().registry().versionCount()).isEqualTo(1);
+    }
+
+    @Test
+    void aNewSchemaGetsItsGuidAlthoughAnAliasHadIt() {
+        String future = register("a", record("a")).getSchema().getGuid();
+        delete("a", false);
+        delete("a", true);
+        int squatter = alias("b", record("b"), 0, future).getSchema().getId();
+
+        RegisteredSchema registered = register("a", record("a")).getSchema();
+
+        assertThat(registered.getId()).isNotEqualTo(squatter);
+        assertThat(byGuid(future).getSource()).isEqualTo(registered.getSource());
+        delete("a", false);
+        delete("a", true);
+        rejected(RegistryError.SCHEMA_NOT_FOUND, () -> byGuid(future));
+    }
+
+    @Test
+    void aliasesAreValidatedAndLimited() {
+        assertThat(catchThrowable(() -> alias("a", record("a"), 0, "1-2-3-4-5")))
+                .hasMessageContaining("'1-2-3-4-5'");
+        for (int i = 0; i < 4; i++) {
+            alias("a", record("a"), 0, new UUID(1, i).toString());
+        }
+        assertThat(catchThrowable(() -> alias("a", record("a"), 0, AMAZONS)))
+                .hasMessageContaining("already has 4 imported GUIDs");
+    }
+
+    private SchemaVersion alias(String subject, String text, int version, String guid) {
+        return at(2).importSchemaGuid(ImportSchemaGuidRequest.newBuilder()
+                .setSubject(subject)
+                .setSource(avro(text))
+                .setVersion(version)
+                .setGuid(guid)
+                .build());
+    }
+
+    private RegisteredSchema byGuid(String guid) {
+        return at(3).getRegisteredSchema(GetRegisteredSchemaRequest.newBuilder()
+                .setGuid(guid)
+                .setIncludeVersions(true)
+                .build());
     }
 
     /** Each history lists the fields of its versions. A capital letter is a field with a default. */

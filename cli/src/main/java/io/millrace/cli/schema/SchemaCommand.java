@@ -30,6 +30,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -89,9 +90,16 @@ public final class SchemaCommand {
             @Option(names = "--import-id", paramLabel = "ID", description = "Keep this ID. The mode must be import.")
                     int id,
             @Option(
+                            names = "--import-guid",
+                            paramLabel = "UUID",
+                            description =
+                                    "Also find the schema by this GUID of another registry, or version ID of AWS Glue. Compatibility is not checked.")
+                    @Nullable
+                    UUID guid,
+            @Option(
                             names = "--import-version",
                             paramLabel = "N",
-                            description = "Keep this version. The mode must be import.")
+                            description = "Keep this version. It needs --import-guid or the mode import.")
                     int version,
             @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Parameters(index = "1", paramLabel = "FILE", description = FILE) String file)
@@ -100,14 +108,14 @@ public final class SchemaCommand {
         Optional<SchemaSource> source = options.source(file, text);
         if (source.isPresent()) {
             return connection.run(cluster -> {
-                SchemaVersion stored = cluster.registry().importVersion(name, source.get(), id, version);
+                SchemaVersion stored = store(cluster.registry(), name, source.get(), id, guid, version);
                 return output.print(
                         SchemaViews.json(stored),
                         () -> List.of("schema " + name + " is stored: version " + stored.version() + ", ID "
                                 + stored.schema().id()));
             });
         }
-        if (id != 0 || version != 0) {
+        if (id != 0 || version != 0 || guid != null) {
             throw CommandFailure.usage("A column list cannot be imported. Remove the option, or set --format.");
         }
         Schema schema = parse(file, text);
@@ -127,6 +135,17 @@ public final class SchemaCommand {
         } catch (IllegalArgumentException wrong) {
             throw CommandFailure.usage((file.equals("-") ? "standard input" : file) + ": " + wrong.getMessage());
         }
+    }
+
+    private static SchemaVersion store(
+            RegistryClient registry, String name, SchemaSource source, int id, @Nullable UUID guid, int version) {
+        if (guid == null) {
+            return registry.importVersion(name, source, id, version);
+        }
+        int number = id == 0
+                ? version
+                : registry.importVersion(name, source, id, version).version();
+        return registry.importGuid(name, source, guid, number);
     }
 
     @Command(
@@ -223,14 +242,16 @@ public final class SchemaCommand {
                             names = "--id",
                             paramLabel = "ID",
                             description = "Print the schema with the ID that a record carries.")
-                    @Nullable Integer id,
+                    @Nullable
+                    Integer id,
             @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = NAME) @Nullable String name,
             @Parameters(
                             index = "1",
                             arity = "0..1",
                             paramLabel = "VERSION",
                             description = "Version (default: the latest).")
-                    @Nullable Integer version)
+                    @Nullable
+                    Integer version)
             throws IOException {
         if (id != null && name == null) {
             return connection.run(cluster -> {
@@ -290,13 +311,15 @@ public final class SchemaCommand {
                             arity = "0..1",
                             paramLabel = "FROM",
                             description = "First version (default: the one before the latest).")
-                    @Nullable Integer from,
+                    @Nullable
+                    Integer from,
             @Parameters(
                             index = "2",
                             arity = "0..1",
                             paramLabel = "TO",
                             description = "Second version (default: the latest).")
-                    @Nullable Integer to)
+                    @Nullable
+                    Integer to)
             throws IOException {
         return connection.run(cluster -> {
             RegistryClient registry = cluster.registry();
@@ -341,16 +364,19 @@ public final class SchemaCommand {
                             paramLabel = "LEVEL",
                             description =
                                     "none, backward, forward or full. Add -transitive to check against all versions.")
-                    @Nullable String level,
+                    @Nullable
+                    String level,
             @Option(
                             names = "--mode",
                             paramLabel = "MODE",
                             description = "readwrite, readonly, readonly-override or import.")
-                    @Nullable String mode,
+                    @Nullable
+                    String mode,
             @Option(names = "--force", description = "Allow the mode import although schemas exist.") boolean force,
             @Option(names = "--reset", description = "Return to the defaults first.") boolean reset,
             @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of the schema (default: all).")
-                    @Nullable String name)
+                    @Nullable
+                    String name)
             throws IOException {
         String subject = name == null ? "" : name;
         Optional<CompatibilityLevel> newLevel =
@@ -400,7 +426,8 @@ public final class SchemaCommand {
                     boolean permanent,
             @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Parameters(index = "1", arity = "0..1", paramLabel = "VERSION", description = "Version (default: all).")
-                    @Nullable Integer version)
+                    @Nullable
+                    Integer version)
             throws IOException {
         if (version != null && version < 1) {
             throw CommandFailure.usage("The version must be at least 1, but is " + version + ".");

@@ -34,6 +34,19 @@ public interface RegistryClient {
     SchemaVersion importVersion(String subject, SchemaSource source, int id, int version);
 
     /**
+     * Adds a version with the GUID that it has in another registry, or only adds the GUID if the version exists. {@link #schema(UUID)}
+     * then also finds the schema by that GUID. The mode need not be IMPORT, and compatibility is not checked.
+     *
+     * @param subject the subject
+     * @param source the schema
+     * @param guid the GUID to keep, such as the ID of a version in AWS Glue
+     * @param version the version to keep; 0 means the one that has this schema, or else the next one
+     * @return the version
+     * @throws io.millrace.common.error.MillraceException with RESOURCE_IN_USE if the GUID or the version has another schema
+     */
+    SchemaVersion importGuid(String subject, SchemaSource source, UUID guid, int version);
+
+    /**
      * Checks whether a schema could be registered under the compatibility level of a subject.
      *
      * @param subject the subject

@@ -182,6 +182,7 @@ public final class HeapEstimator {
         return registry.bytes()
                 + 320L * registry.schemaCount()
                 + 270L * registry.versionCount()
+                + 230L * registry.aliasCount()
                 + 100L * registry.subjectCount()
                 + 220L * registry.settingsCount();
     }

@@ -16,6 +16,7 @@ import io.millrace.proto.api.v1.CheckSchemaRequest;
 import io.millrace.proto.api.v1.CheckSchemaResponse;
 import io.millrace.proto.api.v1.CompatibilityLevel;
 import io.millrace.proto.api.v1.FindSchemaVersionRequest;
+import io.millrace.proto.api.v1.ImportSchemaGuidRequest;
 import io.millrace.proto.api.v1.RegisterSchemaRequest;
 import io.millrace.proto.api.v1.RegistryMode;
 import io.millrace.proto.api.v1.RegistrySettings;
@@ -76,8 +77,51 @@ final class Registrations {
             compiler.validate(state, candidate);
             requireCompatible(state, subject, candidate, settings.getCompatibility());
         }
+        List<RegistryRecord> records = added(state, subject, number, candidate, id);
+        return new Decision<>(
+                records,
+                RegistryViews.version(state.apply(records), records.getLast().getVersion()));
+    }
+
+    Decision<SchemaVersion> importGuid(RegistryState state, ImportSchemaGuidRequest request) {
+        String subject = request.getSubject();
+        Subjects.validate(subject);
+        String guid = Aliases.parse(request.getGuid());
+        if (request.getVersion() < 0) {
+            throw RegistryError.INVALID_VERSION.exception("Versions cannot exceed " + Integer.MAX_VALUE + ".");
+        }
+        Candidate candidate = compiler.compile(state, request.getSource(), false);
+        Optional<StoredVersion> existing = matches(state, subject, candidate, true)
+                .filter(version -> request.getVersion() == 0
+                        ? !version.getDeleted()
+                        : request.getVersion() == version.getVersion())
+                .findFirst();
+        List<RegistryRecord> records = new ArrayList<>();
+        if (existing.isEmpty()) {
+            RegisterSchemaRequest plain = RegisterSchemaRequest.newBuilder()
+                    .setSubject(subject)
+                    .setVersion(request.getVersion())
+                    .build();
+            records.addAll(
+                    added(state, subject, versionNumber(state, plain, true), candidate, id(state, plain, candidate)));
+        }
+        StoredVersion before = existing.orElseGet(() -> records.getLast().getVersion());
+        RegistryState stored = state.apply(records);
+        StoredVersion after = Aliases.add(stored, before, guid);
+        if (!after.equals(before)) {
+            records.add(RegistryRecord.newBuilder().setVersion(after).build());
+        }
+        if (!records.isEmpty()) {
+            Settings.requireWritable(state, subject);
+        }
+        return new Decision<>(records, RegistryViews.version(stored, after));
+    }
+
+    /** Returns the changes that add a version. The last one is that version. */
+    private List<RegistryRecord> added(RegistryState state, String subject, int number, Candidate candidate, int id) {
         List<RegistryRecord> records = new ArrayList<>();
         if (state.schema(id).isEmpty()) {
+            records.addAll(Aliases.release(state, candidate.stored()));
             records.add(RegistryRecord.newBuilder()
                     .setSchema(candidate.stored().toBuilder().setId(id))
                     .build());
@@ -89,7 +133,7 @@ final class Registrations {
                 .setCreatedMillis(time.wallMillis())
                 .build();
         records.add(RegistryRecord.newBuilder().setVersion(version).build());
-        return new Decision<>(records, RegistryViews.version(state.apply(records), version));
+        return records;
     }
 
     StoredVersion find(RegistryState state, FindSchemaVersionRequest request) {
@@ -182,7 +226,7 @@ final class Registrations {
     }
 
     private static int id(RegistryState state, RegisterSchemaRequest request, Candidate candidate) {
-        Optional<Integer> known = state.schemas(candidate.stored().getGuid()).stream()
+        Optional<Integer> known = state.schemasWithOwnGuid(candidate.stored().getGuid()).stream()
                 .map(StoredSchema::getId)
                 .filter(id -> request.getId() == 0 || request.getId() == id)
                 .findFirst();

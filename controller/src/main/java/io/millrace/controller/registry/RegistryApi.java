@@ -21,6 +21,7 @@ import io.millrace.proto.api.v1.DeleteSubjectResponse;
 import io.millrace.proto.api.v1.GetRegisteredSchemaRequest;
 import io.millrace.proto.api.v1.GetRegistryConfigRequest;
 import io.millrace.proto.api.v1.GetSchemaVersionRequest;
+import io.millrace.proto.api.v1.ImportSchemaGuidRequest;
 import io.millrace.proto.api.v1.RegisterSchemaRequest;
 import io.millrace.proto.api.v1.RegisteredSchema;
 import io.millrace.proto.api.v1.RegistryConfig;
@@ -39,6 +40,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * RegistryService on a controller. The leader parses, checks and decides on the registry's thread, and logs only the result, so
@@ -85,6 +87,7 @@ public final class RegistryApi implements BindableService {
     public ServerServiceDefinition bindService() {
         return calls.bind(RegistryServiceGrpc.getServiceDescriptor())
                 .readLater(RegistryServiceGrpc.getRegisterSchemaMethod(), deciding(this::register))
+                .readLater(RegistryServiceGrpc.getImportSchemaGuidMethod(), deciding(this::importGuid))
                 .readLater(RegistryServiceGrpc.getDeleteSubjectMethod(), deciding(this::delete))
                 .readLater(RegistryServiceGrpc.getUpdateRegistryConfigMethod(), deciding(Settings::update))
                 .readLater(
@@ -109,11 +112,20 @@ public final class RegistryApi implements BindableService {
                     ErrorCode.RESOURCE_IN_USE,
                     "The schema " + subject + " already exists. Choose another name, or change it.");
         }
+        requireNoColumnList(now, subject);
+        return registrations.register(now, request);
+    }
+
+    private Decision<SchemaVersion> importGuid(RegistryState now, ImportSchemaGuidRequest request) {
+        requireNoColumnList(now, request.getSubject());
+        return registrations.importGuid(now, request);
+    }
+
+    private void requireNoColumnList(RegistryState now, String subject) {
         if (!now.isLive(subject) && Schemas.find(backend.image(), subject).isPresent()) {
             throw RegistryError.OPERATION_NOT_PERMITTED.exception("The name " + subject
                     + " belongs to a column list. Use another subject, or delete the column list first.");
         }
-        return registrations.register(now, request);
     }
 
     private Decision<DeleteSubjectResponse> delete(RegistryState now, DeleteSubjectRequest request) {
@@ -194,8 +206,14 @@ public final class RegistryApi implements BindableService {
                         asking.getPrincipal() + " needs millrace:DescribeSchema on a subject that has schema " + name
                                 + "."));
         RegisteredSchema.Builder response = shown(now, schema, request.getSerialized()).toBuilder();
+        String guid = request.getGuid().toLowerCase(Locale.ROOT);
+        if (request.hasGuid()) {
+            // Clients cache a schema under the GUID of the response.
+            response.setGuid(guid);
+        }
         if (request.getIncludeVersions()) {
-            now.versionsWith(schema.getId())
+            Stream.concat(now.versionsWithAlias(guid), now.versionsWith(schema.getId()))
+                    .distinct()
                     .filter(use -> access.mayDescribe(asking, use.getSubject()))
                     .limit(MAX_LISTED_VERSIONS)
                     .forEach(use -> response.addVersions(SubjectVersion.newBuilder()

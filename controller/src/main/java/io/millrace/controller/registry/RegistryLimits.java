@@ -12,6 +12,7 @@ public final class RegistryLimits {
     static final int MAX_SCHEMA_BYTES = 1 << 20;
     static final int MAX_SUBJECT_BYTES = 255;
     static final int MAX_VERSIONS_PER_SUBJECT = 10_000;
+    static final int MAX_ALIASES_PER_VERSION = 4;
 
     /** Counts the schemas that one refers to, directly or not. */
     static final int MAX_DEPENDENCIES = 200;
@@ -20,6 +21,7 @@ public final class RegistryLimits {
 
     private static final int MAX_BYTES = 64 << 20;
     private static final int MAX_VERSIONS = 100_000;
+    private static final int MAX_ALIASES = 100_000;
     private static final int MAX_SETTINGS = 20_000;
 
     private RegistryLimits() {}
@@ -29,6 +31,7 @@ public final class RegistryLimits {
         return List.of(
                 new LimitUsage("registry-bytes", state.bytes(), MAX_BYTES),
                 new LimitUsage("registry-versions", state.versionCount(), MAX_VERSIONS),
+                new LimitUsage("registry-aliases", state.aliasCount(), MAX_ALIASES),
                 new LimitUsage("registry-settings", state.settingsCount(), MAX_SETTINGS));
     }
 

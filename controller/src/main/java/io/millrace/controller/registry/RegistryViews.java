@@ -91,6 +91,9 @@ final class RegistryViews {
                 .setSubject(subject)
                 .setLatest(summary(state, latest))
                 .setVersionCount((int) state.liveVersions(subject).count())
+                .setAliasCount(state.versions(subject).values().stream()
+                        .mapToInt(StoredVersion::getAliasesCount)
+                        .sum())
                 .setSettings(Settings.effective(state, subject))
                 .build();
     }
@@ -102,6 +105,7 @@ final class RegistryViews {
                 .setType(type(state.schemaOf(version)))
                 .setDeleted(version.getDeleted())
                 .setCreatedMillis(version.getCreatedMillis())
+                .addAllAliases(version.getAliasesList())
                 .build();
     }
 }

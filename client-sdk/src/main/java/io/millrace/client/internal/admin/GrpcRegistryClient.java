@@ -16,6 +16,7 @@ import io.millrace.proto.api.v1.DescribeSubjectRequest;
 import io.millrace.proto.api.v1.GetRegisteredSchemaRequest;
 import io.millrace.proto.api.v1.GetRegistryConfigRequest;
 import io.millrace.proto.api.v1.GetSchemaVersionRequest;
+import io.millrace.proto.api.v1.ImportSchemaGuidRequest;
 import io.millrace.proto.api.v1.ListSubjectsRequest;
 import io.millrace.proto.api.v1.ListSubjectsResponse;
 import io.millrace.proto.api.v1.RegisterSchemaRequest;
@@ -49,6 +50,18 @@ public final class GrpcRegistryClient extends ServiceCalls<RegistryServiceStub> 
                         .setVersion(version)
                         .build(),
                 RegistryServiceStub::registerSchema));
+    }
+
+    @Override
+    public SchemaVersion importGuid(String subject, SchemaSource source, UUID guid, int version) {
+        return RegistryMessages.version(call(
+                ImportSchemaGuidRequest.newBuilder()
+                        .setSubject(subject)
+                        .setSource(RegistryMessages.message(source))
+                        .setGuid(guid.toString())
+                        .setVersion(version)
+                        .build(),
+                RegistryServiceStub::importSchemaGuid));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.millrace.proto.api.v1.GetRegistryConfigRequest;
 import io.millrace.proto.api.v1.GetSchemaVersionRequest;
 import io.millrace.proto.api.v1.ListSubjectsRequest;
 import io.millrace.proto.api.v1.ListSubjectsResponse;
+import io.millrace.proto.api.v1.RegisteredSchema;
 import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.RegistrySettings;
 import io.millrace.proto.api.v1.SchemaSource;
@@ -76,6 +77,10 @@ public record ClusterSource(ClusterCalls calls) implements SourceRegistry {
 
     @Override
     public SchemaSource schema(String subject, int version) {
+        return registered(subject, version).getSource();
+    }
+
+    RegisteredSchema registered(String subject, int version) {
         return calls.call(
                         RegistryServiceGrpc.getGetSchemaVersionMethod(),
                         GetSchemaVersionRequest.newBuilder()
@@ -83,8 +88,7 @@ public record ClusterSource(ClusterCalls calls) implements SourceRegistry {
                                 .setVersion(version)
                                 .setIncludeDeleted(true)
                                 .build())
-                .getSchema()
-                .getSource();
+                .getSchema();
     }
 
     @Override

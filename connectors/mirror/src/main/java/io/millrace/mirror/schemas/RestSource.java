@@ -36,12 +36,18 @@ public record RestSource(RestRegistry registry, boolean skipsMetadata) implement
         return all.stream()
                 .map(Integer::valueOf)
                 .sorted()
-                .map(number -> VersionSummary.newBuilder()
-                        .setVersion(number)
-                        .setId(version(subject, number).path("id").asInt())
+                .map(number -> summary(subject, number)
                         .setDeleted(!live.contains(number.toString()))
                         .build())
                 .toList();
+    }
+
+    private VersionSummary.Builder summary(String subject, int number) {
+        JsonNode json = version(subject, number);
+        VersionSummary.Builder summary = VersionSummary.newBuilder()
+                .setVersion(number)
+                .setId(json.path("id").asInt());
+        return json.hasNonNull("guid") ? summary.addAliases(json.get("guid").asText()) : summary;
     }
 
     @Override

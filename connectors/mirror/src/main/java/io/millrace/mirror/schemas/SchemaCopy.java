@@ -4,6 +4,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.proto.api.v1.CompatibilityLevel;
 import io.millrace.proto.api.v1.DeleteSubjectRequest;
+import io.millrace.proto.api.v1.ImportSchemaGuidRequest;
 import io.millrace.proto.api.v1.RegisterSchemaRequest;
 import io.millrace.proto.api.v1.RegistryMode;
 import io.millrace.proto.api.v1.RegistryServiceGrpc;
@@ -22,7 +23,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Copies schemas with their IDs, versions and compatibility levels. It never replaces a schema, and finishes what an interrupted
+ * Copies schemas with their IDs, GUIDs, versions and compatibility levels. It never replaces a schema, and finishes what an interrupted
  * copy has left. An instance serves one pass, on one thread.
  */
 public final class SchemaCopy {
@@ -85,6 +86,20 @@ public final class SchemaCopy {
                                 .setId(version.getId())
                                 .setVersion(number)
                                 .build());
+            }
+            for (String guid : version.getAliasesList()) {
+                // A schema's own GUID needs neither the permission nor the feature level of an alias.
+                if ((present == null || !present.getAliasesList().contains(guid))
+                        && !destination.registered(subject, number).getGuid().equals(guid)) {
+                    calls.call(
+                            RegistryServiceGrpc.getImportSchemaGuidMethod(),
+                            ImportSchemaGuidRequest.newBuilder()
+                                    .setSubject(subject)
+                                    .setSource(schema)
+                                    .setVersion(number)
+                                    .setGuid(guid)
+                                    .build());
+                }
             }
             if (version.getDeleted() && (present == null || !present.getDeleted())) {
                 deletions.push(DeleteSubjectRequest.newBuilder()

@@ -10,7 +10,7 @@ public interface SourceRegistry {
     /** Returns all subjects, including the soft-deleted ones, whose IDs records may still carry. */
     List<String> subjects();
 
-    /** Returns the number, the ID and the deleted flag of each version of a subject, oldest first. */
+    /** Returns the number, the ID, the aliases and the deleted flag of each version of a subject, oldest first. */
     List<VersionSummary> versions(String subject);
 
     SchemaSource schema(String subject, int version);

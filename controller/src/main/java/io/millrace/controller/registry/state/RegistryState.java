@@ -33,6 +33,8 @@ public final class RegistryState {
 
     private record Guid(String guid, int id) {}
 
+    private record Alias(String guid, String subject, int version) {}
+
     private record Referrer(String subject, int version, int id) {}
 
     // The fields change only in a copy that has not been published yet.
@@ -46,6 +48,8 @@ public final class RegistryState {
             Comparator.comparingInt(Use::id).thenComparing(Use::subject).thenComparingInt(Use::version));
     private TreePSet<Guid> guids =
             TreePSet.empty(Comparator.comparing(Guid::guid).thenComparingInt(Guid::id));
+    private TreePSet<Alias> aliases = TreePSet.empty(
+            Comparator.comparing(Alias::guid).thenComparing(Alias::subject).thenComparingInt(Alias::version));
     private TreePSet<Referrer> referrers = TreePSet.empty(Comparator.comparing(Referrer::subject)
             .thenComparingInt(Referrer::version)
             .thenComparingInt(Referrer::id));
@@ -62,6 +66,7 @@ public final class RegistryState {
         copy.settings = settings;
         copy.uses = uses;
         copy.guids = guids;
+        copy.aliases = aliases;
         copy.referrers = referrers;
         return copy;
     }
@@ -94,6 +99,11 @@ public final class RegistryState {
         return uses.size();
     }
 
+    /** Returns the number of aliases of all versions. */
+    public int aliasCount() {
+        return aliases.size();
+    }
+
     /** Returns the number of subjects with settings of their own, plus one if the registry has some. */
     public int settingsCount() {
         return settings.size();
@@ -113,8 +123,26 @@ public final class RegistryState {
         return schemaOf(version(reference.getSubject(), reference.getVersion()).orElseThrow());
     }
 
-    /** Returns the schemas with a GUID, by ID. Only an import can create more than one. */
+    /** Returns the schemas that a GUID names, as their own or as an alias. They differ at most in their formatting. */
     public List<StoredSchema> schemas(String guid) {
+        return Stream.concat(
+                        schemasWithOwnGuid(guid).stream(),
+                        versionsWithAlias(guid)
+                                .map(StoredVersion::getId)
+                                .distinct()
+                                .map(id -> schema(id).orElseThrow()))
+                .toList();
+    }
+
+    /** Returns the versions that have a GUID in another registry, including soft-deleted ones. */
+    public Stream<StoredVersion> versionsWithAlias(String guid) {
+        return aliases.tailSet(new Alias(guid, "", 0), true).stream()
+                .takeWhile(alias -> alias.guid().equals(guid))
+                .map(alias -> version(alias.subject(), alias.version()).orElseThrow());
+    }
+
+    /** Returns the schemas whose content has a GUID, by ID. Only an import can create more than one. */
+    public List<StoredSchema> schemasWithOwnGuid(String guid) {
         return guids.subSet(new Guid(guid, 0), true, new Guid(guid, Integer.MAX_VALUE), true).stream()
                 .map(entry -> schema(entry.id()).orElseThrow())
                 .toList();
@@ -255,6 +283,8 @@ public final class RegistryState {
     }
 
     private void add(StoredVersion version) {
+        version(version.getSubject(), version.getVersion()).ifPresent(old -> aliases = aliases.minusAll(aliases(old)));
+        aliases = aliases.plusAll(aliases(version));
         subjects =
                 subjects.plus(version.getSubject(), stored(version.getSubject()).plus(version.getVersion(), version));
         uses = uses.plus(use(version));
@@ -264,6 +294,13 @@ public final class RegistryState {
         TreePMap<Integer, StoredVersion> rest = stored(version.getSubject()).minus(version.getVersion());
         subjects = rest.isEmpty() ? subjects.minus(version.getSubject()) : subjects.plus(version.getSubject(), rest);
         uses = uses.minus(use(version));
+        aliases = aliases.minusAll(aliases(version));
+    }
+
+    private static List<Alias> aliases(StoredVersion version) {
+        return version.getAliasesList().stream()
+                .map(guid -> new Alias(guid, version.getSubject(), version.getVersion()))
+                .toList();
     }
 
     private static Use use(StoredVersion version) {

@@ -5,6 +5,7 @@ import static io.millrace.access.service.Call.harmless;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.SchemaSource;
 import java.util.List;
@@ -29,6 +30,14 @@ final class RegistryActions {
                     .logs("subject id version only_new !normalize")
                     .logsIn("SchemaSource", "!type !text")
                     .logsIn("SchemaReference", "name subject version"),
+            // A GUID has one meaning for the readers of all subjects, and nothing shows whose it is.
+            harmless(RegistryServiceGrpc.getImportSchemaGuidMethod())
+                    .needs(REGISTER, (it, names) -> subject(it.getSubject(), names))
+                    .needs(CONFIGURE, (it, names) -> subject(it.getSubject(), names))
+                    .needs(CONFIGURE, (it, names) -> names.schema("*"))
+                    .needsComputed(List.of(DESCRIBE), (it, names) -> references(it.getSource(), names))
+                    .since(FeatureLevels.SCHEMA_ALIASES, "the GUIDs of other schema registries")
+                    .logs("subject version guid"),
             harmless(RegistryServiceGrpc.getFindSchemaVersionMethod())
                     .needs(DESCRIBE, (it, names) -> subject(it.getSubject(), names))
                     .needsComputed(List.of(DESCRIBE), (it, names) -> references(it.getSource(), names))

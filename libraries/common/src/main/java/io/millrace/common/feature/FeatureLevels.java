@@ -177,5 +177,8 @@ public final class FeatureLevels {
     /** The metadata has a ledger of erasures, which mirrors and restores apply. */
     public static final int ERASURE_LEDGER = 11;
 
+    /** A version of a schema keeps the GUIDs that it has in other registries. */
+    public static final int SCHEMA_ALIASES = 11;
+
     private FeatureLevels() {}
 }

@@ -74,6 +74,8 @@ public final class RestRegistry implements Registry {
         connection.setInstanceFollowRedirects(false);
         connection.setConnectTimeout(TIMEOUT_MILLIS);
         connection.setReadTimeout(TIMEOUT_MILLIS);
+        // Without this, a registry leaves out the GUIDs.
+        connection.setRequestProperty("Confluent-Accept-Unknown-Properties", "true");
         headers.forEach(connection::setRequestProperty);
         int status = connection.getResponseCode();
         try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
