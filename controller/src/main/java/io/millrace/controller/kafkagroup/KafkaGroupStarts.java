@@ -57,13 +57,6 @@ public final class KafkaGroupStarts {
         boolean startsAtOldest() {
             return start.position() == KafkaStartPosition.KAFKA_START_EARLIEST;
         }
-
-        /** Returns whether a reshard or a request for more partitions has added it since the start. */
-        boolean isNew() {
-            return chain.links().stream()
-                    .flatMap(link -> chain.stream().shard(link.shard()).stream())
-                    .allMatch(shard -> !shard.parents().isEmpty() && shard.createdMillis() >= start.millis());
-        }
     }
 
     public KafkaGroupStarts(GroupBackend backend) {
@@ -153,7 +146,7 @@ public final class KafkaGroupStarts {
                 Optional<ShardChain.Mark> first = chain.mark(oldest);
                 Optional<ShardChain.Mark> since = it.startsAtOldest() ? first : chain.mark(later);
                 if (first.isPresent() && since.isPresent()) {
-                    start(it, group, first.get(), since.get()).ifPresent(response::addOffsets);
+                    response.addOffsets(start(it, first.get(), since.get()));
                 } else if (it.startsAtOldest()) {
                     // If this record has expired, the client looks up the oldest one itself.
                     response.addOffsets(offset(chain, chain.links().get(0).baseOffset()));
@@ -234,16 +227,11 @@ public final class KafkaGroupStarts {
         return start;
     }
 
-    private static Optional<KafkaOffset> start(
-            Unread unread, KafkaGroup group, ShardChain.Mark first, ShardChain.Mark since) {
+    private static KafkaOffset start(Unread unread, ShardChain.Mark first, ShardChain.Mark since) {
         // A record can arrive between the two measurements.
         boolean noneOlder = first.offset() == first.end() || since.offset() <= first.offset();
         long later = noneOlder ? first.offset() : since.offset();
-        // Tools that inspect a stopped group expect no offset where it has committed none and has nothing to read.
-        if (group.members().isEmpty() && !unread.isNew() && later >= first.end()) {
-            return Optional.empty();
-        }
-        return Optional.of(offset(unread.chain(), unread.start().offset(first.offset(), later)));
+        return offset(unread.chain(), unread.start().offset(first.offset(), later));
     }
 
     private static KafkaOffset offset(ShardChain chain, long offset) {

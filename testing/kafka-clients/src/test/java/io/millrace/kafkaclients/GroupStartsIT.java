@@ -191,6 +191,30 @@ class GroupStartsIT {
         }
     }
 
+    /** The test takes the steps of a client's reset itself, so that a record can arrive between them. */
+    @Test
+    void aConsumerThatAssignsGetsARecordThatArrivesWhileItStarts() throws Exception {
+        String topic = topic("starting", 2);
+        TopicPartition uncommitted = new TopicPartition(topic, 1);
+        send(topic, "old", 2, 2);
+        try (var first = consumer(topic, "classic", "assign", LATEST)) {
+            read(first, 2);
+            first.commitSync(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(1)));
+        }
+
+        try (var second = consumer(topic, "classic", "assign", LATEST)) {
+            OffsetAndMetadata start = second.committed(Set.of(uncommitted)).get(uncommitted);
+            send(topic, "new", 2, 2);
+            if (start == null) {
+                second.seekToEnd(List.of(uncommitted));
+            } else {
+                second.seek(uncommitted, start);
+            }
+
+            assertThat(read(second, 2)).containsExactlyInAnyOrder("new0", "new1");
+        }
+    }
+
     /** Exporters ask for the offsets of every group in every topic, and look up both ends of the partitions. */
     @Test
     void aMonitoringToolDoesNotMoveTheStartBack() throws Exception {
