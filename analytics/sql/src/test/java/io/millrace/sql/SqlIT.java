@@ -8,6 +8,7 @@ import io.millrace.client.Producer;
 import io.millrace.client.registry.SchemaFormat;
 import io.millrace.client.registry.SchemaSource;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.GlueSample;
 import io.millrace.testkit.cluster.SharedCluster;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
@@ -23,6 +24,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -95,6 +97,27 @@ class SqlIT {
                 .singleElement()
                 .satisfies(record -> assertThat(HexFormat.of().formatHex(record.data()))
                         .endsWith("00" + "0a03474250" + "110000000000000440"));
+    }
+
+    @Test
+    void readsGluesFraming() {
+        server.streams().create("glued", 1);
+        GlueSample order = GlueSample.named("protobuf");
+        SchemaSource source = new SchemaSource(SchemaFormat.PROTOBUF, order.schema());
+        server.client().registry().register("shop/glued", source);
+        UUID guid =
+                server.client().registry().register("glued", source).schema().guid();
+        server.client().put("glued", "k", order.withId(guid).zlib());
+
+        assertThat(ok("SELECT id, counts['a'] AS a, due FROM glued", "-o", "json")
+                        .out())
+                .containsExactly("{\"id\":7,\"a\":2,\"due\":\"2026-05-18\"}");
+        assertThat(ok(
+                                "CREATE TABLE notes (note STRING) WITH ('stream' = 'glued', 'subject' = 'shop/glued'); SELECT * FROM notes",
+                                "-o",
+                                "json")
+                        .out())
+                .containsExactly("{\"note\":\"gift\"}");
     }
 
     @Test

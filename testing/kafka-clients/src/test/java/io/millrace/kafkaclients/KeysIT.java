@@ -7,13 +7,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.CommandLineHarness;
 import io.millrace.client.KeyPlacement;
+import io.millrace.client.NewRecord;
 import io.millrace.client.Partitioner;
+import io.millrace.client.Producer;
 import io.millrace.client.ReadRecord;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.record.UserRecord;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.GlueSample;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.Tool;
@@ -384,6 +387,27 @@ class KeysIT {
         command.input = tombstones(keys).replace("null", "\"put\"");
         run(Stream.concat(Stream.of("put", topic, "--input", "json"), Stream.of(options))
                 .toArray(String[]::new));
+    }
+
+    @Test
+    void theConsoleFindsKeysAndValuesInGluesFraming() throws Exception {
+        create("glued", 1, Map.of());
+        try (Producer producer = cluster.client().producer("glued")) {
+            producer.send(new NewRecord(
+                    glue("glued-key", "key-7").plain(), glue("glued", "avro").zlib(), List.of()));
+        }
+
+        JsonNode found = console("search", Map.of("stream", "glued", "key", "{\"id\":7}", "text", "\"note\":\"gift"));
+
+        assertThat(found.path("records").findValuesAsText("key")).containsExactly("{\"id\":7,\"region\":\"eu\"}");
+        assertThat(found.at("/records/0/text").asText()).as(found::toString).isEqualTo("{\"id\":7,\"note\":\"gift\"}");
+    }
+
+    private GlueSample glue(String subject, String name) throws IOException {
+        GlueSample sample = GlueSample.named(name);
+        register(subject, name + ".avsc", sample.schema());
+        return sample.withId(
+                cluster.client().registry().latest(subject).schema().guid());
     }
 
     private String consoleFailure(Map<String, String> request) throws Exception {

@@ -23,6 +23,8 @@ import io.millrace.formats.registry.Registry;
 import io.millrace.formats.registry.RegistryUnavailableException;
 import io.millrace.formats.registry.SchemaLoader;
 import io.millrace.formats.schema.SchemaType;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.GlueSample;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,6 +34,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -44,6 +48,7 @@ class DecodedDeliveryTest {
     private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
     private final TestShard shard = new TestShard(0);
     private final List<String> fields = new ArrayList<>(List.of("n", "count"));
+    private final AtomicInteger guidLookups = new AtomicInteger();
     private boolean isDown;
 
     /** Schema N has one integer, which is named by element N - 1 of the list. */
@@ -64,7 +69,9 @@ class DecodedDeliveryTest {
 
         @Override
         public Optional<Entry> byGuid(UUID guid) {
-            return Optional.empty();
+            guidLookups.incrementAndGet();
+            return Optional.of(
+                    new Entry(9, SchemaType.AVRO, GlueSample.named("avro").schema(), List.of()));
         }
 
         @Override
@@ -117,6 +124,27 @@ class DecodedDeliveryTest {
 
         assertThat(rows()).containsExactly("n: 1");
         assertThat(shard.count("millrace_delivery_failed_records_total")).isZero();
+    }
+
+    @Test
+    void aCompressedRecordGetsItsSchemaAndThenWaitsForMemory() throws InterruptedException {
+        Target target = parquet(1);
+        DeliveryParts parts = shard.parts(environment, target, Steps.NONE, MEMORY);
+        RecordConverter converter = new RecordConverter(parts, target.steps(), RecordFormat.BYTES);
+        ConsumerRecord record = record(1, 1).withData(GlueSample.named("avro").zlib());
+        CompletableFuture<RecordContents> contents = new CompletableFuture<>();
+        Thread worker = new Thread(() -> contents.complete(converter.contents(record)));
+
+        var unused = parts.memory().decompressing((int) MEMORY, () -> {
+            worker.start();
+            Await.until(
+                    "the worker waits or ends", () -> worker.getState() == Thread.State.WAITING || !worker.isAlive());
+            assertThat(contents).isNotDone();
+            return assertThat(guidLookups).hasValue(1);
+        });
+        worker.join();
+
+        assertThat(contents).isCompletedWithValueMatching(it -> !it.isDeadLetter());
     }
 
     /** With the later version's names, the record would fill none of the interrupted file's columns. */

@@ -17,11 +17,13 @@ import io.millrace.client.ConsumerGroup;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.client.StartPosition;
+import io.millrace.client.kpl.KplAggregator;
 import io.millrace.client.registry.RegistryMode;
 import io.millrace.client.registry.SchemaFormat;
 import io.millrace.client.registry.SchemaSource;
 import io.millrace.common.erasure.Envelopes;
 import io.millrace.common.hash.HashKey;
+import io.millrace.common.record.UserRecord;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
@@ -37,6 +39,7 @@ import io.millrace.proto.api.v1.WriteItemsRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FakeVault;
 import io.millrace.testkit.FileSearch;
+import io.millrace.testkit.GlueSample;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.S3Server;
@@ -847,6 +850,34 @@ class StreamRestoreIT {
                     .contains("701 (needs millrace:DescribeSchema");
             assertThat(restore.apply("quotes")).startsWith("0: ");
             assertThat(other.streams().texts("quotes")).hasSize(4);
+        }
+    }
+
+    @Test
+    void recordsDoNotArriveWhereTheirGlueIdsAreUnknown() throws Exception {
+        GlueSample order = GlueSample.named("avro");
+        SchemaSource source = new SchemaSource(SchemaFormat.AVRO, order.schema());
+        KplAggregator aggregator = new KplAggregator();
+        aggregator.add(new UserRecord("key", null, GlueSample.named("json").plain()));
+        aggregator.add(new UserRecord("key", null, order.zlib()));
+        try (TestCluster from = TestCluster.builder(directory.resolve("glue"))
+                .servers(1)
+                .setting("cluster.secret", TestCluster.SECRET)
+                .start()) {
+            int id = client.registry().register("glued", source).schema().id();
+            from.client().registry().setMode("glued", RegistryMode.IMPORT, true);
+            from.client().registry().importVersion("glued", source, id, 1);
+            from.client().registry().importGuid("glued", source, order.versionId(), 1);
+            from.streams().create("glued");
+            from.client().put("glued", "key", aggregator.take().orElseThrow().data());
+            String place = directory.resolve("glued").toString();
+            String config = from.serverSettings(directory.resolve("glue.yaml"), 1, directory.resolve("glue"));
+            assertThat(Commands.run("cluster", "backup", "--config", config, "--to", place))
+                    .startsWith("0: ");
+
+            assertThat(restore("glued", place)).startsWith("1: ").contains(": " + order.versionId() + " (missing).");
+            client.registry().importGuid("glued", source, order.versionId(), 1);
+            assertThat(restore("glued", place)).startsWith("0: ");
         }
     }
 

@@ -17,11 +17,14 @@ import io.millrace.formats.schema.SchemaParser;
 import io.millrace.formats.schema.SchemaType;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
+import io.millrace.testkit.GlueSample;
 import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Tool;
 import io.millrace.testkit.cluster.TestCluster;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,6 +41,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.DeflaterOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -197,6 +201,66 @@ class DecodingIT {
             assertThat(run("get sales")).contains("--decode prints them as JSON");
             run("delivery delete sales");
         }
+    }
+
+    private static GlueSample registerGlue(String subject, String name) {
+        GlueSample sample = GlueSample.named(name);
+        SchemaSource source = new SchemaSource(SchemaFormat.valueOf(sample.type()), sample.schema());
+        return sample.withId(
+                client.registry().register(subject, source).schema().guid());
+    }
+
+    @Test
+    @Needs(Tool.POSTGRESQL)
+    void recordsInGluesFramingAreDeliveredAndPrinted() throws IOException {
+        run("stream create glued --shards 1");
+        GlueSample first = registerGlue("shop/glued", "avro");
+        GlueSample key = registerGlue("shop/keys", "key-7");
+        ByteArrayOutputStream bomb = new ByteArrayOutputStream();
+        bomb.write(first.zlib(), 0, 18);
+        try (OutputStream out = new DeflaterOutputStream(bomb)) {
+            out.write(new byte[11 << 20]);
+        }
+        put("glued", NewRecord.of("k", bomb.toByteArray()), NewRecord.of("k", first.zlib()));
+        try (LocalPostgres postgres = new LocalPostgres()) {
+            run("delivery create glued --stream glued --schema shop/glued --primary-key id --error-prefix unglued/"
+                    + toPostgres(postgres));
+            awaitRows(postgres, "glued", "SELECT * FROM glued", "7|gift");
+
+            GlueSample second = GlueSample.named("avro-2");
+            client.registry()
+                    .importGuid(
+                            "shop/glued", new SchemaSource(SchemaFormat.AVRO, second.schema()), second.versionId(), 2);
+            put("glued", NewRecord.of("k", second.plain()), withKey(key.zlib(), null));
+
+            awaitRows(postgres, "glued", "SELECT * FROM glued", "8||Rome");
+            Await.until("the bomb is written", () -> files("unglued").contains("more than 10 MiB"), () -> files(""));
+            run("delivery delete glued");
+        }
+        assertThat(run("get glued --decode")).contains("{'id':7,'note':'gift'}", "{'id':7,'region':'eu'}");
+        assertThat(run("get glued")).contains("--decode prints them as JSON");
+    }
+
+    @Test
+    void anErasureFindsAKeyInGluesFramingOrFails() {
+        run("topic create people --partitions 1");
+        GlueSample seven = registerGlue("shop/people", "key-7");
+        GlueSample eight = GlueSample.named("key-8");
+        byte[] value = {1};
+        put(
+                "people",
+                withKey(seven.zlib(), value),
+                withKey(eight.withId(seven.versionId()).plain(), value));
+        String erase = "stream erase people --yes --key {'id':7}";
+
+        assertThat(run(1, erase + " --dry-run")).contains("similar keys");
+        assertThat(run(1, "stream erase people --dry-run --key {'id':9}")).contains("not in the subject people-key");
+        assertThat(run(erase + " --key-schema shop/people")).contains("erased 1 record ");
+        assertThat(run("get people --decode")).contains("{'id':8,").doesNotContain("{'id':7,");
+
+        put("people", withKey(eight.plain(), value));
+        assertThat(run(1, erase + " --exact"))
+                .contains("cannot be decoded with its schema version " + eight.versionId());
     }
 
     private static byte[] encode(int id, String avro, String json) throws BadRecordException {

@@ -6,8 +6,10 @@ import io.millrace.common.batch.RecordHeader;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.record.Block;
+import io.millrace.common.record.KplAggregate;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.controller.registry.state.RegistryState;
+import io.millrace.formats.record.Framing;
 import io.millrace.formats.record.RecordDecoder;
 import io.millrace.proto.api.v1.ImportedBlock;
 import io.millrace.proto.storage.v1.RegistryRecord;
@@ -17,7 +19,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the schema IDs of a backup's records that do not mean the same in the cluster that gets them. Thread-safe. */
@@ -31,7 +36,8 @@ final class SchemaCheck {
     private final BackedUpStream stream;
     private final RegistryState registry;
     private final TargetStream target;
-    private final Set<Integer> used = new ConcurrentSkipListSet<>();
+    private final Set<Integer> usedIds = new ConcurrentSkipListSet<>();
+    private final Set<String> usedGuids = new ConcurrentSkipListSet<>();
 
     SchemaCheck(BackedUpStream stream, TargetStream target) {
         this.stream = stream;
@@ -43,16 +49,26 @@ final class SchemaCheck {
     boolean needsRecords() {
         return registry.schemaCount() > 0
                 && !target.clusterId().equals(stream.backup().manifest().clusterId())
-                && registry.toRecords().stream()
-                        .filter(RegistryRecord::hasSchema)
-                        .anyMatch(record -> difference(record.getSchema()).isPresent());
+                && registry.toRecords().stream().anyMatch(this::differs);
     }
 
-    /** Notes the IDs in the keys, values and headers of a block. */
+    private boolean differs(RegistryRecord record) {
+        if (record.hasSchema()) {
+            StoredSchema schema = record.getSchema();
+            return difference(schema.getId())
+                    .or(() -> difference(schema.getGuid()))
+                    .isPresent();
+        }
+        return record.getVersion().getAliasesList().stream()
+                .anyMatch(alias -> difference(alias).isPresent());
+    }
+
+    /** Notes the IDs in the keys, values, aggregates and headers of a block. */
     void add(ImportedBlock block) {
         for (StoredRecord record : Block.read(block.getBlock().toByteArray())) {
             note(record.key());
             note(record.data());
+            KplAggregate.of(record.data()).ifPresent(aggregate -> aggregate.forEach(inner -> note(inner.data())));
             BatchRecord original = record.original();
             if (original != null) {
                 for (RecordHeader header : original.headers()) {
@@ -64,17 +80,23 @@ final class SchemaCheck {
         }
     }
 
-    /** An ID follows a zero byte. One that the backup's registry lacks is other binary data, or belongs to another registry. */
+    /** An ID that the backup's registry lacks is other binary data, or belongs to another registry. */
     private void note(@Nullable ByteBuffer bytes) {
-        if (bytes != null && bytes.remaining() > Integer.BYTES && bytes.get(bytes.position()) == 0) {
-            registry.schema(bytes.slice().getInt(1)).ifPresent(schema -> used.add(schema.getId()));
-        }
+        Optional.ofNullable(bytes).flatMap(Framing::of).ifPresent(framing -> {
+            framing.id().ifPresent(id -> registry.schema(id).ifPresent(schema -> usedIds.add(id)));
+            framing.guid()
+                    .map(UUID::toString)
+                    .filter(guid -> !registry.schemas(guid).isEmpty())
+                    .ifPresent(usedGuids::add);
+        });
     }
 
     /** Fails unless each noted ID has the same schema here. */
     void requireSameSchemas() {
-        List<String> ids = used.stream()
-                .flatMap(id -> registry.schema(id).flatMap(this::difference).map(how -> id + " (" + how + ")").stream())
+        List<String> ids = Stream.concat(
+                        usedIds.stream().map(id -> difference(id).map(how -> id + " (" + how + ")")),
+                        usedGuids.stream().map(guid -> difference(guid).map(how -> guid + " (" + how + ")")))
+                .flatMap(Optional::stream)
                 .toList();
         if (!ids.isEmpty()) {
             throw CommandFailure.refused(
@@ -82,17 +104,28 @@ final class SchemaCheck {
                             + "' carry schema IDs of another cluster, with which readers here could decode them wrongly: "
                             + String.join(", ", ids.subList(0, Math.min(ids.size(), LISTED_IDS)))
                             + (ids.size() > LISTED_IDS ? " and " + (ids.size() - LISTED_IDS) + " more" : "")
-                            + ". Import the missing schemas with 'millrace schema put --import-id', or restore into a cluster in which"
+                            + ". Import the missing schemas with 'millrace schema put --import-id' or '--import-guid', or restore into a cluster in which"
                             + " the IDs are free. If the readers use another registry, or the records have no schemas, add --without-schemas.");
         }
     }
 
-    private Optional<String> difference(StoredSchema schema) {
+    private Optional<String> difference(int id) {
+        return difference(registry.schema(id).stream().toList(), () -> target.schemaGuid(id));
+    }
+
+    private Optional<String> difference(String guid) {
+        return difference(registry.schemas(guid), () -> target.ownGuid(guid));
+    }
+
+    /** @param here the GUID of the schema that readers of this cluster would get */
+    private static Optional<String> difference(List<StoredSchema> meant, Supplier<Optional<String>> here) {
         try {
-            Optional<String> guid = target.schemaGuid(schema.getId());
+            Optional<String> guid = here.get();
             return guid.isEmpty()
                     ? Optional.of("missing")
-                    : guid.filter(it -> !it.equals(schema.getGuid()) && !it.equals(schema.getNormalizedGuid()))
+                    : guid.filter(it -> meant.stream()
+                                    .noneMatch(schema ->
+                                            it.equals(schema.getGuid()) || it.equals(schema.getNormalizedGuid())))
                             .map(it -> "another schema");
         } catch (MillraceException e) {
             if (e.code() != ErrorCode.ACCESS_DENIED) {

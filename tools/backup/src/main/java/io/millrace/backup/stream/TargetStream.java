@@ -123,10 +123,18 @@ public final class TargetStream {
 
     /** Returns the GUID, which depends only on the content, of the cluster's schema with an ID. */
     Optional<String> schemaGuid(int id) {
-        return patiently(() -> Optional.of(calls.find(
-                        RegistryServiceGrpc.getGetRegisteredSchemaMethod(),
-                        GetRegisteredSchemaRequest.newBuilder().setId(id).build())))
-                .map(RegisteredSchema::getGuid);
+        return schema(GetRegisteredSchemaRequest.newBuilder().setId(id)).map(RegisteredSchema::getGuid);
+    }
+
+    /** The same for the schema that a GUID names, perhaps as an alias. */
+    Optional<String> ownGuid(String guid) {
+        return schema(GetRegisteredSchemaRequest.newBuilder().setGuid(guid))
+                .flatMap(schema -> schemaGuid(schema.getId()));
+    }
+
+    private Optional<RegisteredSchema> schema(GetRegisteredSchemaRequest.Builder request) {
+        return patiently(
+                () -> Optional.of(calls.find(RegistryServiceGrpc.getGetRegisteredSchemaMethod(), request.build())));
     }
 
     /** Returns the cluster's ledger of erasures above a number. */
