@@ -52,6 +52,7 @@ class GuideSnippetsTest {
                 "docs/build/client-sdk.md",
                 "docs/build/sdk-consumer-groups.md",
                 "docs/build/sdk-exactly-once.md",
+                "docs/operate/scaling.md",
                 "docs/reference/java-sdk.md"
             })
     void javaOfTheGuideCompiles(String guide) throws IOException {

@@ -90,14 +90,15 @@ public final class CommandRefusals {
                         + ". Number of additional shards that would have resulted from this request: " + additional
                         + ". Refer to the AWS Service Limits page"
                         + " (http://docs.aws.amazon.com/general/latest/gr/aws_service_limits.html)"
-                        + " for current limits and how to request higher limits.");
+                        + " for current limits and how to request higher limits. In Millrace, raise limits.shards-per-cluster.");
     }
 
     static Refused streamShardLimit(String stream, long wanted, long limit) {
         return new Refused(
                 ErrorCode.LIMIT_EXCEEDED,
                 "Stream " + stream + " under account " + ACCOUNT + " would have " + wanted
-                        + " open shards; the limit is " + limit + " per stream.");
+                        + " open shards; the limit is " + limit
+                        + " per stream. Use fewer shards, or raise limits.shards-per-stream.");
     }
 
     static Refused creatingLimit(long creating, long limit) {
@@ -112,7 +113,8 @@ public final class CommandRefusals {
         return new Refused(
                 ErrorCode.LIMIT_EXCEEDED,
                 "This request would exceed the limit of on-demand streams for the account " + ACCOUNT + " in " + REGION
-                        + ". Current on-demand stream count: " + current + ". Limit: " + limit + ".");
+                        + ". Current on-demand stream count: " + current + ". Limit: " + limit
+                        + ". Use provisioned mode, or raise limits.on-demand-streams.");
     }
 
     static Refused onDemandMode(String stream) {

@@ -48,6 +48,7 @@ class ManualIT {
             "docs/build/client-sdk.md",
             "docs/build/sdk-consumer-groups.md",
             "docs/build/sdk-exactly-once.md",
+            "docs/operate/scaling.md",
             "docs/reference/java-sdk.md",
             "docs/build/kinesis.md",
             "docs/build/kcl.md");

@@ -71,7 +71,8 @@ public final class UpdateShardCountHandler {
     }
 
     private static Optional<Refused> factor(int current, int target, Quotas quotas) {
-        String counts = " Current open shard count: " + current + ". Target shard count: " + target + ".";
+        String counts = " Current open shard count: " + current + ". Target shard count: " + target
+                + ". Scale in steps, or raise limits.scale-factor.";
         if (target > (long) current * quotas.scaleFactor()) {
             return Optional.of(CommandRefusals.invalid("UpdateShardCount cannot scale up over "
                     + (quotas.scaleFactor() == 2 ? "double" : quotas.scaleFactor() + " times")
@@ -88,9 +89,11 @@ public final class UpdateShardCountHandler {
     private static Optional<Refused> tooOften(StreamInfo stream, int calls, Quotas quotas) {
         return calls < quotas.shardCountUpdatesPerDay()
                 ? Optional.empty()
-                : Optional.of(CommandRefusals.limit("UpdateShardCount was called " + calls + " times for stream "
-                        + stream.name() + " under account " + CommandRefusals.ACCOUNT
-                        + " within 24 hours; the limit is " + quotas.shardCountUpdatesPerDay()
-                        + " in a rolling 24-hour period."));
+                : Optional.of(
+                        CommandRefusals.limit(
+                                "UpdateShardCount was called " + calls + " times for stream "
+                                        + stream.name() + " under account " + CommandRefusals.ACCOUNT
+                                        + " within 24 hours; the limit is " + quotas.shardCountUpdatesPerDay()
+                                        + " in a rolling 24-hour period. Try again later, or raise limits.shard-count-updates-per-day."));
     }
 }

@@ -52,6 +52,7 @@ public final class UpdateStreamModeHandler {
                 ? Optional.empty()
                 : Optional.of(CommandRefusals.limit("The mode of stream " + stream.name() + " under account "
                         + CommandRefusals.ACCOUNT + " was changed " + changes + " times within 24 hours; the limit is "
-                        + quotas.modeChangesPerDay() + " in a rolling 24-hour period."));
+                        + quotas.modeChangesPerDay()
+                        + " in a rolling 24-hour period. Try again later, or raise limits.mode-changes-per-day."));
     }
 }

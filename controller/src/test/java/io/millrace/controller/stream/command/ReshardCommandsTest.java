@@ -242,6 +242,6 @@ class ReshardCommandsTest {
         world.refuse(
                 MetadataCommands.splitShard("t", new ShardId(0), key("100")),
                 ErrorCode.LIMIT_EXCEEDED,
-                "Current shard count for the account: 500. Limit: 500.");
+                "raise limits.shards-per-cluster.");
     }
 }

@@ -159,13 +159,13 @@ class ScalingRulesTest {
                                 5,
                                 scale(11),
                                 ErrorCode.INVALID_ARGUMENT,
-                                "cannot scale up over double your current open shard count. Current open shard count: 5. Target shard count: 11."),
+                                "cannot scale up over double your current open shard count. Current open shard count: 5. Target shard count: 11. Scale in steps, or raise limits.scale-factor."),
                         new Refusal(
                                 "less than half",
                                 5,
                                 scale(2),
                                 ErrorCode.INVALID_ARGUMENT,
-                                "cannot scale down below half your current open shard count. Current open shard count: 5. Target shard count: 2."),
+                                "cannot scale down below half your current open shard count. Current open shard count: 5. Target shard count: 2. Scale in steps, or raise limits.scale-factor."),
                         new Refusal(
                                 "split of the largest stream",
                                 10_000,
@@ -206,12 +206,13 @@ class ScalingRulesTest {
                                 ErrorCode.LIMIT_EXCEEDED,
                                 "would have 501 open shards; the limit is 500 per stream."));
             case UNLIMITED ->
-                List.of(new Refusal(
-                        "scaling beyond what a process can hold",
-                        1,
-                        scale(100_001),
-                        ErrorCode.LIMIT_EXCEEDED,
-                        "would have 100001 open shards; the limit is 100000 per stream."));
+                List.of(
+                        new Refusal(
+                                "scaling beyond what a process can hold",
+                                1,
+                                scale(100_001),
+                                ErrorCode.LIMIT_EXCEEDED,
+                                "would have 100001 open shards; the limit is 100000 per stream. Use fewer shards, or raise limits.shards-per-stream."));
         };
     }
 
@@ -330,7 +331,8 @@ class ScalingRulesTest {
             world.wait(Duration.ofMinutes(1));
         }
         String words = "UpdateShardCount was called " + limit + " times for stream s " + ACCOUNT
-                + " within 24 hours; the limit is " + limit + " in a rolling 24-hour period.";
+                + " within 24 hours; the limit is " + limit
+                + " in a rolling 24-hour period. Try again later, or raise limits.shard-count-updates-per-day.";
         world.refuse(scale(4), ErrorCode.LIMIT_EXCEEDED, words);
         world.accept(split(0, "100"));
         world.finishReshard("s");
@@ -358,7 +360,8 @@ class ScalingRulesTest {
                     mode(modes[changes % 2]),
                     ErrorCode.LIMIT_EXCEEDED,
                     "The mode of stream s " + ACCOUNT + " was changed " + limit
-                            + " times within 24 hours; the limit is " + limit + " in a rolling 24-hour period.");
+                            + " times within 24 hours; the limit is " + limit
+                            + " in a rolling 24-hour period. Try again later, or raise limits.mode-changes-per-day.");
         }
         world.wait(Duration.ofHours(24)).accept(mode(modes[changes % 2]));
     }
@@ -428,7 +431,8 @@ class ScalingRulesTest {
             world.accept(create("t" + i, StreamMode.ON_DEMAND));
             world.accept(MetadataCommands.streamOpened(world.process("t" + i).id()));
         }
-        String words = "Current on-demand stream count: " + limit + ". Limit: " + limit + ".";
+        String words = "Current on-demand stream count: " + limit + ". Limit: " + limit
+                + ". Use provisioned mode, or raise limits.on-demand-streams.";
         world.refuse(create("s", StreamMode.ON_DEMAND), ErrorCode.LIMIT_EXCEEDED, words);
         world.stream("s", 1).refuse(mode(StreamMode.ON_DEMAND), ErrorCode.LIMIT_EXCEEDED, words);
     }
