@@ -16,6 +16,7 @@
     <kcl.aws-sdk.version>2.59.16</kcl.aws-sdk.version>
     <kcl.aws-services.version>2.59.7</kcl.aws-services.version>
     <kcl.jackson.version>2.21.7</kcl.jackson.version>
+    <glue-serde.version>3.0.1</glue-serde.version>
     <kpl.protobuf.version>4.29.0</kpl.protobuf.version>
     <applications.common>src/applications</applications.common>
     <applications.directory>${project.build.directory}/applications</applications.directory>
@@ -48,6 +49,11 @@
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>dynamodb</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>glue</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -127,6 +133,22 @@
             <groupId>ch.qos.logback</groupId>
             <artifactId>logback-classic</artifactId>
             <version>${logback.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>glue</artifactId>
+            <version>${kcl.aws-services.version}</version>
+          </dependency>
+          <!-- Both libraries name older serializers. These come last, so that their older AWS SDK loses. -->
+          <dependency>
+            <groupId>software.amazon.glue</groupId>
+            <artifactId>schema-registry-serde</artifactId>
+            <version>${glue-serde.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>software.amazon.glue</groupId>
+            <artifactId>schema-registry-common</artifactId>
+            <version>${glue-serde.version}</version>
           </dependency>
         </dependencies>
         <executions>

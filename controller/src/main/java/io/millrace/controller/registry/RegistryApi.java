@@ -33,6 +33,7 @@ import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.RegistryCommand;
 import io.millrace.proto.storage.v1.StoredSchema;
 import io.millrace.proto.storage.v1.StoredVersion;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,8 @@ import java.util.stream.Stream;
 public final class RegistryApi implements BindableService {
 
     private static final int MAX_LISTED_VERSIONS = 10_000;
+    private static final Comparator<StoredVersion> OLDEST_LIVE =
+            Comparator.comparing(StoredVersion::getDeleted).thenComparingLong(StoredVersion::getCreatedMillis);
 
     private final AdminBackend backend;
     private final AdminCalls calls;
@@ -113,7 +116,7 @@ public final class RegistryApi implements BindableService {
                     "The schema " + subject + " already exists. Choose another name, or change it.");
         }
         requireNoColumnList(now, subject);
-        return registrations.register(now, request);
+        return Settings.withLevel(now, request, registrations.register(now, request));
     }
 
     private Decision<SchemaVersion> importGuid(RegistryState now, ImportSchemaGuidRequest request) {
@@ -158,7 +161,8 @@ public final class RegistryApi implements BindableService {
     private void getRegisteredSchema(GetRegisteredSchemaRequest request, StreamObserver<RegisteredSchema> caller) {
         Caller asking = Callers.current();
         RegistryState known = state.get();
-        if (request.getIncludeVersions() || visible(known, request, asking).isEmpty()) {
+        if ((request.getIncludeVersions() && !request.getOnlyFirstVersion())
+                || visible(known, request, asking).isEmpty()) {
             calls.readLater(
                     RegistryServiceGrpc.getGetRegisteredSchemaMethod(),
                     request,
@@ -212,13 +216,15 @@ public final class RegistryApi implements BindableService {
             response.setGuid(guid);
         }
         if (request.getIncludeVersions()) {
-            Stream.concat(now.versionsWithAlias(guid), now.versionsWith(schema.getId()))
+            Stream<StoredVersion> uses = now.versionsWith(schema.getId());
+            Stream.concat(now.versionsWithAlias(guid), request.getOnlyFirstVersion() ? uses.sorted(OLDEST_LIVE) : uses)
                     .distinct()
                     .filter(use -> access.mayDescribe(asking, use.getSubject()))
-                    .limit(MAX_LISTED_VERSIONS)
+                    .limit(request.getOnlyFirstVersion() ? 1 : MAX_LISTED_VERSIONS)
                     .forEach(use -> response.addVersions(SubjectVersion.newBuilder()
                             .setSubject(use.getSubject())
                             .setVersion(use.getVersion())
+                            .setCreatedMillis(use.getCreatedMillis())
                             .setDeleted(use.getDeleted())));
         }
         return response.build();

@@ -3,6 +3,7 @@ package io.millrace.controller.registry;
 import io.millrace.common.registry.RegistryError;
 import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.proto.api.v1.CompatibilityLevel;
+import io.millrace.proto.api.v1.RegisterSchemaRequest;
 import io.millrace.proto.api.v1.RegistryConfig;
 import io.millrace.proto.api.v1.RegistryMode;
 import io.millrace.proto.api.v1.RegistrySettings;
@@ -10,6 +11,7 @@ import io.millrace.proto.api.v1.UpdateRegistryConfigRequest;
 import io.millrace.proto.storage.v1.RegistryRecord;
 import io.millrace.proto.storage.v1.StoredRegistrySettings;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Resolves and changes the settings of subjects. The empty subject stands for the registry. */
 final class Settings {
@@ -90,6 +92,25 @@ final class Settings {
                 ? List.of()
                 : List.of(RegistryRecord.newBuilder().setSettings(next).build());
         return new Decision<>(records, config(state.apply(records), subject));
+    }
+
+    /** Adds the level that a request chooses for a new subject to its registration, so that neither happens without the other. */
+    static <A> Decision<A> withLevel(RegistryState state, RegisterSchemaRequest request, Decision<A> registration) {
+        if (request.getCompatibilityValue() == 0) {
+            return registration;
+        }
+        if (!request.getOnlyNew()) {
+            throw RegistryError.INVALID_COMPATIBILITY_LEVEL.exception(
+                    "A registration can set the level only with only_new. Use UpdateRegistryConfig instead.");
+        }
+        UpdateRegistryConfigRequest level = UpdateRegistryConfigRequest.newBuilder()
+                .setSubject(request.getSubject())
+                .setCompatibilityValue(request.getCompatibilityValue())
+                .build();
+        return new Decision<>(
+                Stream.concat(registration.records().stream(), update(state, level).records().stream())
+                        .toList(),
+                registration.response());
     }
 
     private static void requireEmptyForImport(RegistryState state, UpdateRegistryConfigRequest request) {

@@ -2,11 +2,14 @@ package io.millrace.gateway.http;
 
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
+import io.millrace.gateway.model.ServiceModel;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.wire.BodyFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Tells callers that Millrace does not have their service. Applications often set one endpoint for all services, and an SDK shows an
@@ -18,6 +21,7 @@ final class MissingServices {
     private static final String TARGET = "x-amz-target";
     private static final String XML = "text/xml";
     private static final String DYNAMODB_STREAMS = "DynamoDBStreams_";
+    private static final Pattern GLUE_TARGET = Pattern.compile("AWSGlue\\.(\\w{1,100})");
     private static final String CLOUDWATCH = "monitoring";
     private static final Set<String> SERVED = Set.of("kinesis", "firehose", "sqs", "dynamodb", "sts", "lambda");
     private static final Set<String> WITH_XML_PATHS = Set.of("route53", "cloudfront");
@@ -50,6 +54,11 @@ final class MissingServices {
         if (headers.get(TARGET, "").startsWith(DYNAMODB_STREAMS)) {
             return Optional.of(inItsProtocol(headers, service, missing("DynamoDB Streams")));
         }
+        Matcher glue = GLUE_TARGET.matcher(headers.get(TARGET, ""));
+        if (glue.matches() || service.equals("glue")) {
+            return Optional.of(
+                    inItsProtocol(headers, service, missingOfGlue(glue.matches() ? glue.group(1) : "this call")));
+        }
         // SNS shares names of actions with SQS.
         if (service.isEmpty() || SERVED.contains(service) || (isKnown && !service.equals("sns"))) {
             return Optional.empty();
@@ -63,7 +72,13 @@ final class MissingServices {
 
     private static String missing(String name) {
         return "Millrace does not provide " + name + "; give that client another endpoint. This one serves Kinesis,"
-                + " Firehose, SQS, STS, lease tables of DynamoDB, and event source mappings of Lambda.";
+                + " Firehose, SQS, STS, the schemas of Glue, lease tables of DynamoDB, and event source mappings of Lambda.";
+    }
+
+    private static String missingOfGlue(String operation) {
+        return "Millrace does not support " + operation + ". Of Glue, it serves only the calls of the serializers: "
+                + String.join(", ", ServiceModel.glue().operations().keySet())
+                + ". Manage schemas with `millrace schema`. Registries need not be created.";
     }
 
     /** The message has no characters that XML would need to escape. */

@@ -19,6 +19,7 @@ public final class ServiceModel {
     private static final ServiceModel LAMBDA = load("lambda-2015-03-31.model");
     private static final ServiceModel STS = load("sts-2011-06-15.model");
     private static final ServiceModel SQS = load("sqs-2012-11-05.model");
+    private static final ServiceModel GLUE = load("glue-2017-03-31.model");
 
     private final Service service;
     private final Map<String, OperationModel> operations;
@@ -61,6 +62,11 @@ public final class ServiceModel {
     /** Returns the SQS API of 2012-11-05. */
     public static ServiceModel sqs() {
         return SQS;
+    }
+
+    /** Returns the part of the Glue API that the serializers of its schema registry call. */
+    public static ServiceModel glue() {
+        return GLUE;
     }
 
     public Service service() {

@@ -25,6 +25,7 @@ public final class PolicyEvaluator {
     private final String action;
     private final boolean assumesRole;
     private final boolean hasTrustPolicy;
+    private final @Nullable GlueAliases glue;
 
     private @Nullable Decision allowedByIdentity;
     private @Nullable Decision allowedByResource;
@@ -34,6 +35,7 @@ public final class PolicyEvaluator {
     private PolicyEvaluator(AccessRequest request, @Nullable PolicyDocument resourcePolicy) {
         this.request = request;
         action = request.action().toLowerCase(Locale.ROOT);
+        glue = GlueAliases.of(request, action).orElse(null);
         assumesRole = action.startsWith("sts:assumerole");
         hasTrustPolicy = resourcePolicy != null && resourcePolicy.type() == PolicyType.TRUST;
     }
@@ -111,11 +113,11 @@ public final class PolicyEvaluator {
     }
 
     private boolean applies(Statement statement) {
-        if (!statement.actions().match(action)) {
+        if (!(glue == null ? statement.actions().match(action) : glue.matchAction(statement))) {
             return false;
         }
         contextRead |= statement.readsContext();
-        return statement.resources().match(request)
+        return (glue == null ? statement.resources().match(request) : glue.matchResource(statement))
                 && statement.conditions().hold(request, statement.effect() == Effect.DENY);
     }
 

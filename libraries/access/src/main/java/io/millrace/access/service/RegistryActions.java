@@ -24,10 +24,12 @@ final class RegistryActions {
             harmless(RegistryServiceGrpc.getRegisterSchemaMethod())
                     .needsSome(
                             List.of(REGISTER, CONFIGURE),
-                            it -> it.getId() == 0 ? List.of(REGISTER) : List.of(REGISTER, CONFIGURE),
+                            it -> it.getId() == 0 && it.getCompatibilityValue() == 0
+                                    ? List.of(REGISTER)
+                                    : List.of(REGISTER, CONFIGURE),
                             (it, names) -> subject(it.getSubject(), names))
                     .needsComputed(List.of(DESCRIBE), (it, names) -> references(it.getSource(), names))
-                    .logs("subject id version only_new !normalize")
+                    .logs("subject id version only_new compatibility !normalize")
                     .logsIn("SchemaSource", "!type !text")
                     .logsIn("SchemaReference", "name subject version"),
             // A GUID has one meaning for the readers of all subjects, and nothing shows whose it is.
@@ -51,7 +53,7 @@ final class RegistryActions {
             harmless(RegistryServiceGrpc.getGetRegisteredSchemaMethod())
                     .needsComputed(List.of(DESCRIBE), (it, names) -> List.of())
                     .carriesData()
-                    .logs("id guid !serialized !include_versions"),
+                    .logs("id guid !serialized !include_versions !only_first_version"),
             harmless(RegistryServiceGrpc.getGetSchemaVersionMethod())
                     .needs(DESCRIBE, (it, names) -> subject(it.getSubject(), names))
                     .carriesData()

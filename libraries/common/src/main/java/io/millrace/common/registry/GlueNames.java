@@ -15,7 +15,16 @@ public final class GlueNames {
     private static final String LEVEL_PREFIX = "COMPATIBILITY_LEVEL_";
 
     /** A schema as Glue names it. */
-    public record Name(String registry, String schema) {}
+    public record Name(String registry, String schema) {
+
+        public String registryArn(String region, String account) {
+            return "arn:aws:glue:" + region + ":" + account + ":registry/" + registry;
+        }
+
+        public String schemaArn(String region, String account) {
+            return "arn:aws:glue:" + region + ":" + account + ":schema/" + registry + "/" + schema;
+        }
+    }
 
     private GlueNames() {}
 

@@ -7,6 +7,8 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.proto.api.v1.SubscribeEvent;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The public gRPC API of this server. Thread-safe; never blocks. */
@@ -40,10 +43,26 @@ public final class Backend {
         return call(context, method, request, CallOptions.DEFAULT.withExecutor(Runnable::run));
     }
 
+    /** Calls a method for a service with errors of its own. The future fails with a {@link MillraceException}. */
+    public <Q, A> CompletableFuture<A> callUntranslated(
+            RequestContext context, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout);
+        return call(context, method, request, options, GrpcErrors::fromStatus);
+    }
+
     private <Q, A> CompletableFuture<A> call(
             RequestContext context, MethodDescriptor<Q, A> method, Q request, CallOptions threads) {
-        Answer<A> answer = new Answer<>(context);
         CallOptions options = threads.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return call(context, method, request, options, failure -> Failures.translate(failure, context));
+    }
+
+    private <Q, A> CompletableFuture<A> call(
+            RequestContext context,
+            MethodDescriptor<Q, A> method,
+            Q request,
+            CallOptions options,
+            UnaryOperator<Throwable> translation) {
+        Answer<A> answer = new Answer<>(translation);
         ClientCalls.asyncUnaryCall(
                 Callers.callFor(context.caller(), channel).newCall(method, options), request, answer);
         return answer.future;
@@ -60,11 +79,11 @@ public final class Backend {
     private static final class Answer<A> implements StreamObserver<A> {
 
         private final CompletableFuture<A> future = new CompletableFuture<>();
-        private final RequestContext context;
+        private final UnaryOperator<Throwable> translation;
         private @Nullable A value;
 
-        Answer(RequestContext context) {
-            this.context = context;
+        Answer(UnaryOperator<Throwable> translation) {
+            this.translation = translation;
         }
 
         @Override
@@ -74,7 +93,7 @@ public final class Backend {
 
         @Override
         public void onError(Throwable failure) {
-            future.completeExceptionally(Failures.translate(failure, context));
+            future.completeExceptionally(translation.apply(failure));
         }
 
         @Override
