@@ -7,7 +7,9 @@ import io.millrace.client.MillraceClient;
 import io.millrace.client.internal.admin.LeaseImport;
 import io.millrace.client.internal.net.UnaryCalls;
 import io.millrace.mirror.ClusterCalls;
+import io.millrace.mirror.kinesis.AwsCalls;
 import io.millrace.mirror.kinesis.AwsService;
+import io.millrace.mirror.kinesis.GlueSettings;
 import io.millrace.mirror.kinesis.KinesisMigration;
 import io.millrace.mirror.migration.Migration;
 import io.millrace.proto.api.v1.CopyFence;
@@ -56,6 +58,28 @@ final class KinesisOptions implements SourceOptions {
     private @Nullable URI dynamoUrl;
 
     @Option(
+            names = "--glue-url",
+            paramLabel = "URL",
+            description = "An endpoint to use instead of Amazon's for Glue. With --kinesis-url, there is no default.")
+    private @Nullable URI glueUrl;
+
+    @Option(names = "--glue-region", paramLabel = "REGION", description = "The region of Glue (default: --aws-region).")
+    private String glueRegion = "";
+
+    @Option(
+            names = "--glue-registry",
+            paramLabel = "NAME",
+            description =
+                    "Copy this registry of Glue, and of the others only the schemas that records name; repeatable.")
+    private List<String> registries = new ArrayList<>();
+
+    @Option(names = "--accept-missing-schemas", description = "Succeed although schemas of Glue could not be copied.")
+    private boolean acceptMissingSchemas;
+
+    @Option(names = "--skip-glue", description = "Neither look for the schemas of Glue in the records, nor copy them.")
+    private boolean skipGlue;
+
+    @Option(
             names = "--key",
             paramLabel = "KEY",
             description =
@@ -84,6 +108,7 @@ final class KinesisOptions implements SourceOptions {
                         address,
                         new AwsService(AwsService.Api.KINESIS, region, url("--kinesis-url", kinesisUrl), calls::pause),
                         new AwsService(AwsService.Api.DYNAMODB, region, url("--dynamodb-url", dynamoUrl), calls::pause),
+                        glue(calls),
                         rate,
                         List.copyOf(tables),
                         (table, scan, copy) -> notices.accept(store(destination, table, scan, copy)),
@@ -93,6 +118,26 @@ final class KinesisOptions implements SourceOptions {
                         notices),
                 calls,
                 destination.environment().time());
+    }
+
+    private GlueSettings glue(ClusterCalls calls) {
+        if (!glueRegion.matches("[a-z0-9-]*")) {
+            throw CommandFailure.usage("--glue-region is '" + glueRegion + "'. Write a region such as us-east-1.");
+        }
+        if (registries.contains("")) {
+            throw CommandFailure.usage("--glue-registry is empty. Write a name such as default-registry.");
+        }
+        if (skipGlue && !registries.isEmpty()) {
+            throw CommandFailure.usage("Give only one of --glue-registry and --skip-glue.");
+        }
+        AwsCalls glue = kinesisUrl != null && glueUrl == null
+                ? GlueSettings.NO_ENDPOINT
+                : new AwsService(
+                        AwsService.Api.GLUE,
+                        glueRegion.isEmpty() ? region : glueRegion,
+                        url("--glue-url", glueUrl),
+                        calls::pause);
+        return new GlueSettings(glue, List.copyOf(registries), skipGlue, acceptMissingSchemas);
     }
 
     private static Optional<URI> url(String option, @Nullable URI url) {

@@ -15,6 +15,7 @@ import io.millrace.common.record.SequenceNumber;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
 import io.millrace.mirror.kinesis.AwsService;
+import io.millrace.mirror.kinesis.GlueSettings;
 import io.millrace.mirror.kinesis.KinesisMigration;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.ImportState;
@@ -272,6 +273,7 @@ class ExpiringKinesisIT {
                         stream,
                         source,
                         source,
+                        GlueSettings.WITHOUT_ENDPOINT,
                         1 << 20,
                         List.of(),
                         (table, items, copy) -> {},

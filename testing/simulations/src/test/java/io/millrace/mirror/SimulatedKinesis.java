@@ -7,6 +7,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.record.StoredRecord;
 import io.millrace.mirror.kinesis.AwsCalls;
+import io.millrace.mirror.kinesis.GlueSettings;
 import io.millrace.mirror.kinesis.KinesisMigration;
 import io.millrace.mirror.migration.Migration;
 import io.millrace.mirror.migration.MigrationException;
@@ -144,6 +145,7 @@ final class SimulatedKinesis extends SimulatedSource {
                         STREAM,
                         aws,
                         aws,
+                        GlueSettings.WITHOUT_ENDPOINT,
                         1 << 20,
                         List.of(GROUP),
                         (table, scan, copy) ->

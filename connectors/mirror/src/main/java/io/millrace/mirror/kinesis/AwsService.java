@@ -27,7 +27,7 @@ import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 
-/** Calls Kinesis or DynamoDB in their JSON protocol. It never asks an instance metadata service for credentials. One thread. */
+/** Calls Kinesis, DynamoDB or Glue in their JSON protocol. It never asks an instance metadata service for credentials. One thread. */
 public final class AwsService implements AwsCalls {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -42,6 +42,7 @@ public final class AwsService implements AwsCalls {
             "LimitExceededException",
             "ThrottlingException",
             "KMSThrottlingException",
+            "OperationTimeoutException",
             "RequestLimitExceeded");
 
     private final HttpClient http = HttpCalls.client(TIMEOUT).build();
@@ -58,7 +59,8 @@ public final class AwsService implements AwsCalls {
     /** A service, and how requests name it. */
     public enum Api {
         KINESIS("kinesis", "Kinesis_20131202", "1.1"),
-        DYNAMODB("dynamodb", "DynamoDB_20120810", "1.0");
+        DYNAMODB("dynamodb", "DynamoDB_20120810", "1.0"),
+        GLUE("glue", "AWSGlue", "1.1");
 
         private final String signingName;
         private final String target;
@@ -100,7 +102,10 @@ public final class AwsService implements AwsCalls {
                 if (type.equals("ExpiredIteratorException")) {
                     throw new MillraceException(ErrorCode.EXPIRED_ITERATOR, message);
                 }
-                if (response.statusCode() < 500 && !THROTTLED.contains(type)) {
+                if (type.equals("EntityNotFoundException")) {
+                    throw new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, message);
+                }
+                if (response.statusCode() < 500 && response.statusCode() != 429 && !THROTTLED.contains(type)) {
                     throw new MigrationException(message);
                 }
                 if (attempt == MAX_ATTEMPTS) {

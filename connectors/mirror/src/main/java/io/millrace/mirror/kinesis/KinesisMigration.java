@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Copies one Kinesis stream with the checkpoints of its KCL applications, and promotes the copy. */
+/** Copies one Kinesis stream with its schemas and the checkpoints of its KCL applications, and promotes the copy. */
 public final class KinesisMigration implements Migration {
 
     private static final Duration IDLE_PAUSE = Duration.ofMillis(100);
@@ -41,6 +41,7 @@ public final class KinesisMigration implements Migration {
     private final SourceStream original;
     private final Source source;
     private final MirrorStream stream;
+    private final GlueSchemas schemas;
     private final ShardCopies copies;
     private List<LayoutShard> shards = List.of();
     private List<KclLeases> leases = List.of();
@@ -71,6 +72,7 @@ public final class KinesisMigration implements Migration {
             String stream,
             AwsCalls kinesis,
             AwsCalls dynamo,
+            GlueSettings glue,
             double bytesPerSecond,
             List<String> leaseTables,
             LeaseStore storeLeases,
@@ -86,7 +88,8 @@ public final class KinesisMigration implements Migration {
         source = new Source(
                 settings.kinesis(), settings.stream(), settings.bytesPerSecond(), time, calls::pause, new HashMap<>());
         stream = new MirrorStream(settings.stream(), calls);
-        copies = new ShardCopies(source, stream, calls, settings.notices());
+        schemas = new GlueSchemas(settings.glue(), calls, time, settings.notices());
+        copies = new ShardCopies(source, stream, calls, schemas, settings.notices());
         runningApplications = settings.leaseTables();
     }
 
@@ -106,6 +109,7 @@ public final class KinesisMigration implements Migration {
                     .ifPresent(cause -> findings.add(Finding.error(cause + " Policies are not copied. Give this"
                             + " cluster's users the Denies that they need, and then add --skip-denies.")));
         }
+        findings.add(schemas.check());
         String key = keyId(summary);
         if (!key.isEmpty()) {
             findings.add(Finding.note("A new copy is encrypted with this cluster's master key " + key
@@ -149,6 +153,11 @@ public final class KinesisMigration implements Migration {
                         "The stream was promoted earlier without the checkpoints of " + table.table()
                                 + ", which can no longer be translated. Start that application at TRIM_HORIZON or at a timestamp.");
             }
+        }
+        // Only --glue-registry makes this do anything.
+        schemas.synchronize(true);
+        if (!problems().isEmpty()) {
+            throw new MigrationException("The stream was promoted earlier.\n" + String.join("\n", problems()));
         }
         List<String> summary = shortfalls(copies.withLaterRecords(original.listShards()).stream()
                 .map(this::describeEnd)
@@ -229,6 +238,7 @@ public final class KinesisMigration implements Migration {
 
     @Override
     public void synchronize(boolean last) {
+        schemas.synchronize(last);
         copies.openShards().forEach(copies::save);
         follow();
         List<KclLeases> current = scanLeases();
@@ -257,11 +267,12 @@ public final class KinesisMigration implements Migration {
 
     @Override
     public List<String> problems() {
-        return List.of();
+        return schemas.problems();
     }
 
     @Override
     public Optional<List<String>> promote() {
+        schemas.synchronize(true);
         CheckpointTranslator translator = new CheckpointTranslator(source, shards, stream, copies, settings.notices());
         List<KclLeases> translated = leases.stream()
                 .map(table -> table.translated(translator::translate))
@@ -284,6 +295,7 @@ public final class KinesisMigration implements Migration {
         if (copies.records() != before
                 || copies.shardsBehind(shards) > 0
                 || verify() > 0
+                || !problems().isEmpty()
                 || !scanLeases().equals(leases)) {
             return Optional.empty();
         }
@@ -313,6 +325,7 @@ public final class KinesisMigration implements Migration {
     private List<String> shortfalls(Set<String> late) {
         List<String> summary = new ArrayList<>();
         expiry().ifPresent(summary::add);
+        summary.addAll(schemas.shortfalls());
         if (!late.isEmpty()) {
             summary.forEach(settings.notices());
             throw new MigrationException(

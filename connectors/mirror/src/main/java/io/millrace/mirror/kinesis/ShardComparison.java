@@ -46,8 +46,8 @@ final class ShardComparison {
         return cursor == null ? source.debtNanos(id) <= 0 : cursor.isDue();
     }
 
-    ShardMark mark(String copied, boolean incomplete) {
-        return new ShardMark(copied, offset, last, incomplete);
+    ShardMark mark(String copied, boolean incomplete, ShardMark.Schemas schemas) {
+        return new ShardMark(copied, offset, last, incomplete, schemas);
     }
 
     /**

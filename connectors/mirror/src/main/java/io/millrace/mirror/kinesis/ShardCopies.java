@@ -41,9 +41,11 @@ final class ShardCopies {
     private final MirrorStream stream;
     private final ClusterCalls calls;
     private final Imports imports;
+    private final GlueSchemas schemas;
     private final Consumer<String> notices;
     private final Map<Integer, SourceCursor> cursors = new HashMap<>();
     private final Map<Integer, ShardComparison> comparisons = new HashMap<>();
+    private final Map<Integer, SchemaAudit> audits = new HashMap<>();
 
     /** The shards that were polled since their last comparison. The two take turns, because they share the read rate. */
     private final Set<Integer> polled = new HashSet<>();
@@ -60,12 +62,13 @@ final class ShardCopies {
     /**
      * The result of a step of the comparison.
      *
-     * @param remaining how many records are not compared yet
+     * @param remaining how many records are not compared, or not searched for schemas, yet
      * @param hasEndedAShard whether a closed shard is now verified to its end
      */
     record Verification(long remaining, boolean hasEndedAShard) {}
 
-    ShardCopies(Source source, MirrorStream stream, ClusterCalls calls, Consumer<String> notices) {
+    ShardCopies(Source source, MirrorStream stream, ClusterCalls calls, GlueSchemas schemas, Consumer<String> notices) {
+        this.schemas = schemas;
         this.source = source;
         this.stream = stream;
         this.calls = calls;
@@ -155,6 +158,10 @@ final class ShardCopies {
             }
             remaining += unverified(number);
         }
+        for (ImportState state : states.values()) {
+            int number = state.getShardNumber();
+            remaining += audit(number).step(state, from -> records(number, from, state.getEndOffset()));
+        }
         return new Verification(remaining, ended);
     }
 
@@ -217,6 +224,10 @@ final class ShardCopies {
                         ShardMark.parse(state(number).getSourcePosition())));
     }
 
+    private SchemaAudit audit(int number) {
+        return audits.computeIfAbsent(number, key -> new SchemaAudit(schemas));
+    }
+
     private long unverified(int number) {
         return verifies && state(number).getEndOffset() > 0
                 ? state(number).getEndOffset() - comparison(number).offset()
@@ -224,7 +235,9 @@ final class ShardCopies {
     }
 
     private String position(int number, String copied) {
-        return comparison(number).mark(copied, isIncomplete(number)).format();
+        return comparison(number)
+                .mark(copied, isIncomplete(number), audit(number).result(state(number)))
+                .format();
     }
 
     private boolean isIncomplete(int number) {
@@ -283,12 +296,14 @@ final class ShardCopies {
         }
         // Unless the import is confirmed, the next cursor starts from what the copy is known to have.
         cursors.remove(number);
+        audit(number).examine(page);
         ImportBlocksRequest request = request(number, page);
         long end = imports.append(request);
         ImportState stored = imports.describe(stream.name(), stream.uid()).getOrDefault(number, state(number));
         states.put(number, stored);
         if (end == stored.getEndOffset() && stored.getSourcePosition().equals(request.getSourcePosition())) {
             cursors.put(number, cursor);
+            audit(number).stored(request.getFromOffset(), end);
             records += page.size();
             bytes += request.getSerializedSize();
         }

@@ -62,6 +62,11 @@ final class SourceCursor {
             return Base64.getDecoder().decode(base64);
         }
 
+        /** Returns whether it is an aggregate or begins with the byte 3, without decoding it. */
+        boolean mayNameGlueSchema() {
+            return base64.startsWith("Aw") || base64.startsWith(AGGREGATE_PREFIX);
+        }
+
         /** Returns the number of its inner records, or 0 if it is no aggregate or too large to be unpacked. */
         int innerRecords() {
             return !base64.startsWith(AGGREGATE_PREFIX)
