@@ -277,6 +277,8 @@ class GlueMigrationIT {
         assertThat(run(at, "get " + stream + " --decode -o raw")).startsWith("0: {\"id\":");
         assertThat(Http.send(HttpRequest.newBuilder(URI.create(at.registryUrl() + "/schemas/guids/" + id))))
                 .contains("Order");
+        assertThat(at.kinesis().call("AWSGlue.GetSchemaVersion", "{\"SchemaVersionId\":\"" + id + "\"}"))
+                .contains(id.toString(), "schema/kept/orders", "\"VersionNumber\":1");
     }
 
     private static TestCluster prepare(String name) {
