@@ -83,6 +83,7 @@ console:
 
 registry:
   # Opens the schema registry's port 8081 to pods with the label millrace.io/client: "true".
+  # Callers with credentials can also write records there, unless the setting registry.writes is disabled.
   enabled: true
 
 kafka:

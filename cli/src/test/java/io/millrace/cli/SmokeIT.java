@@ -30,6 +30,9 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,6 +133,20 @@ class SmokeIT {
             });
             assertThat(read).containsExactly(RECORD);
         }
+    }
+
+    @Test
+    void http() throws Exception {
+        String stream = stream("http");
+        HttpRequest post = HttpRequest.newBuilder(URI.create(cluster.registryUrl() + "/topics/" + stream + "?key=key"))
+                .POST(HttpRequest.BodyPublishers.ofString(RECORD))
+                .build();
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            assertThat(http.send(post, HttpResponse.BodyHandlers.ofString()).statusCode())
+                    .isEqualTo(200);
+        }
+        assertThat(cluster.streams().texts(stream)).containsExactly(RECORD);
     }
 
     @Test

@@ -198,6 +198,10 @@ final class CallerGuard implements AutoCloseable {
         return new RegistryCallers(authentication, keys, passwords, tokens, logging, failed);
     }
 
+    ConnectionQuota registryConnection() {
+        return connections.opened();
+    }
+
     KafkaCallers kafkaCallers() {
         return new KafkaCallers(
                 authentication, keys, passwords, tokens, logging, failed, connections::opened, meters::writeUsage);

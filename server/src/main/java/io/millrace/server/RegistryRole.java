@@ -1,8 +1,10 @@
 package io.millrace.server;
 
 import io.grpc.ServerServiceDefinition;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.registry.RegistryPort;
+import io.millrace.registry.WriteContext;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.grpc.InProcessEndpoint;
 import java.io.IOException;
@@ -10,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** The part of a server that serves the schema registry's REST API. */
 final class RegistryRole implements AutoCloseable {
@@ -30,6 +33,7 @@ final class RegistryRole implements AutoCloseable {
             ServerContext context,
             List<ServerServiceDefinition> services,
             CallerGuard guard,
+            Supplier<MetadataImage> image,
             Executor executor)
             throws IOException {
         endpoint = new InProcessEndpoint(
@@ -46,6 +50,7 @@ final class RegistryRole implements AutoCloseable {
                     config.gateway().idleTimeout(),
                     endpoint.channel(),
                     guard.registryCallers(),
+                    new WriteContext(config.registry().writes(), image, guard::registryConnection),
                     context.environment(),
                     context.metrics());
         } catch (IOException e) {

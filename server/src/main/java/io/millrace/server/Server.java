@@ -263,8 +263,15 @@ public final class Server implements AutoCloseable {
             closing.push(ports.add(gateway::close));
         }
         if (config.registry().isEnabled()) {
-            closing.push(ports.add(
-                    new RegistryRole(config, certificates.ofServers(), context, open, guard, executor)::close));
+            closing.push(
+                    ports.add(new RegistryRole(
+                            config,
+                            certificates.ofServers(),
+                            context,
+                            open,
+                            guard,
+                            roles.usableImage(cluster),
+                            executor)::close));
         }
         if (config.console().isEnabled()) {
             Optional<TlsFiles> tls = config.tls().isEnabled() ? certificates.ofGateway() : Optional.empty();

@@ -22,6 +22,7 @@ class OriginsTest {
                 host,
                 "/api/call/AdminService/DeleteStream",
                 "/api/call/AdminService/DeleteStream",
+                "",
                 Map.of(),
                 name -> Optional.ofNullable(headers.get(name)),
                 new byte[0],

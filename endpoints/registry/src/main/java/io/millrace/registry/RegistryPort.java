@@ -29,14 +29,14 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The HTTP port of the schema registry. It keeps no state: each request becomes calls of the public API. Thread-safe. */
+/** The HTTP port of the schema registry, which also accepts records. It keeps no state: each request becomes calls of the public API. Thread-safe. */
 public final class RegistryPort implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryPort.class);
 
     /** A body has room for the largest schema with its escapes. */
     private static final WebServer.Limits LIMITS =
-            new WebServer.Limits(3 << 20, 4096, Duration.ofMinutes(5), Duration.ofSeconds(40));
+            new WebServer.Limits(WriteRequest.MAX_BODY_BYTES, 4096, Duration.ofMinutes(5), Duration.ofSeconds(40));
 
     private static final int THREADS = 8;
     private static final int MAX_WAITING = 4096;
@@ -50,6 +50,8 @@ public final class RegistryPort implements AutoCloseable {
     private final ThreadPoolExecutor readers = pool("millrace-registry-get-");
 
     private final ThreadPoolExecutor writers = pool("millrace-registry-post-");
+    private final ThreadPoolExecutor producers = pool("millrace-registry-produce-");
+    private final Writes writes;
     private final WebServer web;
 
     /**
@@ -66,6 +68,7 @@ public final class RegistryPort implements AutoCloseable {
             Duration idleTimeout,
             Channel services,
             Authenticator authenticator,
+            WriteContext writeContext,
             Environment environment,
             CollectorRegistry metrics)
             throws IOException {
@@ -79,7 +82,8 @@ public final class RegistryPort implements AutoCloseable {
                 .register(metrics);
         WebServer.Limits limits =
                 idleTimeout.compareTo(LIMITS.idleTimeout()) > 0 ? LIMITS.withIdleTimeout(idleTimeout) : LIMITS;
-        web = WebServer.start("millrace-registry-http", address, keys, this::accept, limits);
+        writes = new Writes(writeContext, services, environment, producers, metrics);
+        web = WebServer.start("millrace-registry-http", address, keys, this::accept, limits, Writes::serves);
     }
 
     private static ThreadPoolExecutor pool(String name) {
@@ -95,13 +99,20 @@ public final class RegistryPort implements AutoCloseable {
     }
 
     private CompletableFuture<Answer> accept(Request request) {
-        long deadline = environment.time().monotonicNanos() + Calls.TIMEOUT.toNanos();
-        Routes.Match route = Routes.find(request);
         Caller anonymous = Callers.ANONYMOUS.toBuilder()
                 .setSourceIp(request.address())
                 .setUserAgent(request.headers().apply("user-agent").orElse(""))
                 .setSecureTransport(request.secure())
                 .build();
+        if (Writes.serves(request.encodedPath())) {
+            return respond(
+                    "Produce",
+                    anonymous,
+                    writes.serve(request, () -> identify(request, anonymous)),
+                    failure -> WriteResponses.error(WriteFailure.notStored(failure)));
+        }
+        long deadline = environment.time().monotonicNanos() + Calls.TIMEOUT.toNanos();
+        Routes.Match route = Routes.find(request);
         Executor pool = request.method().equals("GET") ? readers : writers;
         Function<Caller, Answer> handler = caller -> {
             Calls calls = new Calls(Callers.callFor(caller, services), environment, deadline);
@@ -114,46 +125,58 @@ public final class RegistryPort implements AutoCloseable {
         } catch (RejectedExecutionException e) {
             response = CompletableFuture.failedFuture(e);
         }
-        return response.exceptionallyCompose(failure -> failed(GrpcErrors.unwrap(failure), route, anonymous))
-                .thenApply(answer -> {
-                    requests.labels(route.operation(), String.valueOf(answer.status()))
-                            .inc();
-                    return answer;
-                });
+        return respond(route.operation(), anonymous, response, Responses::error);
     }
 
     private CompletableFuture<Answer> serve(
             Request request, Caller anonymous, Function<Caller, Answer> handler, Executor pool) {
-        // Otherwise any web page could make a visitor's browser change a registry that needs no credentials.
-        if (request.headers().apply("origin").isPresent()) {
-            throw new MillraceException(
-                    ErrorCode.ACCESS_DENIED, "Web pages cannot call the schema registry. Use the console instead.");
-        }
-        CompletableFuture<Caller> caller =
-                authenticator.identify(anonymous, request.headers().apply("authorization"));
+        CompletableFuture<Caller> caller = identify(request, anonymous);
         // No thread waits for a password, because a few wrong ones would then hold up all other callers.
         return caller.isDone() ? caller.thenApply(handler) : caller.thenApplyAsync(handler, pool);
     }
 
-    private CompletableFuture<Answer> failed(Throwable cause, Routes.Match route, Caller anonymous) {
-        MillraceException failure = translated(cause, route);
+    private CompletableFuture<Caller> identify(Request request, Caller anonymous) {
+        // Otherwise any web page could make a visitor's browser change a cluster that needs no credentials. Browsers
+        // send this header with every POST, even to a name that the page's owner has pointed at this server.
+        if (request.headers().apply("origin").isPresent()) {
+            throw new MillraceException(
+                    ErrorCode.ACCESS_DENIED, "Web pages cannot call the schema registry. Use the console instead.");
+        }
+        return authenticator.identify(anonymous, request.headers().apply("authorization"));
+    }
+
+    private CompletableFuture<Answer> respond(
+            String operation,
+            Caller anonymous,
+            CompletableFuture<Answer> response,
+            Function<MillraceException, Answer> errors) {
+        return response.exceptionallyCompose(
+                        failure -> failed(translated(GrpcErrors.unwrap(failure), operation), anonymous, errors))
+                .thenApply(answer -> {
+                    requests.labels(operation, String.valueOf(answer.status())).inc();
+                    return answer;
+                });
+    }
+
+    private CompletableFuture<Answer> failed(
+            MillraceException failure, Caller anonymous, Function<MillraceException, Answer> errors) {
         Duration pause = failure.code() == ErrorCode.UNAUTHENTICATED ? authenticator.failed(anonymous) : Duration.ZERO;
         if (pause.isZero()) {
-            return CompletableFuture.completedFuture(Responses.error(failure));
+            return CompletableFuture.completedFuture(errors.apply(failure));
         }
         CompletableFuture<Answer> response = new CompletableFuture<>();
-        environment.timers().after(pause, () -> response.complete(Responses.error(failure)));
+        environment.timers().after(pause, () -> response.complete(errors.apply(failure)));
         return response;
     }
 
-    private static MillraceException translated(Throwable cause, Routes.Match route) {
+    private static MillraceException translated(Throwable cause, String operation) {
         if (cause instanceof MillraceException || cause instanceof StatusRuntimeException) {
             return GrpcErrors.fromStatus(cause);
         }
         if (cause instanceof RejectedExecutionException) {
             return new MillraceException(ErrorCode.OVERLOADED, "Too many requests are waiting. Try again later.");
         }
-        LOG.error("The registry operation {} failed", route.operation(), cause);
+        LOG.error("The registry operation {} failed", operation, cause);
         return new MillraceException(ErrorCode.INTERNAL, "An internal error occurred. See the server's log.");
     }
 
@@ -162,5 +185,6 @@ public final class RegistryPort implements AutoCloseable {
         web.close();
         readers.shutdownNow();
         writers.shutdownNow();
+        producers.shutdownNow();
     }
 }

@@ -43,9 +43,13 @@ final class Responses {
         return error(number, String.valueOf(failure.getMessage()));
     }
 
+    static int status(int errorNumber) {
+        return errorNumber < 1000 ? errorNumber : errorNumber / 100;
+    }
+
     /** @param number begins with the three digits of the HTTP status */
     static Answer error(int number, String message) {
-        int status = number < 1000 ? number : number / 100;
+        int status = status(number);
         Map<String, String> headers = new HashMap<>(HEADERS);
         if (status == 401) {
             headers.put("www-authenticate", "Basic realm=\"Millrace\"");

@@ -114,7 +114,7 @@ final class Routes {
     }
 
     /** Clients double a slash when their URL ends in one. */
-    private static List<String> segments(String path) {
+    static List<String> segments(String path) {
         return Arrays.stream(path.strip().split("/"))
                 .filter(segment -> !segment.isEmpty())
                 .toList();

@@ -1,4 +1,4 @@
-/** Serves the REST API of the Confluent Schema Registry, and translates it to the public gRPC API. */
+/** Serves the REST API of the Confluent Schema Registry and the produce call of its REST Proxy, and translates them to the public gRPC API. */
 @NullMarked
 package io.millrace.registry;
 

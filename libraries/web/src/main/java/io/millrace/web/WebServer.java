@@ -10,6 +10,7 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.common.SessionProtocol;
 import com.linecorp.armeria.common.util.EventLoopGroups;
 import com.linecorp.armeria.common.util.Exceptions;
+import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.channel.EventLoopGroup;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import javax.net.ssl.X509ExtendedKeyManager;
 
@@ -45,6 +47,7 @@ public final class WebServer implements AutoCloseable {
      * @param host name or address, and port if it is not the usual one, as the client knows the server; may be empty
      * @param path without the query, decoded
      * @param encodedPath the same, with reserved characters such as slashes in its segments still encoded
+     * @param query as it was sent, without the question mark; each character stands for one byte
      * @param parameters of the query; of several with one name the first
      * @param headers finds one by its name; of several the first
      * @param address that it came from
@@ -56,6 +59,7 @@ public final class WebServer implements AutoCloseable {
             String host,
             String path,
             String encodedPath,
+            String query,
             Map<String, String> parameters,
             Function<String, Optional<String>> headers,
             byte[] body,
@@ -102,19 +106,41 @@ public final class WebServer implements AutoCloseable {
             Function<Request, CompletionStage<Answer>> site,
             Limits limits)
             throws IOException {
+        return start(thread, address, keys, site, limits, path -> false);
+    }
+
+    /**
+     * Starts a server that also takes uploads. These have their own memory, so that slow ones leave room for other requests. Their
+     * timeout begins again when the body has arrived, so that the site always has the time to say what became of them.
+     *
+     * @param isUpload tests the encoded path
+     */
+    public static WebServer start(
+            String thread,
+            InetSocketAddress address,
+            Optional<X509ExtendedKeyManager> keys,
+            Function<Request, CompletionStage<Answer>> site,
+            Limits limits,
+            Predicate<String> isUpload)
+            throws IOException {
         EventLoopGroup loop = EventLoopGroups.newEventLoopGroup(1, thread, true);
         ConnectionLimit connections = new ConnectionLimit(limits.maxConnections());
         BytesInFlight bodies = new BytesInFlight(MAX_LARGE_BODY_BYTES);
+        BytesInFlight uploads = new BytesInFlight(MAX_LARGE_BODY_BYTES);
         ServerBuilder builder = ServerDefaults.on(loop)
-                .serviceUnder(
-                        "/",
-                        (context, request) -> HttpResponse.of(body(context, request, bodies, limits)
-                                .thenCompose(body -> {
-                                    connections.answering(context);
-                                    return site.apply(request(context, request.headers(), body));
-                                })
-                                .thenApply(WebServer::response)
-                                .exceptionally(WebServer::refusal)))
+                .serviceUnder("/", (context, request) -> {
+                    boolean upload = isUpload.test(context.path());
+                    return HttpResponse.of(body(context, request, upload ? uploads : bodies, limits)
+                            .thenCompose(body -> {
+                                connections.answering(context);
+                                if (upload) {
+                                    context.setRequestTimeout(TimeoutMode.SET_FROM_NOW, limits.requestTimeout());
+                                }
+                                return site.apply(request(context, request.headers(), body));
+                            })
+                            .thenApply(answer -> response(upload ? charged(answer, context, uploads) : answer))
+                            .exceptionally(WebServer::refusal));
+                })
                 .http2MaxStreamsPerConnection(MAX_STREAMS)
                 .maxRequestLength(limits.maxRequestBytes())
                 .http1MaxHeaderSize(MAX_HEADER_BYTES)
@@ -149,6 +175,16 @@ public final class WebServer implements AutoCloseable {
         return BodyCollector.collect(request, context.eventLoop(), reservation, limits.maxRequestBytes());
     }
 
+    /** A large answer stays in memory for as long as its client does not read it. */
+    private static Answer charged(Answer answer, ServiceRequestContext context, BytesInFlight memory) {
+        if (answer.body().length > SMALL_BODY_BYTES) {
+            BytesInFlight.Reservation reservation = memory.reservation();
+            reservation.add(answer.body().length);
+            var unused = context.log().whenComplete().thenRun(reservation::release);
+        }
+        return answer;
+    }
+
     private static HttpResponse refusal(Throwable failure) {
         Throwable cause = Exceptions.peel(failure);
         if (cause instanceof BodyCollector.TooLargeException) {
@@ -160,11 +196,14 @@ public final class WebServer implements AutoCloseable {
     }
 
     private static Request request(ServiceRequestContext context, RequestHeaders headers, byte[] body) {
+        String target = context.rawPath();
+        int query = target.indexOf('?');
         return new Request(
                 headers.method().name(),
                 Optional.ofNullable(headers.authority()).orElse(""),
                 context.decodedPath(),
                 context.path(),
+                query < 0 ? "" : target.substring(query + 1),
                 context.queryParams().stream()
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first)),
                 name -> Optional.ofNullable(headers.get(name)),

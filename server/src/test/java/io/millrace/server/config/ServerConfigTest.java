@@ -7,6 +7,7 @@ import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.CallRates;
 import io.millrace.common.limits.Limits;
 import io.millrace.objectstore.Place;
+import io.millrace.registry.WriteAccess;
 import io.millrace.workers.http.AllowedHost;
 import io.millrace.workers.http.NamedFunction;
 import java.nio.file.Path;
@@ -57,6 +58,7 @@ class ServerConfigTest {
                         Duration.ofMinutes(1)));
         assertThat(config.console()).isEqualTo(new ConsoleConfig(0, ""));
         assertThat(config.registry().isEnabled()).isFalse();
+        assertThat(config.registry().writes()).isEqualTo(WriteAccess.AUTHENTICATED);
         assertThat(config.delivery())
                 .isEqualTo(new DeliveryConfig(
                         List.of(), List.of(), List.of(), DataSize.mib(256), Duration.ofMinutes(15), NO_CATALOG));
@@ -146,6 +148,7 @@ class ServerConfigTest {
               allowed-origins: [https://app.example.com]
               idle-timeout: 75s
             registry:
+              writes: disabled
               port: 17
             console:
               port: 16
@@ -333,7 +336,7 @@ class ServerConfigTest {
                         true));
         assertThat(config.node()).isEqualTo(new NodeConfig(new NodeId("n7"), "eu-1b"));
         assertThat(config.console()).isEqualTo(new ConsoleConfig(16, "https://streams.example.com"));
-        assertThat(config.registry()).isEqualTo(new RegistryConfig(17));
+        assertThat(config.registry()).isEqualTo(new RegistryConfig(17, WriteAccess.DISABLED));
         assertThat(config.delivery())
                 .isEqualTo(new DeliveryConfig(
                         List.of(

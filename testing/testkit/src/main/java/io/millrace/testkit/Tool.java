@@ -23,6 +23,7 @@ public enum Tool {
             "python3-confluent-kafka",
             0,
             List.of("/usr/bin/python3", "-c", "import confluent_kafka")),
+    CURL("curl", "curl", 0, List.of("curl", "--version")),
     DOCKER(
             "a Docker daemon that answers, and gcc",
             "docker.io iptables iproute2 gcc libc6-dev",

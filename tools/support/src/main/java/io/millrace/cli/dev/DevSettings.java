@@ -121,6 +121,7 @@ public record DevSettings(
         settings.put("gateway.tls-port", String.valueOf(kinesisPort(index) + TLS));
         settings.put("console.port", String.valueOf(index == 0 ? consolePort : 0));
         settings.put("registry.port", String.valueOf(index == 0 ? registryPort : 0));
+        settings.put("registry.writes", "anonymous");
         settings.put("kafka.port", String.valueOf(kafkaPort == 0 ? 0 : kafkaPort + PORT_STEP * index));
         settings.put("data.dir", directory.resolve(id(index)).toString());
         // All buckets of deliveries are directories here. Places are separated by commas.
