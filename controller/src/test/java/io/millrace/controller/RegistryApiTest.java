@@ -130,6 +130,20 @@ class RegistryApiTest {
     }
 
     @Test
+    void anAliasIsFoundWithoutALeader() {
+        int id = alias("a", record("a"), 0, AMAZONS).getSchema().getId();
+        cluster.logs.lead(null);
+        cluster.env.runFor(Duration.ofSeconds(1));
+
+        assertThat(catchThrowable(() -> register("b", record("b")))).isNotNull();
+        assertThat(at(3).getRegisteredSchema(GetRegisteredSchemaRequest.newBuilder()
+                                .setGuid(AMAZONS)
+                                .build())
+                        .getId())
+                .isEqualTo(id);
+    }
+
+    @Test
     void anAliasRebindsNeitherAGuidNorAVersion() {
         String own = alias("a", record("a"), 0, AMAZONS).getSchema().getGuid();
         for (String taken : List.of(own, AMAZONS)) {
