@@ -176,7 +176,12 @@ class HttpWriteFaultsTest {
 
         Await.until("the memory for uploads is full", () -> {
             try {
-                return response(post("/topics/s", "x".repeat(600_000))).startsWith("HTTP/1.1 503");
+                if (response(post("/topics/s", "x".repeat(600_000))).startsWith("HTTP/1.1 503")) {
+                    return true;
+                }
+                // This request may have displaced a sender whose body was still arriving.
+                send(almost);
+                return false;
             } catch (UncheckedIOException reset) {
                 return false;
             }
