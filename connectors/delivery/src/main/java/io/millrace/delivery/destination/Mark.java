@@ -19,6 +19,17 @@ public record Mark(SequenceNumber sequence, int sub) implements Comparable<Mark>
         return new Mark(record.sequenceNumber(), record.subSequenceNumber());
     }
 
+    /** Reads the result of {@link #text}. */
+    public static Mark parse(String text) {
+        String[] parts = text.split("/", 2);
+        return new Mark(SequenceNumber.parse(parts[0]), Integer.parseInt(parts[1]));
+    }
+
+    /** Returns the form in which it is stored. */
+    public String text() {
+        return sequence + "/" + sub;
+    }
+
     /** Returns the number of the record's shard. */
     public int shard() {
         return sequence.shardNumber();

@@ -44,6 +44,7 @@ public interface Recipient {
      *     could not be processed. Another holder of the shard may be able to process them.
      * @param isClusterRestored whether the records can have been restored although their times do not show it
      * @param authorId in a retry, the ID of the delivery that has written the error file, if that tells. It can be a deleted one of the same name.
+     * @param errorFile in a retry, the name of that file; otherwise empty
      * @param advance present if the recipient must keep its {@linkplain #positions positions}
      */
     record Source(
@@ -52,18 +53,20 @@ public interface Recipient {
             List<String> deadLetters,
             boolean isClusterRestored,
             Optional<String> authorId,
+            String errorFile,
             Optional<Advance> advance) {
 
         /** Creates a source in a cluster that was not restored. */
         public Source(String deliveryId, boolean isRetry, List<String> deadLetters) {
-            this(deliveryId, isRetry, deadLetters, false, Optional.empty(), Optional.empty());
+            this(deliveryId, isRetry, deadLetters, false, Optional.empty(), "", Optional.empty());
         }
 
         /** Returns this source, and the same for the author of its errors, if that is another delivery. Either may have delivered them. */
         public List<Source> withAuthor() {
             return authorId.filter(id -> !id.equals(deliveryId))
-                    .map(id ->
-                            List.of(this, new Source(id, isRetry, deadLetters, isClusterRestored, authorId, advance)))
+                    .map(id -> List.of(
+                            this,
+                            new Source(id, isRetry, deadLetters, isClusterRestored, authorId, errorFile, advance)))
                     .orElseGet(() -> List.of(this));
         }
     }

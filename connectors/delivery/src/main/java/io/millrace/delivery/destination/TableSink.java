@@ -6,6 +6,7 @@ import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordContents;
+import io.millrace.delivery.format.RetryCommit;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.sink.Stores;
 import io.millrace.workers.http.EndpointCalls;
@@ -14,7 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +35,8 @@ public interface TableSink {
      * @param catalog used by deliveries that name none
      * @param shardIds returns the shards of the stream that have not expired
      * @param withoutErased removes the erased records from the contents of the error file or receipt with a key
+     * @param noteRetry is given each commit of {@link #redeliver} before its receipt is stored
+     * @param endsLater whether a finished shard has had commits after a position, which must then stay to show their loss
      */
     record Context(
             Stores places,
@@ -40,7 +45,9 @@ public interface TableSink {
             Environment environment,
             DeliveryMetrics.Series series,
             Supplier<Set<String>> shardIds,
-            BiFunction<String, ObjectBytes, ObjectBytes> withoutErased) {}
+            BiFunction<String, ObjectBytes, ObjectBytes> withoutErased,
+            Consumer<RetryCommit> noteRetry,
+            Predicate<Mark> endsLater) {}
 
     /** A row, or a line for the error output, with the position of its record. */
     @SuppressWarnings("ArrayRecordComponent") // Entries are never compared.

@@ -1,6 +1,7 @@
 package io.millrace.delivery.format;
 
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What became of the records of a request.
@@ -10,11 +11,17 @@ import java.util.Map;
  * @param refusedCount how many those are
  * @param problem why records are left, as a sentence for the user; empty if none are
  * @param losses how many values were stored with each {@linkplain Losses loss}
+ * @param retry for records from the error output, the last such commit, if the recipient keeps it. It has them, or follows the one that has.
  */
 public record Receipt(
-        ObjectBytes left, ObjectBytes refused, long refusedCount, String problem, Map<String, Integer> losses) {
+        ObjectBytes left,
+        ObjectBytes refused,
+        long refusedCount,
+        String problem,
+        Map<String, Integer> losses,
+        Optional<RetryCommit> retry) {
     /** Creates a receipt without losses. */
     public Receipt(ObjectBytes left, ObjectBytes refused, long refusedCount, String problem) {
-        this(left, refused, refusedCount, problem, Map.of());
+        this(left, refused, refusedCount, problem, Map.of(), Optional.empty());
     }
 }

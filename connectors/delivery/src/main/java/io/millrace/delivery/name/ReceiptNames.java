@@ -10,7 +10,9 @@ import java.util.regex.Pattern;
  */
 public final class ReceiptNames {
 
-    private static final String FOLDER = ".receipts/";
+    /** Has the claims and receipts, and the notes of a table's retries. */
+    public static final String FOLDER = ".receipts/";
+
     private static final Pattern KEY = Pattern.compile(
             "(?s)(.*/|)" + Pattern.quote(FOLDER) + "([^/]+)/\\p{XDigit}{10}-\\p{XDigit}{16}(?:-\\d[a-z]+)?");
 

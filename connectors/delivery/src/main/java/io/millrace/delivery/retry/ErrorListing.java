@@ -104,8 +104,7 @@ public final class ErrorListing {
         List<String> keys = new ArrayList<>(store.list(beginning, "", MAX_LISTED));
         for (int pages = 1; pages < MAX_PAGES && keys.size() == pages * MAX_LISTED; pages++) {
             long others = keys.stream()
-                    .map(ReceiptNames::errorFile)
-                    .filter(Optional::isEmpty)
+                    .filter(key -> !key.contains(ReceiptNames.FOLDER))
                     .count();
             if (others >= MAX_LISTED) {
                 break;

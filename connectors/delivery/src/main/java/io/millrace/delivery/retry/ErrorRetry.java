@@ -2,6 +2,7 @@ package io.millrace.delivery.retry;
 
 import io.millrace.common.env.RandomSource;
 import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.destination.Positions;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.format.Compression;
@@ -10,6 +11,7 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.shard.DeliveryParts;
 import io.millrace.delivery.shard.FailedLoads;
+import io.millrace.delivery.shard.RetryCommits;
 import io.millrace.delivery.shard.Target;
 import io.millrace.workers.http.EndpointException;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Delivers again what stands among the errors of a delivery, one object at a time, as the delivery is defined now. It never changes an
@@ -136,7 +139,7 @@ public final class ErrorRetry {
     }
 
     private Outcome publish(ErrorFile file, RetryLease lease, long open) {
-        Optional<String> refusal = parts.target().output().recipient().flatMap(Recipient::reasonAgainstRetries);
+        Optional<String> refusal = parts.target().output().recipient().flatMap(it -> refusal(it, file));
         if (refusal.isPresent()) {
             return new Outcome(file.name(), 0, open, refusal.get());
         }
@@ -147,10 +150,31 @@ public final class ErrorRetry {
                 .orElseGet(() -> new Outcome(file.name(), 0, open, "another run of retry-errors has taken it over"));
     }
 
+    private Optional<String> refusal(Recipient recipient, ErrorFile file) {
+        Optional<String> reason = recipient.reasonAgainstRetries();
+        if (reason.isEmpty() && recipient.keepsPositions()) {
+            try {
+                requireEarlierRetries(
+                        file,
+                        () -> recipient.positions(
+                                parts.endpoints(), parts.target().id(), Set.of()));
+            } catch (EndpointException e) {
+                return Optional.of(String.valueOf(e.getMessage()));
+            }
+        }
+        return reason;
+    }
+
+    /** A further commit would take the number of a lost one. */
+    private void requireEarlierRetries(ErrorFile file, Supplier<Positions> positions) {
+        new RetryCommits(parts.store(), parts.target(), file.source().stream()).require(positions.get(), positions);
+    }
+
     /** A table stages and publishes in one commit, which also stores the receipt. */
     private Outcome append(TableSink into, ErrorFile listed, RetryLease lease) {
         Target target = parts.target();
         PayloadFormat format = into.open().with(target.rows());
+        requireEarlierRetries(listed, () -> into.positions(Set.of()));
         AtomicInteger open = new AtomicInteger();
         ObjectBytes left = into.redeliver(listed.name(), () -> {
             // The table may have completed a retry of an earlier version, which rewrites the file.

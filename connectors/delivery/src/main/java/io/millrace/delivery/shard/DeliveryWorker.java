@@ -24,6 +24,7 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.sink.Places;
+import io.millrace.objectstore.ObjectStore;
 import io.millrace.workers.Stall;
 import io.millrace.workers.WorkInProgress;
 import io.millrace.workers.Worker;
@@ -127,6 +128,7 @@ public final class DeliveryWorker implements Worker {
             Supplier<Set<String>> shardIds = () -> client.get().admin().listShards(stream).stream()
                     .map(ShardDescription::shardId)
                     .collect(Collectors.toSet());
+            Supplier<ObjectStore> bucket = () -> places.sink(target.route().bucket());
             return Optional.of(table.sinks()
                     .apply(
                             target.route(),
@@ -137,7 +139,9 @@ public final class DeliveryWorker implements Worker {
                                     environment,
                                     metrics.of(target.name(), stream),
                                     shardIds,
-                                    withoutErased)));
+                                    withoutErased,
+                                    commit -> new RetryCommits(bucket.get(), target, stream).note(commit),
+                                    position -> new ShardEnds(bucket.get(), target, stream).isLater(position))));
         }
     }
 
@@ -335,7 +339,7 @@ public final class DeliveryWorker implements Worker {
         @Override
         public void started(String stream, String shardId, Optional<PreparedRange> prepared) {
             String name = stream + "/" + shardId;
-            lease.guarded = guard.map(it -> it.add(stream, shardId, checkpoint));
+            lease.guarded = guard.map(it -> it.add(shardId, checkpoint));
             ShardOutput made = table.isPresent()
                     ? table.get().add(name, lease)
                     : new ShardDelivery(
@@ -389,12 +393,14 @@ public final class DeliveryWorker implements Worker {
                         ErrorCode.UNAVAILABLE,
                         "the shard's last records are not written; its next owner will write them");
             }
+            lease.guarded.ifPresent(PositionGuard.Shard::noteEnd);
         }
 
         @Override
         public void handOver(Checkpointer checkpointer) throws InterruptedException {
             try {
                 delivery().leave(LEAVING);
+                lease.guarded.ifPresent(PositionGuard.Shard::noteEnd);
             } finally {
                 release();
             }

@@ -1,6 +1,5 @@
 package io.millrace.delivery.shard;
 
-import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.destination.Mark;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +17,7 @@ record FirstCommit(Optional<Mark> origin, List<Mark> ancestors) {
 
     /** Reads the result of {@link #text}. The origin is the mark of the shard itself. */
     static FirstCommit parse(int shard, String text) {
-        List<Mark> marks = text.lines()
-                .map(line -> line.split("/", 2))
-                .map(parts -> new Mark(SequenceNumber.parse(parts[0]), Integer.parseInt(parts[1])))
-                .toList();
+        List<Mark> marks = text.lines().map(Mark::parse).toList();
         return new FirstCommit(
                 marks.stream().filter(it -> it.shard() == shard).findFirst(),
                 marks.stream().filter(it -> it.shard() != shard).toList());
@@ -29,7 +25,7 @@ record FirstCommit(Optional<Mark> origin, List<Mark> ancestors) {
 
     String text() {
         return Stream.concat(origin.stream(), ancestors.stream())
-                .map(mark -> mark.sequence() + "/" + mark.sub() + "\n")
+                .map(mark -> mark.text() + "\n")
                 .collect(Collectors.joining());
     }
 }

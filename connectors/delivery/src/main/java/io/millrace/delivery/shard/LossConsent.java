@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.delivery.destination.TableException;
 import io.millrace.objectstore.ObjectStore;
 
 /**
@@ -16,8 +17,21 @@ public record LossConsent(ObjectStore bucket, Target target, String stream) {
         }
     }
 
-    /** Returns whether a loss is accepted. If it is not, the caller must report it. */
-    boolean covers(String loss) {
+    /**
+     * Throws a {@link TableException}, which the caller must report, unless a loss is accepted.
+     *
+     * @param loss tells it from all others, as part of a name
+     * @param description says what is lost
+     */
+    void require(String loss, String description) {
+        if (!covers(loss)) {
+            throw new TableException(description + "; restore a later state of the database or catalog, or go on"
+                    + " without them with `millrace delivery pause " + target.name()
+                    + "` and `millrace delivery resume " + target.name() + "`");
+        }
+    }
+
+    private boolean covers(String loss) {
         Notes notes = notes();
         String current = notes.read("").orElseGet(() -> notes.write("", "0"));
         return !notes.read("-" + loss)
@@ -26,6 +40,6 @@ public record LossConsent(ObjectStore bucket, Target target, String stream) {
     }
 
     private Notes notes() {
-        return new Notes(bucket, target, stream, "missing");
+        return new Notes(bucket, target, stream, ".missing");
     }
 }

@@ -12,14 +12,13 @@ import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Positions;
 import io.millrace.delivery.destination.TableException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -28,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +77,16 @@ final class LostRecords {
     private final Function<Set<Integer>, Positions> table;
     private final Positions positions;
     private final Notes notes;
+    private final ShardEnds ends;
+
+    /** The ends that {@link #requireReached} has let pass. */
+    private final Set<Mark> settled = new HashSet<>();
+
+    /** Whether an ancestor has expired, and nothing names its own ancestors. */
+    private boolean isLineageBroken;
+
+    private boolean areExpiredEndsSettled;
+    private boolean areRetriesSettled;
 
     /** The results of {@link #completeClosed}, which the children of a split share. */
     private final Map<Integer, List<Mark>> closed = new HashMap<>();
@@ -91,7 +101,8 @@ final class LostRecords {
         this.source = source;
         this.sender = sender;
         this.table = table;
-        notes = new Notes(parts.store(), parts.target(), source.stream(), "start");
+        notes = new Notes(parts.store(), parts.target(), source.stream(), ".start");
+        ends = new ShardEnds(parts.store(), parts.target(), source.stream());
         shards = source.shards().get().stream().collect(Collectors.toMap(it -> number(it.shardId()), it -> it));
         positions = table.apply(shards.keySet().stream()
                 .flatMap(shard -> Stream.concat(Stream.of(shard), parents(shard).stream()))
@@ -131,6 +142,7 @@ final class LostRecords {
         Optional<FirstCommit> noted = known.or(() -> noted(shard));
         List<Mark> ancestors = completeParents(shard, noted, isStopping);
         FirstCommit first = noted.orElseGet(() -> {
+            requireExpiredEnds();
             boolean isNewTable = same.isEmpty() && ancestors.isEmpty();
             FirstCommit next = new FirstCommit(isNewTable ? progress : Optional.empty(), ancestors);
             notes.write(noteOf(shard), next.text());
@@ -145,13 +157,21 @@ final class LostRecords {
                 isOwed ? new Gap(shard, from, progress, ancestors, isStopping).fill() : ancestors);
     }
 
+    /** Stalls because the table has lost commits of {@code retry-errors}, until the user accepts that. */
+    void requireRetries() {
+        if (!areRetriesSettled) {
+            new RetryCommits(parts.store(), parts.target(), source.stream())
+                    .require(positions, () -> table.apply(Set.of()));
+            areRetriesSettled = true;
+        }
+    }
+
     private Optional<FirstCommit> noted(int shard) {
         return notes.read(noteOf(shard)).map(text -> FirstCommit.parse(shard, text));
     }
 
-    /** A catalog chooses the identity, so it is not put into a name as it is. */
     private String noteOf(int shard) {
-        return "-" + UUID.nameUUIDFromBytes(positions.identity().getBytes(StandardCharsets.UTF_8)) + "-" + shard;
+        return "-" + Notes.hash(positions.identity()) + "-" + shard;
     }
 
     private List<Mark> completeParents(int shard, Optional<FirstCommit> first, BooleanSupplier isStopping) {
@@ -166,28 +186,51 @@ final class LostRecords {
         return marks;
     }
 
-    /** Checks the end of a finished shard, of which the table has all that the stream has. Iceberg drops the positions of expired shards. */
+    /** Checks every expired shard, if any of them may be an ancestor. */
+    private void requireExpiredEnds() {
+        if (isLineageBroken && !areExpiredEndsSettled && ends.hasAny()) {
+            IntStream.range(0, shards.keySet().stream().reduce(0, Math::max))
+                    .filter(shard -> !shards.containsKey(shard))
+                    .forEach(this::requireEnd);
+            areExpiredEndsSettled = true;
+        }
+    }
+
+    /** Checks the last commit of a finished shard, unless it has gone to another table. */
+    private void requireEnd(int shard) {
+        ends.of(shard)
+                .filter(end -> !positions.reach(List.of(end)))
+                .filter(end -> noted(shard)
+                        .map(first -> first.origin().map(it -> it.isBefore(end)).orElse(true))
+                        .orElseGet(() -> positions.of(shard).isPresent()))
+                .ifPresent(this::requireReached);
+    }
+
+    /** Checks the end of a finished shard, of which the table has all that the stream has. */
     private void requireReached(Mark end) {
-        Optional<Mark> reached = table.apply(Set.of(end.shard())).of(end.shard());
-        if (reached.map(it -> it.isBefore(end)).orElseGet(() -> shards.containsKey(end.shard()))) {
+        if (settled.contains(end)) {
+            return;
+        }
+        Positions now = table.apply(Set.of(end.shard()));
+        Optional<Mark> reached = now.of(end.shard());
+        if (reached.map(it -> it.isBefore(end)).orElseGet(() -> !now.dropped().contains(end.shard()))) {
+            if (reached.isEmpty()) {
+                noted(end.shard()).ifPresent(first -> first.ancestors().forEach(this::requireReached));
+            }
             long from = reached.map(it -> it.sequence().offset() + 1).orElse(0L);
             requireConsent(
                     new ShardId(end.shard()).toString(),
                     from,
                     Math.max(1, end.sequence().offset() + 1 - from));
         }
+        settled.add(end);
     }
 
     /** Stalls because lost records have left the stream, until the user accepts that. */
     private void requireConsent(String shardId, long from, long missed) {
         String loss = "the table has lost commits, and up to " + missed + " of their records, from offset " + from
                 + " of " + shardId + ", are no longer in the stream";
-        if (!new LossConsent(parts.store(), parts.target(), source.stream()).covers(shardId + "-" + from)) {
-            String name = parts.target().name();
-            throw new TableException(loss + "; restore a later state of the database or catalog, or go on without"
-                    + " them with `millrace delivery pause " + name + "` and `millrace delivery resume " + name
-                    + "`");
-        }
+        new LossConsent(parts.store(), parts.target(), source.stream()).require(shardId + "-" + from, loss);
         LOG.warn("Delivery {} goes on although {}", SafeText.of(parts.target().name()), loss);
         parts.series().expired(missed);
     }
@@ -204,6 +247,8 @@ final class LostRecords {
                         marks.isEmpty() ? first.flatMap(FirstCommit::origin) : own.or(() -> beginning(shard));
                 marks = new Gap(shard, from, Optional.empty(), marks, isStopping).fill();
             }
+            requireEnd(shard);
+            isLineageBroken |= own.isEmpty() && first.isEmpty() && !shards.containsKey(shard);
             closed.put(shard, marks);
         }
         return marks;
@@ -253,7 +298,7 @@ final class LostRecords {
                 } while (!isLast(event));
             }
             // The offsets at the end of a finished shard may have had no records, or ones that the delivery gave up.
-            // Its children know its last commit.
+            // Its last commit is among the notes.
             if (until.isPresent() && !offset(until).equals(offset(after))) {
                 requireNoneMissed(until.get());
             }

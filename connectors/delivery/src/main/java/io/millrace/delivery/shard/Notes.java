@@ -7,15 +7,21 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Short texts about a delivery's table that must outlast its lost commits. They are hidden objects in the error output. Calls block.
  *
- * @param kind begins their names
+ * @param kind begins their names, with a dot
  */
 record Notes(ObjectStore bucket, Target target, String stream, String kind) {
 
     private static final int MAX_BYTES = 1 << 20;
+
+    /** Returns what stands for a text in a name. A catalog chooses a table's identity, so that is not put there as it is. */
+    static String hash(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
+    }
 
     boolean exists(String suffix) {
         return bucket.exists(key(suffix));
@@ -42,6 +48,6 @@ record Notes(ObjectStore bucket, Target target, String stream, String kind) {
     }
 
     private String key(String suffix) {
-        return target.errorFolder(stream) + "." + kind + "-" + target.id() + suffix;
+        return target.errorFolder(stream) + kind + "-" + target.id() + suffix;
     }
 }

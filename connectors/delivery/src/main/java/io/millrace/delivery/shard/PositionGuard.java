@@ -54,6 +54,7 @@ final class PositionGuard {
     private record State(Optional<Mark> progress, Optional<LostRecords.Basis> basis, boolean isInDoubt) {}
 
     private final DeliveryParts parts;
+    private final String stream;
     private final Function<Set<Integer>, Positions> table;
     private final Supplier<LostRecords> repairs;
     private final BooleanSupplier isEnabled;
@@ -72,10 +73,12 @@ final class PositionGuard {
      */
     PositionGuard(
             DeliveryParts parts,
+            String stream,
             Function<Set<Integer>, Positions> table,
             Supplier<LostRecords> repairs,
             BooleanSupplier isEnabled) {
         this.parts = parts;
+        this.stream = stream;
         this.table = table;
         this.repairs = repairs;
         this.isEnabled = isEnabled;
@@ -108,12 +111,12 @@ final class PositionGuard {
             resender.finish();
             return new LostRecords(parts, source, table, resender);
         };
-        return Optional.of(
-                new PositionGuard(parts, table, repairs, sink.isPresent() ? () -> true : allowsPositionRows));
+        return Optional.of(new PositionGuard(
+                parts, source.stream(), table, repairs, sink.isPresent() ? () -> true : allowsPositionRows));
     }
 
     /** Guards a shard that this server has taken over, until the result is closed. */
-    Shard add(String stream, String shardId, Optional<Mark> checkpoint) {
+    Shard add(String shardId, Optional<Mark> checkpoint) {
         Shard shard = new Shard(stream + "/" + shardId, ShardId.parse(shardId).number(), checkpoint);
         shards.add(shard);
         dueNanos = now();
@@ -192,8 +195,8 @@ final class PositionGuard {
             List<Mark> required = states.values().stream()
                     .flatMap(state -> state.basis().orElseThrow().required().stream())
                     .toList();
-            if (table.apply(required.stream().map(Mark::shard).collect(Collectors.toSet()))
-                    .reach(required)) {
+            Positions positions = table.apply(required.stream().map(Mark::shard).collect(Collectors.toSet()));
+            if (positions.reach(required) && new RetryCommits(parts.store(), parts.target(), stream).areIn(positions)) {
                 return;
             }
         }
@@ -223,6 +226,7 @@ final class PositionGuard {
         private void repair(LostRecords repair, State seen) {
             try {
                 LostRecords.Basis basis = repair.complete(number, seen.progress(), seen.basis(), () -> closed);
+                repair.requireRetries();
                 state.compareAndSet(seen, new State(seen.progress(), Optional.of(basis), false));
                 stall = Optional.empty();
             } catch (RuntimeException e) {
@@ -264,6 +268,20 @@ final class PositionGuard {
         @Override
         public void rejected() {
             state.updateAndGet(it -> new State(it.progress(), it.basis(), true));
+        }
+
+        /** Notes the last commit of the shard, which this server is leaving. It blocks. */
+        void noteEnd() {
+            if (isEnabled.getAsBoolean()) {
+                State known = state();
+                // A checkpoint does not tell the last index in an aggregated record.
+                Optional<Mark> last = known.basis()
+                        .map(basis -> basis.required().stream()
+                                .filter(mark -> mark.shard() == number)
+                                .findFirst())
+                        .orElseGet(() -> known.progress().map(mark -> new Mark(mark.sequence(), 0)));
+                new ShardEnds(parts.store(), parts.target(), stream).note(number, last);
+            }
         }
 
         void close() {

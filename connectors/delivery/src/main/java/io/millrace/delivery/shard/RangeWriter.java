@@ -18,22 +18,31 @@ final class RangeWriter {
     private final DeliveryParts parts;
     private final Optional<RequestWriter> requests;
     private final Optional<String> authorId;
+    private final String stream;
+    private final String errorFile;
     private final Continuity continuity;
     private final AtomicLong steps = new AtomicLong();
 
     RangeWriter(DeliveryParts parts, Continuity continuity) {
-        this(parts, Optional.empty(), continuity);
+        this(parts, Optional.empty(), "", "", continuity);
     }
 
-    /** @param authorId see {@link Recipient.Source#authorId} */
-    RangeWriter(DeliveryParts parts, Optional<String> authorId) {
-        this(parts, authorId, Continuity.UNCHECKED);
+    /**
+     * Creates the writer for the records of an error file.
+     *
+     * @param authorId see {@link Recipient.Source#authorId}
+     */
+    RangeWriter(DeliveryParts parts, Optional<String> authorId, String stream, String errorFile) {
+        this(parts, authorId, stream, errorFile, Continuity.UNCHECKED);
     }
 
-    private RangeWriter(DeliveryParts parts, Optional<String> authorId, Continuity continuity) {
+    private RangeWriter(
+            DeliveryParts parts, Optional<String> authorId, String stream, String errorFile, Continuity continuity) {
         this.continuity = continuity;
         this.parts = parts;
         this.authorId = authorId;
+        this.stream = stream;
+        this.errorFile = errorFile;
         requests = parts.target()
                 .output()
                 .recipient()
@@ -93,7 +102,13 @@ final class RangeWriter {
                 range.deadLetterIds(),
                 continuity.required().map(marks -> new Recipient.Advance(marks, Mark.of(range.last()))));
         if (range.records().length() > 0) {
-            requests.orElseThrow().write(range, requestId, sentSince, source);
+            requests.orElseThrow()
+                    .write(
+                            range,
+                            requestId,
+                            sentSince,
+                            source,
+                            commit -> new RetryCommits(parts.store(), parts.target(), stream).note(commit));
         } else {
             recipient.pass(parts.endpoints(), source);
             if (again) {
@@ -136,7 +151,13 @@ final class RangeWriter {
 
     private Recipient.Source source(boolean isRetry, List<String> deadLetters, Optional<Recipient.Advance> advance) {
         return new Recipient.Source(
-                parts.target().id(), isRetry, deadLetters, parts.overlap().isClusterRestored(), authorId, advance);
+                parts.target().id(),
+                isRetry,
+                deadLetters,
+                parts.overlap().isClusterRestored(),
+                authorId,
+                errorFile,
+                advance);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.millrace.delivery.format.Failure;
 import io.millrace.delivery.format.Losses;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.Receipt;
+import io.millrace.delivery.format.RetryCommit;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.workers.http.EndpointCalls;
 import io.millrace.workers.http.EndpointException;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,9 +78,15 @@ final class RequestWriter {
      * Makes the request once. Afterwards the range has what the bucket must get: nothing, or what the endpoint never takes.
      *
      * @param sentSince see {@link Recipient.Batch#sentSince}
+     * @param noteRetry is given {@link Receipt#retry}
      * @throws TryAgainException when it has to be made again
      */
-    void write(Range range, String requestId, OptionalLong sentSince, Recipient.Source source) {
+    void write(
+            Range range,
+            String requestId,
+            OptionalLong sentSince,
+            Recipient.Source source,
+            Consumer<RetryCommit> noteRetry) {
         Recipient.Batch batch = new Recipient.Batch(
                 requestId,
                 Objects.requireNonNullElse(range.plan().options(), MissingNode.getInstance()),
@@ -93,6 +101,7 @@ final class RequestWriter {
             Receipt receipt = recipient.send(calls, batch, body, environment.time()::wallMillis);
             series.object(body.length());
             receipt.losses().forEach(losses::add);
+            receipt.retry().ifPresent(noteRetry);
             range.taken(receipt);
             if (receipt.left().length() > 0) {
                 throw new EndpointException(Kind.REFUSED, receipt.problem());

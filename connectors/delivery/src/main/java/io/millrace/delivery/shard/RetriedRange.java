@@ -134,7 +134,7 @@ public final class RetriedRange {
      */
     public Result send(String id, Optional<String> authorId) {
         return with(plan(Optional.of(id)), range -> {
-            new RangeWriter(parts, authorId).give(range, true);
+            new RangeWriter(parts, authorId, stream, file).give(range, true);
             return new Result(
                     Optional.of(StagedRange.request(id, range.records())).filter(it -> it.records() > 0),
                     range.deadLetters());

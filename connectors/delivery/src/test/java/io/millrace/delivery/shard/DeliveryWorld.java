@@ -292,7 +292,9 @@ final class DeliveryWorld {
                 parts.environment(),
                 SERIES,
                 cluster::shardIds,
-                (key, contents) -> contents);
+                (key, contents) -> contents,
+                new RetryCommits(parts.store(), parts.target(), "s")::note,
+                new ShardEnds(parts.store(), parts.target(), "s")::isLater);
         return Optional.of(table.sinks().apply(parts.target().route(), context));
     }
 

@@ -10,6 +10,8 @@ import io.millrace.client.ConsumerRecord;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.destination.CatalogSettings;
+import io.millrace.delivery.destination.Mark;
+import io.millrace.delivery.destination.Positions;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.format.ObjectBytes;
@@ -537,6 +539,21 @@ class IcebergDeliveryTest {
         assertThat(restored.take(old) && restored.take(record(7, "{'id': 4}"))).isTrue();
         deliver();
         assertThat(lake.values("id")).containsExactlyInAnyOrder("1", "2", "3", "4");
+    }
+
+    @Test
+    void anExpiredShardKeepsAPositionThatShowsLostCommits() {
+        start();
+        assertThat(addShard().take(record(7, "{'id': 1}"))).isTrue();
+        deliver("{'id': 2}");
+        DeliveryParts parts = server().parts();
+        new ShardEnds(parts.store(), parts.target(), "s").note(7, Optional.of(Mark.of(record(7, "{}"))));
+        environment.runFor(Duration.ofDays(8));
+        assertThat(addShard().take(record(8, "{'id': 3}"))).isTrue();
+        deliver();
+        Positions positions = server().sink().positions(Set.of(0, 7, 9));
+        assertThat(positions.byShard()).containsOnlyKeys(7);
+        assertThat(positions.dropped()).containsExactly(0);
     }
 
     @Test

@@ -1,12 +1,15 @@
 package io.millrace.delivery.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.ConsumerRecord;
+import io.millrace.client.ShardDescription;
 import io.millrace.client.ShardSetReader;
 import io.millrace.client.StartPosition;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.hash.HashKeyRange;
 import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Positions;
 import io.millrace.testkit.SimulatedEnvironment;
@@ -35,16 +38,45 @@ class PositionGuardTest {
         throw new MillraceException(ErrorCode.UNAVAILABLE, "no leader");
     }
 
+    /** Compares shard 3, whose parent has expired after commits that the table has no position for. */
+    private void compareOrphan(Set<Integer> dropped) {
+        new ShardEnds(parts.store(), parts.target(), "s").note(2, Optional.of(Mark.of(stored)));
+        new Notes(parts.store(), parts.target(), "s", ".start").write("-" + Notes.hash("table") + "-2", "");
+        ShardDescription child = new ShardDescription(
+                "shardId-000000000003",
+                1,
+                List.of(stored.shardId()),
+                HashKeyRange.ALL,
+                "",
+                Optional.empty(),
+                0,
+                Optional.empty());
+        new LostRecords(
+                        parts,
+                        new LostRecords.Source(
+                                "s", StartPosition.trimHorizon(), () -> List.of(child), this::failingReader),
+                        shards -> new Positions("table", Map.of(), dropped, 0),
+                        (required, records) -> {})
+                .complete(3, Optional.empty(), Optional.empty(), () -> false);
+    }
+
+    @Test
+    void anExpiredShardMayLackItsPositionOnlyIfTheTableHasDroppedIt() {
+        assertThatThrownBy(() -> compareOrphan(Set.of())).hasMessageContaining("from offset 0 of " + stored.shardId());
+        compareOrphan(Set.of(2));
+    }
+
     @Test
     void aStallEndsAlthoughACommitHasOvertakenTheComparisonThatFailed() {
         LostRecords.Source source =
                 new LostRecords.Source("s", StartPosition.trimHorizon(), List::of, this::failingReader);
         PositionGuard guard = new PositionGuard(
                 parts,
+                "s",
                 this::positions,
                 () -> new LostRecords(parts, source, this::positions, (required, records) -> {}),
                 () -> true);
-        PositionGuard.Shard shard = guard.add("s", stored.shardId(), Optional.of(Mark.of(stored)));
+        PositionGuard.Shard shard = guard.add(stored.shardId(), Optional.of(Mark.of(stored)));
         assertThat(shard.required()).contains(List.of(Mark.of(stored)));
 
         shard.committed(TestShard.record(2, 0, "{}"));

@@ -1,6 +1,7 @@
 package io.millrace.delivery.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.metadata.RestoreInfo;
@@ -153,6 +154,11 @@ class PostgresDeliveryIT {
         };
     }
 
+    /** The first transaction of a retry only reads the positions. */
+    private void loseTheResponseToARetry() {
+        afterCommit = this::loseTheNextResponse;
+    }
+
     /** Leaves the ledger as a version before level 10 would have written it: without the delivery's ID, and with one row for each batch. */
     private void ageLedger() {
         postgres.sqlAsAdmin("DELETE FROM millrace_batches WHERE id LIKE 'end/%' OR id LIKE 'record/%';"
@@ -203,6 +209,33 @@ class PostgresDeliveryIT {
         }
         assertThat(retryErrors()).isZero();
         assertThat(rows()).isEqualTo("-1,0,2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLostRetryStopsFurtherOnesUntilItIsAccepted(boolean isInterrupted) {
+        put("{'n':-1}", "{'n':-2}");
+        deliver(1);
+        assertThat(retryErrors()).isOne();
+        acceptEverything();
+        postgres.sql("DROP TABLE IF EXISTS old; CREATE TABLE old AS TABLE millrace_batches");
+        if (isInterrupted) {
+            loseTheResponseToARetry();
+            assertThat(retryErrors()).isOne();
+        }
+        assertThat(retryErrors()).isZero();
+        assertThat(rows()).isEqualTo("-1");
+
+        postgres.sql("TRUNCATE t, millrace_batches; INSERT INTO millrace_batches TABLE old;"
+                + " ALTER TABLE t ADD CONSTRAINT positive CHECK (n >= 0)");
+        deliver(1);
+        acceptEverything();
+        assertThatThrownBy(this::retryErrors)
+                .hasMessageContaining("has lost what retry-errors has delivered: 1 record of ")
+                .hasMessageNotContaining("more of");
+        new LossConsent(shard.store, target(), "s").give(1);
+        assertThat(retryErrors()).isZero();
+        assertThat(rows()).isEqualTo("-2");
     }
 
     /** Deletes the delivery, and creates one of its name that starts at the oldest record. */
@@ -277,7 +310,7 @@ class PostgresDeliveryIT {
         deliver(2);
         processors = List.of(new RecordStep(RecordStep.Kind.SPLIT_JSON, ""));
 
-        loseTheNextResponse();
+        loseTheResponseToARetry();
         assertThat(retryErrors()).isEqualTo(3);
         assertThat(rows()).isEqualTo("1,2");
         assertThat(retryErrors()).isOne();

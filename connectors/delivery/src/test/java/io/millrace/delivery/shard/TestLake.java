@@ -155,6 +155,7 @@ final class TestLake {
                 overlap,
                 new LoadQueue(threads, environment.timers(), Duration.ZERO),
                 safeguards);
+        ObjectStore bucket = parts.store();
         TableSink.Context context = new TableSink.Context(
                 stores,
                 calls,
@@ -162,12 +163,20 @@ final class TestLake {
                 environment,
                 series,
                 () -> shardIds,
-                (key, contents) -> ErrorEraser.withoutErased(key, contents, route.compression(), safeguards));
+                (key, contents) -> ErrorEraser.withoutErased(key, contents, route.compression(), safeguards),
+                new RetryCommits(bucket, parts.target(), "s")::note,
+                new ShardEnds(bucket, parts.target(), "s")::isLater);
         return new Server(parts, ((Output.Table) route.output()).sinks().apply(route, context));
     }
 
     TableMetadata metadata() {
         return operations().current();
+    }
+
+    /** Loses the commits after a version. */
+    void goBackTo(TableMetadata version) {
+        TableOperations table = operations();
+        table.commit(table.current(), version);
     }
 
     private TableOperations operations() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.cli.CommandLineHarness;
+import io.millrace.client.ShardDescription;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.LocalPostgres;
 import io.millrace.testkit.Needs;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
@@ -59,6 +61,7 @@ class LostCommitsIT {
         cluster = TestCluster.builder(directory.resolve("data"))
                 .settings(Map.of(
                         "roles", "controller, node, gateway, delivery",
+                        "retention.interval", "200ms",
                         "delivery.allowed-hosts", "http://127.0.0.1:*",
                         "delivery.places", "lake=" + Files.createDirectory(directory.resolve("lake"))))
                 .start();
@@ -77,20 +80,28 @@ class LostCommitsIT {
     }
 
     private static String run(String command) {
+        return run(command, true);
+    }
+
+    private static String run(String command, boolean succeeds) {
         List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
         arguments.addAll(List.of("--endpoint", cluster.endpoint()));
         try (CommandLineHarness cli = CommandLineHarness.connected()) {
-            assertThat(cli.run(arguments.toArray(String[]::new)))
+            assertThat(cli.run(arguments.toArray(String[]::new)) == 0)
                     .as(() -> cli.out + cli.err)
-                    .isZero();
+                    .isEqualTo(succeeds);
             return cli.out + cli.err;
         }
     }
 
     private void create(Kind destination, String options) {
+        create(destination, "numbers", options);
+    }
+
+    private void create(Kind destination, String schema, String options) {
         kind = destination;
         run("stream create " + name + " --shards 1");
-        run("delivery create " + name + " --stream " + name + " --schema numbers --bucket lake --freshness 1s"
+        run("delivery create " + name + " --stream " + name + " --schema " + schema + " --bucket lake --freshness 1s"
                 + (kind == Kind.ICEBERG ? " --iceberg shop." + name + " --catalog " : " --postgres ") + postgres.url()
                 + " --user " + LocalPostgres.USER + " --access-key-file " + directory.resolve("password") + options);
     }
@@ -245,9 +256,13 @@ class LostCommitsIT {
     }
 
     private void awaitLossOfTwoRecords() {
+        awaitStall("up to 2 of their records, from offset 1 of");
+    }
+
+    private void awaitStall(String reason) {
         Await.until(
                 "the stall",
-                () -> run("delivery describe " + name).contains("up to 2 of their records, from offset 1 of"),
+                () -> run("delivery describe " + name).contains(reason),
                 () -> run("delivery describe " + name));
     }
 
@@ -302,6 +317,116 @@ class LostCommitsIT {
         deliver(1, 1);
         pause();
         assertThat(rows()).isEqualTo(1);
+    }
+
+    /** Waits until all closed shards have left the stream. A short retention also hides those that have not. */
+    private void expireClosedShards() {
+        run("stream hold " + name + " delivery." + name + " off --yes");
+        Await.until("only open shards", () -> {
+            retain("3600000");
+            if (cluster.client().admin().listShards(name).stream().allMatch(ShardDescription::isOpen)) {
+                return true;
+            }
+            retain("1000");
+            return false;
+        });
+    }
+
+    private void retain(String millis) {
+        cluster.client().topics().configure(name, Map.of("retention.ms", millis), List.of());
+    }
+
+    enum Reshard {
+        WHILE_RUNNING,
+        /** No shard that is left has the first one as its parent. */
+        TWICE_WHILE_PAUSED
+    }
+
+    /** Leaves the delivery paused, and its first shard expired. */
+    private void expireFirstShard(Reshard when) {
+        if (when == Reshard.WHILE_RUNNING) {
+            run("stream split " + name + " 0");
+            String id = cluster.client().deliveries().describe(name).id();
+            Await.until("the notes of both children", () -> countObjects(".start-" + id) == 3);
+            pause();
+        } else {
+            pause();
+            run("stream split " + name + " 0");
+            run("stream merge " + name + " 1 2");
+        }
+        expireClosedShards();
+    }
+
+    private static long countObjects(String beginning) {
+        try (Stream<Path> files = Files.walk(directory.resolve("lake"))) {
+            return files.filter(it -> it.getFileName().toString().startsWith(beginning))
+                    .count();
+        } catch (IOException | UncheckedIOException vanished) {
+            return 0;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL,WHILE_RUNNING", "ICEBERG,TWICE_WHILE_PAUSED"})
+    void anExpiredShardWhoseCommitsAreAllLostStallsTheDelivery(Kind destination, Reshard when) {
+        create(destination, "");
+        backUpBeforeTheFirstCommit();
+        deliver(3, 3);
+        expireFirstShard(when);
+        restore();
+        resume();
+        awaitStall("up to 3 of their records, from offset 0 of shardId-000000000000");
+        pause();
+        resume();
+        deliver(1, 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,4", "true,1"})
+    void anExpiredShardIsOwedNeitherToItsTableNorToANewOne(boolean isReplaced, int rows) {
+        create(Kind.POSTGRESQL, "");
+        deliver(3, 3);
+        expireFirstShard(Reshard.TWICE_WHILE_PAUSED);
+        if (isReplaced) {
+            postgres.sql("TRUNCATE millrace_batches, " + name);
+        }
+        resume();
+        deliver(1, rows);
+    }
+
+    private void putColumn(String type) throws IOException {
+        run("schema put " + name + " " + Files.writeString(directory.resolve(name), "id " + type + "\n"));
+    }
+
+    /** Leaves one row in the table, and two records in the error output that would fit now. */
+    private void createWithErrors(Kind destination) throws IOException {
+        putColumn("smallint");
+        create(destination, name, "");
+        put("{'id':100000}");
+        put("{'id':200000}");
+        deliver(1, 1);
+        pause();
+        putColumn("int");
+        if (kind == Kind.POSTGRESQL) {
+            postgres.sql("ALTER TABLE " + name + " ALTER id TYPE int");
+        }
+        resume();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLostRetryOfErrorsStallsTheDeliveryUntilItIsResumed(Kind destination) throws IOException {
+        createWithErrors(destination);
+        backUp();
+        run("delivery retry-errors " + name);
+        deliver(1, 4);
+        restore();
+        awaitStall("the table has lost what retry-errors has delivered: ");
+        assertThat(run("delivery describe " + name)).containsPattern("delivered: . records? of \\S+ at 2");
+        assertThat(rows()).isEqualTo(2);
+        pause();
+        resume();
+        deliver(1, 3);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.millrace.delivery.destination.iceberg;
 
+import com.google.common.collect.RangeSet;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.MillraceException;
@@ -14,6 +15,7 @@ import io.millrace.delivery.destination.TableSink.Segment;
 import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
+import io.millrace.delivery.format.RetryCommit;
 import io.millrace.delivery.parquet.ParquetFile;
 import io.millrace.delivery.sink.Stores;
 import java.time.Duration;
@@ -135,7 +137,7 @@ final class IcebergSink implements TableSink {
             requireLayout(base);
             if (upload == null || (isRetry && !isSafeFromCleaners(upload))) {
                 waiting = upload(base, segments); // That takes time, so the table is loaded again.
-            } else if (!commit(base, upload)) {
+            } else if (!commit(base, upload, Optional.empty())) {
                 pauseAfterConflict(++conflicts);
             }
             isRetry = false;
@@ -149,13 +151,21 @@ final class IcebergSink implements TableSink {
 
     private Positions positions(TableMetadata table, Stream<Integer> shards) {
         Map<Integer, Mark> marks = new HashMap<>();
+        Set<Integer> dropped = new HashSet<>();
+        RangeSet<Integer> expired = progress(table).expiredShards();
         shards.forEach(number -> {
             ShardProgress shard = progress(table).of(new ShardId(number).toString());
             if (!shard.isEmpty()) {
                 marks.put(number, new Mark(shard.last().sequence(), shard.last().subSequence()));
+            } else if (expired.contains(number)) {
+                dropped.add(number);
             }
         });
-        return new Positions(table.uuid(), marks);
+        return new Positions(table.uuid(), marks, dropped, retries(table));
+    }
+
+    private long retries(TableMetadata table) {
+        return progress(table).lastRetry(table.uuid()).map(RetryCommit::number).orElse(0L);
     }
 
     /**
@@ -171,7 +181,9 @@ final class IcebergSink implements TableSink {
     /** Loads the table, and completes the last commit to it. */
     private TableMetadata load() {
         TableMetadata table = setup.load();
-        progress(table).pendingErrors().ifPresent(name -> errors.publish(table, name));
+        Progress progress = progress(table);
+        Runnable noteRetry = () -> progress.lastRetry(table.uuid()).ifPresent(context.noteRetry());
+        progress.pendingErrors().ifPresent(name -> errors.publish(table, name, noteRetry));
         return table;
     }
 
@@ -310,7 +322,7 @@ final class IcebergSink implements TableSink {
     }
 
     /** Always adds a snapshot, even without rows, because that makes the commit fail if the table has advanced. */
-    private boolean commit(TableMetadata base, Upload upload) {
+    private boolean commit(TableMetadata base, Upload upload, Optional<RetryCommit> retry) {
         Draft draft = new Draft(base, files, fileTime(base));
         // Iceberg's shared threads would let one slow store hold up the commits of all deliveries.
         ExecutorService thisThread = MoreExecutors.newDirectExecutorService();
@@ -327,6 +339,7 @@ final class IcebergSink implements TableSink {
         }
         Progress progress = progress(base);
         progress.advance(next, upload.ends(), now() - MAX_UPLOAD_AGE.toMillis(), upload.errors());
+        retry.ifPresent(it -> progress.retried(next, it));
         forgetExpiredShards(progress, upload, next);
         return catalog.commit(base, next.build());
     }
@@ -342,6 +355,7 @@ final class IcebergSink implements TableSink {
         try {
             if (!expired.isEmpty()) {
                 expired.keySet().removeAll(context.shardIds().get());
+                expired.values().removeIf(it -> context.endsLater().test(new Mark(it.sequence(), it.subSequence())));
                 progress.forget(next, expired, until);
             }
         } catch (MillraceException e) {
@@ -379,9 +393,16 @@ final class IcebergSink implements TableSink {
             }
             Upload upload =
                     write(base, rows, Map.of(), Optional.of(retry.receipt().apply(left)));
-            if (commit(base, upload)) {
+            RetryCommit commit = new RetryCommit(
+                    base.uuid(), retries(base) + 1, RetryCommit.describe(upload.acceptedRecords(), object, now()));
+            if (commit(base, upload, Optional.of(commit))) {
+                TableMetadata after = load();
+                // The caller would delete the error file.
+                if (upload.snapshots().stream().allMatch(id -> after.snapshot(id) == null)) {
+                    throw new TableException("the catalog does not show the commit that it has accepted; run"
+                            + " `millrace delivery retry-errors` again");
+                }
                 count(upload);
-                var unused = load();
                 return left;
             }
             pauseAfterConflict(conflicts);

@@ -110,11 +110,18 @@ final class PendingErrors {
         return files.isManaged() ? route.bucket() + "/" + folder(key) + ownPrefix + fileName : fileName;
     }
 
-    /** Moves a staged file to the error output, unless another server has done so. */
-    void publish(TableMetadata table, String name) {
+    /**
+     * Moves a staged file to the error output, unless another server has done so.
+     *
+     * @param beforeReceipt runs first if the file is a receipt
+     */
+    void publish(TableMetadata table, String name, Runnable beforeReceipt) {
         Stores.Located file = locate(table, name);
         TableFiles.read(file).ifPresent(staged -> {
             String key = key(file, staged);
+            if (ReceiptNames.errorFile(key).isPresent()) {
+                beforeReceipt.run();
+            }
             Matcher replacing = REPLACING.matcher(name);
             if (replacing.find()) {
                 Stores.Located receipt = locate(table, name(key, replacing.group(1)));
@@ -135,7 +142,7 @@ final class PendingErrors {
                 .filter(errorFile::equals)
                 .isPresent();
         if (isReceipt) {
-            publish(table, name);
+            publish(table, name, () -> {});
         }
     }
 

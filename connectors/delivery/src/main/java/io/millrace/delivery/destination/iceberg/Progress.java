@@ -4,6 +4,7 @@ import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import io.millrace.client.ConsumerRecord;
+import io.millrace.delivery.format.RetryCommit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class Progress {
     /** The table has all records of those shards that arrived up to this time. A restore can bring a shard back with later ones. */
     private static final String EXPIRED_UNTIL = "expired-until";
 
+    private static final String LAST_RETRY = "last-retry";
     private static final String OLDEST_UPLOAD = "oldest-upload";
     private static final String PENDING_ERRORS = "pending-errors";
     private static final Pattern PENDING_ERRORS_KEY = Pattern.compile("millrace\\.([\\w-]+)\\." + PENDING_ERRORS);
@@ -100,6 +102,16 @@ final class Progress {
         return get(PENDING_ERRORS);
     }
 
+    /** @param identity that of the table */
+    Optional<RetryCommit> lastRetry(String identity) {
+        return get(LAST_RETRY).map(stored -> RetryCommit.parse(identity, stored));
+    }
+
+    /** Records that a commit is a retry of errors. */
+    void retried(TableMetadata.Builder next, RetryCommit commit) {
+        next.setProperties(Map.of(prefix + LAST_RETRY, commit.stored()));
+    }
+
     /** Returns the positions of records that arrived before a time, by shard ID. */
     Map<String, Position> positionsBefore(long millis) {
         Map<String, Position> positions = new TreeMap<>();
@@ -155,7 +167,8 @@ final class Progress {
                 Long.toString(Math.max(millis(EXPIRED_UNTIL), untilMillis))));
     }
 
-    private RangeSet<Integer> expiredShards() {
+    /** Returns the numbers of the shards whose positions were removed. */
+    RangeSet<Integer> expiredShards() {
         RangeSet<Integer> numbers = TreeRangeSet.create();
         get(EXPIRED_SHARDS).stream()
                 .flatMap(ranges -> Stream.of(ranges.split(",", -1)))

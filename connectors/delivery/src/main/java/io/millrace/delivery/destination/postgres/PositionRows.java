@@ -1,9 +1,9 @@
 package io.millrace.delivery.destination.postgres;
 
-import io.millrace.common.record.SequenceNumber;
 import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Positions;
 import io.millrace.delivery.destination.Recipient.Advance;
+import io.millrace.delivery.format.RetryCommit;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -15,23 +15,61 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The rows of the {@link Ledger} that hold a delivery's {@link Positions}: {@code position/ID} has their identity, and
- * {@code position/ID/SHARD} the position of a shard. They belong to no batch, and never get old.
+ * The rows of the {@link Ledger} that hold a delivery's {@link Positions}: {@code position/ID} has their identity,
+ * {@code position/ID/SHARD} the position of a shard, and {@code position/ID/retry} the last {@link RetryCommit}. They belong to no batch, and never get old.
  */
 record PositionRows(Table ledger, String deliveryId) {
 
     /** Returns the positions, and gives them an identity if they have none. */
     Positions read(Connection connection, Set<Integer> shards) throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement(insertSql("md5(random()::text)") + " NOTHING");
-                PreparedStatement select =
-                        connection.prepareStatement("SELECT first_record FROM " + ledger.sql() + " WHERE id = ?")) {
+        String identity = identity(connection);
+        long retries = lastRetry(connection, identity).map(RetryCommit::number).orElse(0L);
+        return new Positions(identity, marks(connection, shards), Set.of(), retries);
+    }
+
+    private String identity(Connection connection) throws SQLException {
+        try (PreparedStatement insert = connection.prepareStatement(insertSql("md5(random()::text)") + " NOTHING")) {
             insert.setString(1, "position/" + deliveryId);
             insert.executeUpdate();
-            select.setString(1, "position/" + deliveryId);
+        }
+        return value(connection, "position/" + deliveryId).orElse("");
+    }
+
+    private Optional<String> value(Connection connection, String id) throws SQLException {
+        try (PreparedStatement select =
+                connection.prepareStatement("SELECT first_record FROM " + ledger.sql() + " WHERE id = ?")) {
+            select.setString(1, id);
             try (ResultSet row = select.executeQuery()) {
-                return new Positions(row.next() ? row.getString(1) : "", marks(connection, shards));
+                return row.next() ? Optional.of(row.getString(1)) : Optional.empty();
             }
         }
+    }
+
+    private Optional<RetryCommit> lastRetry(Connection connection, String identity) throws SQLException {
+        return value(connection, retryId()).map(stored -> RetryCommit.parse(identity, stored));
+    }
+
+    /**
+     * Returns the last retry of errors.
+     *
+     * @param text present if that is this transaction, which then gets the next number
+     */
+    Optional<RetryCommit> retried(Connection connection, Optional<String> text) throws SQLException {
+        String identity = identity(connection);
+        if (text.isPresent()) {
+            try (PreparedStatement count = connection.prepareStatement(insertSql("'1/' || ?")
+                    + " UPDATE SET first_record = (split_part(stored.first_record, '/', 1)::bigint + 1) || '/' || ?")) {
+                count.setString(1, retryId());
+                count.setString(2, text.get());
+                count.setString(3, text.get());
+                count.executeUpdate();
+            }
+        }
+        return lastRetry(connection, identity);
+    }
+
+    private String retryId() {
+        return "position/" + deliveryId + "/retry";
     }
 
     /**
@@ -61,8 +99,7 @@ record PositionRows(Table ledger, String deliveryId) {
         if (before.isEmpty() || before.get().isBefore(advance.end())) {
             try (PreparedStatement update =
                     connection.prepareStatement("UPDATE " + ledger.sql() + " SET first_record = ? WHERE id = ?")) {
-                update.setString(
-                        1, advance.end().sequence() + "/" + advance.end().sub());
+                update.setString(1, advance.end().text());
                 update.setString(2, id(shard));
                 update.executeUpdate();
             }
@@ -91,8 +128,8 @@ record PositionRows(Table ledger, String deliveryId) {
     }
 
     private String insertSql(String value) {
-        return "INSERT INTO " + ledger.sql() + " (id, delivery, first_record, loaded_at) VALUES (?, '', " + value
-                + ", 'infinity') ON CONFLICT (id) DO";
+        return "INSERT INTO " + ledger.sql() + " AS stored (id, delivery, first_record, loaded_at) VALUES (?, '', "
+                + value + ", 'infinity') ON CONFLICT (id) DO";
     }
 
     private String id(int shard) {
@@ -100,10 +137,6 @@ record PositionRows(Table ledger, String deliveryId) {
     }
 
     private static Optional<Mark> parse(String text) {
-        int slash = text.indexOf('/');
-        return slash < 0
-                ? Optional.empty()
-                : Optional.of(new Mark(
-                        SequenceNumber.parse(text.substring(0, slash)), Integer.parseInt(text.substring(slash + 1))));
+        return text.contains("/") ? Optional.of(Mark.parse(text)) : Optional.empty();
     }
 }

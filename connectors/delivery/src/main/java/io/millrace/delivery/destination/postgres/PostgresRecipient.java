@@ -11,6 +11,7 @@ import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.Receipt;
 import io.millrace.delivery.format.RecordFormat;
 import io.millrace.delivery.format.RecordOrigin;
+import io.millrace.delivery.format.RetryCommit;
 import io.millrace.delivery.format.UndeliveredLine;
 import io.millrace.formats.value.TombstoneKeys;
 import io.millrace.workers.http.EndpointCaller;
@@ -58,7 +59,7 @@ final class PostgresRecipient implements Recipient {
     }
 
     /** The reasons for the rejected rows of a batch, and the {@linkplain Receipt#losses losses} of the others. */
-    private record Loaded(Map<Row, String> rejected, Map<String, Integer> losses) {}
+    private record Loaded(Map<Row, String> rejected, Map<String, Integer> losses, Optional<RetryCommit> retry) {}
 
     private final String delivery;
     private final Database database;
@@ -192,8 +193,8 @@ final class PostgresRecipient implements Recipient {
                 return false;
             });
         }
-        Loaded loaded =
-                database.transact(calls, connection -> load(connection, advanced(connection, batch, clock), rows));
+        Loaded loaded = database.transact(
+                calls, connection -> load(connection, advanced(connection, batch, clock), rows, clock));
         Map<Row, String> rejected = loaded.rejected();
         ObjectBytes lines = new ObjectBytes();
         for (Row row : rejected.isEmpty() ? List.<Row>of() : rows) {
@@ -203,7 +204,7 @@ final class PostgresRecipient implements Recipient {
                         lines, row, new Failure(batch.attempt(), "PostgreSQL.RowRejected", reason, clock.getAsLong()));
             }
         }
-        return new Receipt(new ObjectBytes(), lines, rejected.size(), "", loaded.losses());
+        return new Receipt(new ObjectBytes(), lines, rejected.size(), "", loaded.losses(), loaded.retry());
     }
 
     @Override
@@ -262,7 +263,8 @@ final class PostgresRecipient implements Recipient {
                 : batch;
     }
 
-    private Loaded load(Connection connection, Batch batch, List<Row> rows) throws SQLException, IOException {
+    private Loaded load(Connection connection, Batch batch, List<Row> rows, LongSupplier clock)
+            throws SQLException, IOException {
         List<String> ids = ids(rows);
         Source source = batch.source();
         Ledger.Claim claim = ledger.claim(connection, batch.id(), delivery, ids, batch.sentSince(), source);
@@ -307,7 +309,15 @@ final class PostgresRecipient implements Recipient {
         }
         rejected.keySet().forEach(row -> missing.add(row.origin().id()));
         ledger.finish(connection, batch.id(), missing);
-        return new Loaded(rejected, loaded.losses());
+        if (!source.isRetry()) {
+            return new Loaded(rejected, loaded.losses(), Optional.empty());
+        }
+        // A commit without rows is not counted, because its loss would be none.
+        Optional<String> text = Optional.of(due.size() - loaded.rejected().size())
+                .filter(count -> count > 0)
+                .map(count -> RetryCommit.describe(count, source.errorFile(), clock.getAsLong()));
+        return new Loaded(
+                rejected, loaded.losses(), ledger.positions(source.deliveryId()).retried(connection, text));
     }
 
     /** Returns the rows that the table has from other batches than this one. */
@@ -344,7 +354,7 @@ final class PostgresRecipient implements Recipient {
                         "column '" + column.name() + "' of type " + column.type() + " changes values", 1, Integer::sum);
             }
         }
-        return new Loaded(rejected, losses);
+        return new Loaded(rejected, losses, Optional.empty());
     }
 
     /**
