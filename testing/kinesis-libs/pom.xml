@@ -17,6 +17,7 @@
     <kcl.aws-services.version>2.59.7</kcl.aws-services.version>
     <kcl.jackson.version>2.21.7</kcl.jackson.version>
     <glue-serde.version>3.0.1</glue-serde.version>
+    <glue-serde.protobuf.version>3.25.5</glue-serde.protobuf.version>
     <kpl.protobuf.version>4.29.0</kpl.protobuf.version>
     <applications.common>src/applications</applications.common>
     <applications.directory>${project.build.directory}/applications</applications.directory>
@@ -162,6 +163,31 @@
               <target>
                 <ant antfile="${project.basedir}/applications.xml" dir="${project.basedir}" inheritRefs="true" />
               </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Glue's Kafka serializer needs the Protobuf library that it names itself. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>glue-protobuf</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <phase>pre-integration-test</phase>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.google.protobuf</groupId>
+                  <artifactId>protobuf-java</artifactId>
+                  <version>${glue-serde.protobuf.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/glue</outputDirectory>
+              <stripVersion>true</stripVersion>
             </configuration>
           </execution>
         </executions>

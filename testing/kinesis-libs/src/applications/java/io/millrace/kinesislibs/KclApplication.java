@@ -27,7 +27,7 @@ import software.amazon.kinesis.retrieval.polling.PollingConfig;
  * One worker of a KCL application: {@code application worker stream retrieval=polling|fan-out kinesis=URL report=PORT access-key
  * secret-key}. All its services are at that URL, unless {@code dynamodb=URL} names another one for its leases; then it has no metrics. Runs
  * until it is killed. Its waits are shorter than the KCL's own ones, which are
- * made for a service that bills each call.
+ * made for a service that bills each call. With {@code glue=URL} instead of {@code report}, it decodes and prints records.
  */
 public final class KclApplication {
 
@@ -66,7 +66,6 @@ public final class KclApplication {
                 .credentialsProvider(credentials)
                 .build();
         String worker = options.text("worker");
-        int report = options.number("report");
         configs = new ConfigsBuilder(
                 fromTheStart(options.text("stream")),
                 options.text("application"),
@@ -74,7 +73,9 @@ public final class KclApplication {
                 dynamo,
                 cloudWatch,
                 worker,
-                () -> new ReportingProcessor(report, worker));
+                () -> options.has("glue")
+                        ? new GlueProcessor()
+                        : new ReportingProcessor(options.number("report"), worker));
     }
 
     /** Runs a worker. */
@@ -93,6 +94,9 @@ public final class KclApplication {
 
     private Scheduler scheduler() {
         RetrievalConfig retrieval = configs.retrievalConfig().retrievalSpecificConfig(retrieval());
+        if (options.has("glue")) {
+            retrieval.glueSchemaRegistryDeserializer(GlueProcessor.deserializer(options));
+        }
         return new Scheduler(
                 configs.checkpointConfig(),
                 coordinator(),

@@ -139,6 +139,18 @@ class GlueApiIT {
     }
 
     @Test
+    void anImportedIdKeepsItsOwnName() throws IOException {
+        String imported = new UUID(1, 2).toString();
+        create(producer, "earlier", avro("Moved", ""), "BACKWARD");
+        millrace("schema", "put", "amazon/moved", file("moved.avsc", avro("Moved", "")), "--import-guid", imported);
+
+        GetSchemaVersionResponse read = read(producer, imported);
+
+        assertThat(read.schemaVersionId()).isEqualTo(imported);
+        assertThat(read.schemaArn()).isEqualTo(ARN + "amazon/moved");
+    }
+
+    @Test
     void onlyTheCreatorOfASchemaSetsItsLevelAndOnlyWithThePermission() {
         assertThatThrownBy(() -> create(producer, "level", avro("Level", ""), "NONE"))
                 .isInstanceOf(AccessDeniedException.class)

@@ -89,9 +89,12 @@ final class KinesisServers implements AutoCloseable {
 
     /** What a server says of itself to Prometheus. */
     String metrics(int server) {
+        return metrics(cluster.server(server));
+    }
+
+    static String metrics(LocalServer server) {
         try {
-            HttpRequest request = HttpRequest.newBuilder(
-                            URI.create(cluster.server(server).adminUrl() + "/metrics"))
+            HttpRequest request = HttpRequest.newBuilder(URI.create(server.adminUrl() + "/metrics"))
                     .build();
             return HttpClient.newHttpClient()
                     .send(request, BodyHandlers.ofString())

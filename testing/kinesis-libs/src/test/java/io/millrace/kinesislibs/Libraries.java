@@ -42,7 +42,18 @@ final class Libraries {
         return java(Path.of(""), "KplWriter", name, options);
     }
 
-    private static Program java(Path module, String main, String name, Map<String, String> options) {
+    /** Two KPL producers with Glue's serializer. */
+    static Program glueProducers(Map<String, String> options) {
+        return java(Path.of(""), "GlueProducers", "glue-producers", options);
+    }
+
+    /** Kafka's clients with Glue's serializers, which can print a Protobuf schema only with an older library than the KPL's. */
+    static Program glueKafka(Map<String, String> options) {
+        Path older = Path.of("target", "glue", "protobuf-java.jar").toAbsolutePath();
+        return java(Path.of(""), "GlueKafkaApplication", "glue-kafka", options, "-Xbootclasspath/a:" + older);
+    }
+
+    private static Program java(Path module, String main, String name, Map<String, String> options, String... jvm) {
         // Maven writes it when it compiles the module's applications, before integration tests.
         Path classPath = module.resolve(Path.of("target", "applications.args")).toAbsolutePath();
         List<String> command = new ArrayList<>(List.of(
@@ -52,6 +63,7 @@ final class Libraries {
                 "-XX:TieredStopAtLevel=1",
                 "@" + classPath,
                 "io.millrace.kinesislibs." + main));
+        command.addAll(1, List.of(jvm));
         if ("json".equals(options.get("encoding"))) {
             command.add(1, "-Dcom.amazonaws.sdk.disableCbor=true");
         }
