@@ -39,7 +39,8 @@ final class ErasureLedgerActions {
                     .since(FeatureLevels.ERASURE_LEDGER, FEATURE)
                     .logs("stream_name !stream_uid source_cluster_id")
                     .logsIn("Erasure", "!id stream_name !stream_uid !stream_created_millis !origin !recorded_millis")
-                    .logsIn("Erasure", "!with_aggregates !next_shard_number !open_shards !ends !copied_from !queue"));
+                    .logsIn("Erasure", "!with_aggregates !next_shard_number !open_shards !ends !copied_from !queue")
+                    .logsIn("Erasure", "promotions !before_promotion"));
 
     static final PublicService SERVICE =
             new PublicService(ErasureLedgerServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS);
