@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 
 /**
  * Lets a statement that was written for AWS Glue's schema registry apply to a request for one of our schemas, on every port. Glue's actions
- * are finer than ours, so a statement takes one of ours away if it lists any part of it, but grants it only if it lists enough.
+ * are finer than ours, so a statement takes one of ours away if it lists any part of it, but grants it only if it lists enough. It grants
+ * only what the serializers need, because policies often have {@code glue:*} for the sake of the data catalog.
  */
 final class GlueAliases {
 
@@ -24,10 +25,17 @@ final class GlueAliases {
     /**
      * The actions of Glue that stand for one of ours, in lower case.
      *
-     * @param essential those that together grant it
+     * @param essential those that together grant it, or none if Glue's names never do
      * @param others those that only take it away
      */
-    private record Parts(List<String> essential, List<String> others) {}
+    private record Parts(List<String> essential, List<String> others) {
+
+        static final Parts NONE = new Parts(List.of(), List.of());
+
+        boolean canGrant() {
+            return !essential.isEmpty();
+        }
+    }
 
     private static final Map<String, Parts> ACTIONS = Map.of(
             "millrace:describeschema",
@@ -35,20 +43,22 @@ final class GlueAliases {
             "millrace:registerschema",
             new Parts(List.of("glue:createschema", "glue:registerschemaversion"), List.of()),
             "millrace:configureschema",
-            new Parts(List.of("glue:updateschema"), List.of()),
+            new Parts(List.of(), List.of("glue:updateschema")),
             "millrace:deleteschema",
-            new Parts(List.of("glue:deleteschema", "glue:deleteschemaversions"), List.of("glue:deleteregistry")),
+            new Parts(List.of(), List.of("glue:deleteschema", "glue:deleteschemaversions")),
             "millrace:listschemas",
-            new Parts(List.of("glue:listschemas"), List.of()));
+            new Parts(List.of(), List.of("glue:listschemas")));
 
     private final AccessRequest request;
     private final String action;
+    private final Parts parts;
     private final String schemaArn;
     private final String registryArn;
 
     private GlueAliases(AccessRequest request, String action, Matcher arn) {
         this.request = request;
         this.action = action;
+        parts = ACTIONS.getOrDefault(action, Parts.NONE);
         // The name * stands for the schemas of all registries.
         GlueNames.Name name = arn.group(3).equals("*") ? new GlueNames.Name("*", "*") : GlueNames.name(arn.group(3));
         schemaArn = name.schemaArn(arn.group(1), arn.group(2));
@@ -64,12 +74,10 @@ final class GlueAliases {
     boolean matchAction(Statement statement) {
         Actions actions = statement.actions();
         Predicate<String> listed = name -> actions.match(name) != actions.inverted();
-        Parts parts = ACTIONS.get(action);
-        boolean byAlias = parts != null
-                && (takesAway(statement, actions.inverted())
-                        ? parts.essential().stream().anyMatch(listed)
-                                || parts.others().stream().anyMatch(listed)
-                        : parts.essential().stream().allMatch(listed));
+        boolean byAlias = takesAway(statement, actions.inverted())
+                ? parts.essential().stream().anyMatch(listed)
+                        || parts.others().stream().anyMatch(listed)
+                : parts.canGrant() && parts.essential().stream().allMatch(listed);
         return (listed.test(action) || byAlias) != actions.inverted();
     }
 
@@ -77,9 +85,10 @@ final class GlueAliases {
     boolean matchResource(Statement statement) {
         Resources resources = statement.resources();
         List<String> names = new ArrayList<>(request.resources());
-        names.add(schemaArn);
         if (takesAway(statement, resources.inverted())) {
-            names.add(registryArn);
+            names.addAll(List.of(schemaArn, registryArn));
+        } else if (parts.canGrant()) {
+            names.add(schemaArn);
         }
         return resources.match(
                 new AccessRequest(request.principal(), request.action(), names, request.context(), request.acl()));

@@ -19,8 +19,15 @@ class GlueAliasesTest {
             "Action":"glue:RegisterSchemaVersion","Resource":"*"                        | RegisterSchema  | orders      | false | true
             "Action":["glue:CreateSchema","glue:Register*"],"Resource":"*"              | RegisterSchema  | orders      | true  | true
             "Action":["glue:CreateSchema","glue:Register*"],"Resource":"*"              | ConfigureSchema | orders      | false | false
-            "Action":"glue:*","Resource":"*"                                            | DeleteSchema    | orders      | true  | true
+            "Action":"glue:*","Resource":"*"                                            | DeleteSchema    | orders      | false | true
+            "Action":"glue:*","Resource":"*"                                            | ConfigureSchema | *           | false | true
+            "Action":"glue:*","Resource":"*"                                            | ListSchemas     | *           | false | true
             "Action":"glue:*","Resource":"*"                                            | PutSchema       | orders      | false | false
+            "Action":"*","Resource":"arn:aws:glue:*"                                    | DeleteSchema    | orders      | false | true
+            "Action":"*","Resource":"arn:aws:glue:*"                                    | PutSchema       | orders      | false | true
+            "NotAction":"glue:*","Resource":"*"                                         | DeleteSchema    | orders      | false | true
+            "Action":"*","NotResource":"arn:aws:glue:*"                                 | ConfigureSchema | orders      | false | true
+            "Action":"glue:DeleteRegistry","Resource":"*"                               | DeleteSchema    | orders      | false | false
             "Action":"glue:GetTable","Resource":"*"                                     | DescribeSchema  | orders      | false | false
             "NotAction":"glue:GetSchemaVersion","Resource":"*"                          | DescribeSchema  | orders      | false | false
             "NotAction":"glue:CreateSchema","Resource":"*"                              | RegisterSchema  | orders      | false | true
@@ -48,5 +55,22 @@ class GlueAliasesTest {
                                 .outcome()
                         == Outcome.EXPLICITLY_DENIED)
                 .isEqualTo(denies);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "glue:*, arn:aws:glue:*, millrace:RegisterSchema, *",
+        "glue:*, arn:aws:glue:*, *, arn:aws:millrace:*:*:schema/shop/orders",
+        "millrace:*, arn:aws:millrace:*, glue:CreateSchema, *",
+        "millrace:*, arn:aws:millrace:*, *, arn:aws:glue:*:*:schema/shop/orders"
+    })
+    void aDenyInOneSpellingBeatsAnAllowInTheOther(String allowed, String on, String denied, String deniedOn) {
+        AccessRequest request =
+                request("millrace:RegisterSchema", "arn:aws:millrace:us-east-1:123456789012:schema/shop/orders");
+        String allow = "{'Effect':'Allow','Action':'%s','Resource':'%s'}".formatted(allowed, on);
+        String deny = "{'Effect':'Deny','Action':'%s','Resource':'%s'}".formatted(denied, deniedOn);
+
+        assertThat(decide(request, statements(allow)).isAllowed()).isTrue();
+        assertThat(decide(request, statements(allow + "," + deny)).outcome()).isEqualTo(Outcome.EXPLICITLY_DENIED);
     }
 }
