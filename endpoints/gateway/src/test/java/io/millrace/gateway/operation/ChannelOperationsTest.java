@@ -74,9 +74,12 @@ class ChannelOperationsTest {
                     @Override
                     public void getSchemaVersion(
                             GetSchemaVersionRequest request, StreamObserver<SchemaVersion> caller) {
-                        if (request.getSubject().equals("registered")) {
+                        if (request.getSubject().matches("(shop/)?registered")) {
                             caller.onNext(SchemaVersion.getDefaultInstance());
                             caller.onCompleted();
+                        } else if (request.getSubject().startsWith("down/")) {
+                            caller.onError(
+                                    GrpcErrors.toStatus(new MillraceException(ErrorCode.NO_LEADER, "no leader")));
                         } else {
                             caller.onError(GrpcErrors.toStatus(
                                     new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "no subject")));
@@ -271,7 +274,13 @@ class ChannelOperationsTest {
         assertThat(deliveries.byName.get("c").getSpec().getHttp().getFreshnessSeconds())
                 .isEqualTo(600);
         assertThat(spec.hasDecoding()).isFalse();
-        call("CreateChannel", input.toString().replace("default/order", "default/registered"));
-        assertThat(deliveries.byName.get("c").getSpec().hasDecoding()).isTrue();
+        for (String registry : new String[] {"default", "default-registry", "shop"}) {
+            call("CreateChannel", input.toString().replace("default/order", registry + "/registered"));
+            DeliverySpec decoding = deliveries.byName.get("c").getSpec();
+            assertThat(decoding.hasDecoding()).isTrue();
+            assertThat(decoding.getSchemaName()).isEqualTo(registry.equals("shop") ? "shop/registered" : "registered");
+        }
+        assertThat(refusal("CreateChannel", input.toString().replace("default/order", "down/registered")))
+                .contains("no leader");
     }
 }

@@ -2,6 +2,8 @@ package io.millrace.common.registry;
 
 import io.millrace.proto.api.v1.CompatibilityLevel;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Maps the names of AWS Glue's schema registry to ours and back. A schema of the default registry is the subject of that name, and any
@@ -13,6 +15,7 @@ public final class GlueNames {
     public static final String DEFAULT_REGISTRY = "default-registry";
 
     private static final String LEVEL_PREFIX = "COMPATIBILITY_LEVEL_";
+    private static final Pattern SCHEMA_ARN = Pattern.compile("arn:aws[^:]*:glue:[^:]*:[^:]*:schema/([^/]+)/(.+)");
 
     /** A schema as Glue names it. */
     public record Name(String registry, String schema) {
@@ -39,6 +42,12 @@ public final class GlueNames {
         return slash <= 0 || subject.startsWith(DEFAULT_REGISTRY + "/")
                 ? new Name(DEFAULT_REGISTRY, subject)
                 : new Name(subject.substring(0, slash), subject.substring(slash + 1));
+    }
+
+    /** Returns the names in a schema's ARN, or empty for any other text. */
+    public static Optional<Name> ofArn(String arn) {
+        Matcher parts = SCHEMA_ARN.matcher(arn);
+        return parts.matches() ? Optional.of(new Name(parts.group(1), parts.group(2))) : Optional.empty();
     }
 
     /** Returns the level that Glue calls by a name, or empty for {@code DISABLED}, which has no counterpart, and for unknown names. */

@@ -3,6 +3,9 @@ package io.millrace.gateway.operation.channel;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.env.TimeSource;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.registry.GlueNames;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
@@ -29,6 +32,7 @@ import io.millrace.proto.api.v1.UpdateDeliveryRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** CreateChannel, DescribeChannel, UpdateChannel, DeleteChannel, ListChannels. */
 public final class ChannelOperations {
@@ -70,26 +74,50 @@ public final class ChannelOperations {
                 .thenApply(delivery -> ChannelTrees.described(delivery, context));
     }
 
-    /** A schema that is not a column list may be a subject of the registry, which implies decoding. */
     private CompletionStage<Delivery> create(CreateDeliveryRequest request, RequestContext context) {
-        String schema = request.getSpec().getSchemaName();
-        CompletableFuture<Boolean> isSubject = schema.isEmpty()
-                ? CompletableFuture.completedFuture(false)
-                : backend.call(
-                                context,
-                                RegistryServiceGrpc.getGetSchemaVersionMethod(),
-                                GetSchemaVersionRequest.newBuilder()
-                                        .setSubject(schema)
-                                        .build())
-                        .handle((version, failure) -> failure == null);
-        return isSubject.thenCompose(decodes -> backend.call(
-                context,
-                DeliveryServiceGrpc.getCreateDeliveryMethod(),
-                decodes
-                        ? request.toBuilder()
-                                .setSpec(request.getSpec().toBuilder().setDecoding(Decoding.getDefaultInstance()))
-                                .build()
-                        : request));
+        return withSubject(request.getSpec(), context)
+                .thenCompose(spec -> backend.call(
+                        context,
+                        DeliveryServiceGrpc.getCreateDeliveryMethod(),
+                        request.toBuilder().setSpec(spec).build()));
+    }
+
+    /**
+     * An ARN names the subject of Glue's serializers if that exists, and otherwise the subject or column list with its last part. A subject
+     * implies decoding.
+     */
+    private CompletableFuture<DeliverySpec> withSubject(DeliverySpec spec, RequestContext context) {
+        CompletableFuture<DeliverySpec> result = CompletableFuture.completedFuture(spec);
+        List<String> subjects = GlueNames.ofArn(spec.getHttp().getIceberg().getSchemaArn()).stream()
+                .flatMap(name -> Stream.of(GlueNames.subject(name.registry(), name.schema()), name.schema()))
+                .distinct()
+                .toList();
+        for (String subject : subjects) {
+            result = result.thenCompose(known -> known.hasDecoding()
+                    ? CompletableFuture.completedFuture(known)
+                    : decodingIfExists(subject, known, context));
+        }
+        return result;
+    }
+
+    /** The gateway asks, so that a caller who may not read the subject is rejected later, instead of getting another schema. */
+    private CompletableFuture<DeliverySpec> decodingIfExists(
+            String subject, DeliverySpec spec, RequestContext context) {
+        return backend.call(
+                        context.ofTheGateway(),
+                        RegistryServiceGrpc.getGetSchemaVersionMethod(),
+                        GetSchemaVersionRequest.newBuilder().setSubject(subject).build())
+                .thenApply(version -> spec.toBuilder()
+                        .setSchemaName(subject)
+                        .setDecoding(Decoding.getDefaultInstance())
+                        .build())
+                .exceptionally(failure -> {
+                    AwsException error = Failures.translate(failure, context);
+                    if (!error.code().equals(ErrorCode.RESOURCE_NOT_FOUND.kinesisException())) {
+                        throw error;
+                    }
+                    return spec;
+                });
     }
 
     private CompletionStage<?> checkFreshness(Input input, RequestContext context) {

@@ -2,6 +2,7 @@ package io.millrace.gateway.operation.channel;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.common.registry.GlueNames;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Failures;
 import io.millrace.gateway.operation.backend.Input;
@@ -22,7 +23,6 @@ final class ChannelTables {
     private static final String TABLES = "S3TablesConfigurationList";
     private static final String SCHEMA = "GSRSchemaARN";
     private static final String CODEC_PREFIX = "COMPRESSION_";
-    private static final Pattern SCHEMA_ARN = Pattern.compile("arn:aws[^:]*:glue:[^:]*:[^:]*:schema/[^/]+/(.+)");
     private static final Pattern TABLE_BUCKET_ARN = Pattern.compile("arn:aws[^:]*:s3tables:[^:]*:[^:]*:bucket/[^/]+");
     private static final Pattern HOUR = Pattern.compile("hour\\((.+)\\)");
 
@@ -59,12 +59,10 @@ final class ChannelTables {
         if (!records.has(SCHEMA)) {
             return "";
         }
-        Matcher arn = SCHEMA_ARN.matcher(records.text(SCHEMA));
-        if (!arn.matches()) {
-            throw Failures.invalid(SCHEMA + " " + records.text(SCHEMA) + " is not like"
-                    + " arn:aws:glue:REGION:ACCOUNT:schema/REGISTRY/NAME, where NAME is a schema of this cluster.");
-        }
-        return arn.group(1);
+        return GlueNames.ofArn(records.text(SCHEMA))
+                .orElseThrow(() -> Failures.invalid(SCHEMA + " " + records.text(SCHEMA) + " is not like"
+                        + " arn:aws:glue:REGION:ACCOUNT:schema/REGISTRY/NAME, where NAME is a schema of this cluster."))
+                .schema();
     }
 
     private static IcebergTable.Builder table(Input given) {

@@ -2,6 +2,7 @@ package io.millrace.gateway.operation.glue;
 
 import io.millrace.common.error.QuotedText;
 import io.millrace.common.registry.GlueNames;
+import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Input;
 import io.millrace.gateway.operation.resource.ForeignArns;
@@ -11,9 +12,7 @@ import java.util.regex.Pattern;
 /** Reads the names and ARNs by which requests refer to schemas and registries. */
 final class SchemaIds {
 
-    private static final String ARN = "arn:aws[^:]*:glue:[^:]*:[^:]*:";
-    private static final Pattern SCHEMA = Pattern.compile(ARN + "schema/([^/]+)/(.+)");
-    private static final Pattern REGISTRY = Pattern.compile(ARN + "registry/([^/]+)");
+    private static final Pattern REGISTRY = Pattern.compile("arn:aws[^:]*:glue:[^:]*:[^:]*:registry/([^/]+)");
 
     private SchemaIds() {}
 
@@ -25,8 +24,10 @@ final class SchemaIds {
         if (id.has("SchemaName")) {
             return GlueNames.subject(id.text("RegistryName"), id.text("SchemaName"));
         }
-        Matcher arn = parse(SCHEMA, id.text("SchemaArn"), "schema/REGISTRY/NAME", context);
-        return GlueNames.subject(arn.group(1), arn.group(2));
+        String arn = id.text("SchemaArn");
+        GlueNames.Name name = GlueNames.ofArn(arn).orElseThrow(() -> malformed(arn, "schema/REGISTRY/NAME"));
+        requireLocal(arn, context);
+        return GlueNames.subject(name.registry(), name.schema());
     }
 
     /** Returns the registry that a RegistryId names, or an empty string if it names none. */
@@ -34,21 +35,26 @@ final class SchemaIds {
         if (id.has("RegistryArn") && id.has("RegistryName")) {
             throw GlueErrors.invalid("RegistryId must have either RegistryArn or RegistryName.");
         }
-        return id.has("RegistryArn")
-                ? parse(REGISTRY, id.text("RegistryArn"), "registry/NAME", context)
-                        .group(1)
-                : id.text("RegistryName");
+        if (!id.has("RegistryArn")) {
+            return id.text("RegistryName");
+        }
+        String arn = id.text("RegistryArn");
+        Matcher parts = REGISTRY.matcher(arn);
+        if (!parts.matches()) {
+            throw malformed(arn, "registry/NAME");
+        }
+        requireLocal(arn, context);
+        return parts.group(1);
     }
 
-    private static Matcher parse(Pattern pattern, String arn, String form, RequestContext context) {
-        Matcher parts = pattern.matcher(arn);
-        if (!parts.matches()) {
-            throw GlueErrors.invalid("The ARN '" + QuotedText.shortened(arn, 300)
-                    + "' is not like arn:aws:glue:REGION:ACCOUNT:" + form + ".");
-        }
+    private static AwsException malformed(String arn, String form) {
+        return GlueErrors.invalid("The ARN '" + QuotedText.shortened(arn, 300)
+                + "' is not like arn:aws:glue:REGION:ACCOUNT:" + form + ".");
+    }
+
+    private static void requireLocal(String arn, RequestContext context) {
         ForeignArns.problem(arn, context).ifPresent(problem -> {
             throw GlueErrors.notFound(problem);
         });
-        return parts;
     }
 }
