@@ -10,6 +10,7 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
 import io.millrace.common.log.LogPosition;
+import io.millrace.common.registry.GlueIds;
 import io.millrace.common.registry.RegistryError;
 import io.millrace.controller.codec.MetadataEntryCodec;
 import io.millrace.controller.codec.MetadataSnapshot;
@@ -103,6 +104,33 @@ class RegistryApiTest {
                         .getVersionsList())
                 .extracting(SubjectVersion::getSubject)
                 .containsExactly("a", "b");
+    }
+
+    @Test
+    void aGlueIdNamesItsSubjectAndOutlivesIt() {
+        RegisteredSchema schema = register("a", "\"string\"").getSchema();
+        register("shop/b", "\"string\"");
+        alias("c", "\"string\"", 0, AMAZONS);
+        String id = GlueIds.of(schema.getGuid(), "shop/b");
+
+        assertThat(byGuid(id).getId()).isEqualTo(schema.getId());
+        assertThat(firstSubject(AMAZONS)).isEqualTo("c");
+        assertThat(firstSubject(id)).isEqualTo("shop/b");
+        delete("shop/b", false);
+        assertThat(firstSubject(id)).isEqualTo("shop/b");
+        delete("shop/b", true);
+        assertThat(firstSubject(id)).isEqualTo("a");
+        rejected(RegistryError.OPERATION_NOT_PERMITTED, () -> alias("d", "\"int\"", 0, id));
+    }
+
+    private String firstSubject(String guid) {
+        return at(3).getRegisteredSchema(GetRegisteredSchemaRequest.newBuilder()
+                        .setGuid(guid)
+                        .setIncludeVersions(true)
+                        .setOnlyFirstVersion(true)
+                        .build())
+                .getVersions(0)
+                .getSubject();
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.grpc.ServerServiceDefinition;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.gateway.GatewaySettings;
 import io.millrace.gateway.KinesisGateway;
@@ -12,6 +13,8 @@ import io.millrace.gateway.auth.Credentials;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.KinesisOperations;
 import io.millrace.gateway.operation.Operation;
+import io.millrace.gateway.operation.backend.Backend;
+import io.millrace.gateway.operation.glue.GlueOperations;
 import io.millrace.gateway.operation.sts.PlaceholderRoles;
 import io.millrace.gateway.operation.sts.RoleOperations;
 import io.millrace.gateway.operation.sts.Roles;
@@ -56,6 +59,7 @@ final class GatewayRole implements AutoCloseable {
             LiveSettings live,
             List<ServerServiceDefinition> services,
             CallerGuard guard,
+            Supplier<MetadataImage> image,
             Supplier<Readiness> readiness,
             Executor executor)
             throws IOException {
@@ -69,6 +73,11 @@ final class GatewayRole implements AutoCloseable {
                 config.gateway().strict());
         List<Operation> unary = new ArrayList<>(operations.unary());
         unary.addAll(roleOperations(config, context, guard));
+        unary.addAll(new GlueOperations(
+                        new Backend(endpoint.channel()),
+                        context.environment(),
+                        () -> image.get().cluster())
+                .all());
         try {
             gateway = KinesisGateway.start(
                     settings(config, tls, logged(authenticator(config.gateway(), context, guard), guard)),

@@ -259,7 +259,15 @@ public final class Server implements AutoCloseable {
         progress.begin("opening its client endpoints");
         if (config.has(Role.GATEWAY)) {
             GatewayRole gateway = new GatewayRole(
-                    config, certificates.ofGateway(), context, live, open, guard, this::readiness, executor);
+                    config,
+                    certificates.ofGateway(),
+                    context,
+                    live,
+                    open,
+                    guard,
+                    roles.usableImage(cluster),
+                    this::readiness,
+                    executor);
             closing.push(ports.add(gateway::close));
         }
         if (config.registry().isEnabled()) {

@@ -10,6 +10,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.registry.GlueIds;
 import io.millrace.common.registry.RegistryError;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
@@ -191,9 +192,25 @@ public final class RegistryApi implements BindableService {
 
     private List<StoredSchema> visible(RegistryState now, GetRegisteredSchemaRequest request, Caller asking) {
         return named(now, request).stream()
-                .filter(schema ->
-                        now.versionsWith(schema.getId()).anyMatch(use -> access.mayDescribe(asking, use.getSubject())))
+                .filter(schema -> (request.getOnlyFirstVersion()
+                                ? meant(now, request)
+                                : now.versionsWith(schema.getId()))
+                        .anyMatch(use -> access.mayDescribe(asking, use.getSubject())))
                 .toList();
+    }
+
+    /** Returns the versions that have the requested ID as an alias or a Glue ID, or else all that have its schema. */
+    private static Stream<StoredVersion> meant(RegistryState now, GetRegisteredSchemaRequest request) {
+        String guid = request.getGuid().toLowerCase(Locale.ROOT);
+        List<StoredVersion> all = named(now, request).stream()
+                .flatMap(schema -> now.versionsWith(schema.getId()))
+                .toList();
+        List<StoredVersion> exact = all.stream()
+                .filter(use -> use.getAliasesList().contains(guid)
+                        || GlueIds.of(now.schemaOf(use).getGuid(), use.getSubject())
+                                .equals(guid))
+                .toList();
+        return (exact.isEmpty() ? all : exact).stream();
     }
 
     private RegisteredSchema schema(RegistryState now, GetRegisteredSchemaRequest request, Caller asking) {
@@ -216,9 +233,10 @@ public final class RegistryApi implements BindableService {
             response.setGuid(guid);
         }
         if (request.getIncludeVersions()) {
-            Stream<StoredVersion> uses = now.versionsWith(schema.getId());
-            Stream.concat(now.versionsWithAlias(guid), request.getOnlyFirstVersion() ? uses.sorted(OLDEST_LIVE) : uses)
-                    .distinct()
+            Stream<StoredVersion> uses = request.getOnlyFirstVersion()
+                    ? meant(now, request).sorted(OLDEST_LIVE)
+                    : Stream.concat(now.versionsWithAlias(guid), now.versionsWith(schema.getId()));
+            uses.distinct()
                     .filter(use -> access.mayDescribe(asking, use.getSubject()))
                     .limit(request.getOnlyFirstVersion() ? 1 : MAX_LISTED_VERSIONS)
                     .forEach(use -> response.addVersions(SubjectVersion.newBuilder()

@@ -123,16 +123,19 @@ class GlueApiIT {
     }
 
     @Test
-    void aSharedDefinitionKeepsItsFirstNameAndOutlivesASoftDeletion() {
-        String id = create(producer, "twin-z", avro("Twin", ""), "BACKWARD").schemaVersionId();
-        create(producer, "twin-a", avro("Twin", ""), "BACKWARD");
-        assertThat(read(producer, id).schemaArn()).endsWith("/twin-z");
+    void equalDefinitionsKeepTheirOwnNamesAndPermissionsAndOutliveASoftDeletion() {
+        String first = create(producer, "twin-z", avro("Twin", ""), "BACKWARD").schemaVersionId();
+        String second = create(producer, "twin-a", avro("Twin", ""), "BACKWARD").schemaVersionId();
+        assertThat(read(producer, first).schemaArn()).endsWith("/twin-z");
+        assertThat(read(producer, second).schemaArn()).endsWith("/twin-a");
 
-        millrace("schema", "delete", "twin-z");
-        assertThat(read(producer, id).schemaArn()).endsWith("/twin-a");
+        policy("twin", "Allow", "glue:GetSchemaVersion", ARN + "default-registry/twin-a");
+        GlueClient reader = user("twin", "twin");
+        assertThat(read(reader, second).schemaVersionId()).isEqualTo(second);
+        assertThatThrownBy(() -> read(reader, first)).isInstanceOf(AccessDeniedException.class);
 
         millrace("schema", "delete", "twin-a");
-        assertThat(read(producer, id).statusAsString()).isEqualTo("AVAILABLE");
+        assertThat(read(producer, second).schemaArn()).endsWith("/twin-a");
         assertThatThrownBy(() -> find("twin-a", avro("Twin", ""))).hasMessageContaining("Schema is not found.");
         assertThat(create(producer, "twin-a", avro("Twin", ""), "BACKWARD").latestSchemaVersion())
                 .isEqualTo(2);

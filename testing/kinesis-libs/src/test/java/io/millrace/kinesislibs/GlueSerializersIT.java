@@ -98,8 +98,6 @@ class GlueSerializersIT {
                     .containsExactlyElementsOf(
                             FORMATS.stream().map(format -> order(format, 1)).toList());
         }
-        // The KPL registers the same definitions, and its readers must not get these names.
-        FORMATS.forEach(format -> millrace("schema delete shop/kafka-" + format));
     }
 
     @Test
@@ -126,6 +124,7 @@ class GlueSerializersIT {
         }
     }
 
+    /** Kafka's clients have registered the same definitions under other names. */
     @Test
     @Order(3)
     void theKclReadsEachFormatWithItsSchema() {

@@ -1,5 +1,6 @@
 package io.millrace.controller.registry.state;
 
+import io.millrace.common.registry.GlueIds;
 import io.millrace.proto.storage.v1.RegistryCounters;
 import io.millrace.proto.storage.v1.RegistryRecord;
 import io.millrace.proto.storage.v1.StoredReference;
@@ -123,15 +124,22 @@ public final class RegistryState {
         return schemaOf(version(reference.getSubject(), reference.getVersion()).orElseThrow());
     }
 
-    /** Returns the schemas that a GUID names, as their own or as an alias. They differ at most in their formatting. */
+    /** Returns the schemas that a GUID names, as their own, as a {@link GlueIds Glue ID} or as an alias. They differ at most in their formatting. */
     public List<StoredSchema> schemas(String guid) {
         return Stream.concat(
-                        schemasWithOwnGuid(guid).stream(),
+                        Stream.concat(schemasWithOwnGuid(guid).stream(), schemasWithGlueId(guid)),
                         versionsWithAlias(guid)
                                 .map(StoredVersion::getId)
                                 .distinct()
                                 .map(id -> schema(id).orElseThrow()))
                 .toList();
+    }
+
+    private Stream<StoredSchema> schemasWithGlueId(String id) {
+        return GlueIds.guidPrefix(id).stream()
+                .flatMap(prefix -> guids.tailSet(new Guid(prefix, 0), true).stream()
+                        .takeWhile(entry -> entry.guid().startsWith(prefix)))
+                .map(entry -> schema(entry.id()).orElseThrow());
     }
 
     /** Returns the versions that have a GUID in another registry, including soft-deleted ones. */

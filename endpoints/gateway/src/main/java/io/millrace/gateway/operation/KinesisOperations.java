@@ -10,7 +10,6 @@ import io.millrace.gateway.operation.backend.Backend;
 import io.millrace.gateway.operation.channel.ChannelOperations;
 import io.millrace.gateway.operation.consumer.ConsumerOperations;
 import io.millrace.gateway.operation.firehose.FirehoseOperations;
-import io.millrace.gateway.operation.glue.GlueOperations;
 import io.millrace.gateway.operation.lambda.MappingOperations;
 import io.millrace.gateway.operation.queue.QueueDirectory;
 import io.millrace.gateway.operation.queue.QueueOperations;
@@ -84,7 +83,6 @@ public record KinesisOperations(List<Operation> unary, List<StreamingOperation> 
                                         .all(),
                                 new LibraryOperations(backend).all(),
                                 new MappingOperations(backend, environment.timers()).all(),
-                                new GlueOperations(backend, environment).all(),
                                 new CallerIdentity(backend).all())
                         .flatMap(List::stream)
                         .toList(),

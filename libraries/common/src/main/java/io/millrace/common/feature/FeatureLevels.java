@@ -180,5 +180,8 @@ public final class FeatureLevels {
     /** A version of a schema keeps the GUIDs that it has in other registries. */
     public static final int SCHEMA_ALIASES = 11;
 
+    /** Controllers know the version IDs of Glue's serializers, and set a new subject's level together with its first version. */
+    public static final int GLUE_API = 11;
+
     private FeatureLevels() {}
 }

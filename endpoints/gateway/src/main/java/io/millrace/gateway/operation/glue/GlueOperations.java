@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.metadata.ClusterInfo;
+import io.millrace.common.registry.GlueIds;
 import io.millrace.common.registry.GlueNames;
 import io.millrace.common.registry.RegistryError;
 import io.millrace.gateway.model.ServiceModel;
@@ -27,26 +30,29 @@ import io.millrace.proto.api.v1.SchemaSource;
 import io.millrace.proto.api.v1.SchemaType;
 import io.millrace.proto.api.v1.SchemaVersion;
 import io.millrace.proto.api.v1.SubjectVersion;
-import io.millrace.proto.api.v1.UpdateRegistryConfigRequest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
-/** The five operations of Glue's serializers. The ID of a version is the GUID of its schema. */
+/** The five operations of Glue's serializers. */
 public final class GlueOperations {
 
     /** A serializer sleeps for three seconds after any other status. */
     private static final String AVAILABLE = "AVAILABLE";
 
+    private static final String ID = "SchemaVersionId";
     private static final String TYPE_PREFIX = "SCHEMA_TYPE_";
     private static final int LATEST = 0;
 
     private final Backend backend;
     private final Environment environment;
+    private final Supplier<ClusterInfo> cluster;
 
-    public GlueOperations(Backend backend, Environment environment) {
+    public GlueOperations(Backend backend, Environment environment, Supplier<ClusterInfo> cluster) {
+        this.cluster = cluster;
         this.backend = backend;
         this.environment = environment;
     }
@@ -71,10 +77,25 @@ public final class GlueOperations {
                 ServiceModel.glue(),
                 new NamedOperation(
                         name,
-                        (input, context) -> handler.apply(input, new RegistryCalls(backend, environment, context))
+                        (input, context) -> requireUpgraded(input)
+                                .thenCompose(it -> handler.apply(it, new RegistryCalls(backend, environment, context)))
                                 .thenApply(output -> output.retain(members))
                                 .exceptionallyCompose(
                                         failure -> CompletableFuture.failedFuture(GlueErrors.translate(failure)))));
+    }
+
+    /** Only a finalized cluster hands out IDs. Their readers are exempt, because this server may learn of that later than another. */
+    private CompletableFuture<Input> requireUpgraded(Input input) {
+        try {
+            if (!input.has(ID)) {
+                cluster.get().require(FeatureLevels.GLUE_API, "the calls of Glue's serializers");
+            }
+            return CompletableFuture.completedFuture(input);
+        } catch (MillraceException e) {
+            // As an AlreadyExistsException, it would make a serializer register a version.
+            return CompletableFuture.failedFuture(
+                    e.code() == ErrorCode.RESOURCE_IN_USE ? GlueErrors.invalid(String.valueOf(e.getMessage())) : e);
+        }
     }
 
     private static CompletableFuture<ObjectNode> getSchemaByDefinition(Input input, RegistryCalls calls) {
@@ -86,7 +107,7 @@ public final class GlueOperations {
                                 .setSubject(subject)
                                 .setSource(source)
                                 .build()))
-                .thenApply(version -> tree(version, calls.context()));
+                .thenApply(version -> tree(version, input, calls.context()));
     }
 
     private static CompletableFuture<ObjectNode> registerSchemaVersion(Input input, RegistryCalls calls) {
@@ -98,7 +119,7 @@ public final class GlueOperations {
                                 .setSubject(subject)
                                 .setSource(source)
                                 .build()))
-                .thenApply(version -> tree(version, calls.context()));
+                .thenApply(version -> tree(version, input, calls.context()));
     }
 
     /** Only CreateSchema names a format, so a definition has that of the subject's latest version. */
@@ -136,7 +157,7 @@ public final class GlueOperations {
             CompatibilityLevel level =
                     GlueNames.level(name).orElse(config.getEffective().getCompatibility());
             return create(request, level, config, calls)
-                    .thenApply(version -> tree(version, calls.context())
+                    .thenApply(version -> tree(version, input, calls.context())
                             .put("Compatibility", GlueNames.compatibility(level))
                             .put("SchemaCheckpoint", version.getVersion())
                             .put("LatestSchemaVersion", version.getVersion())
@@ -164,16 +185,7 @@ public final class GlueOperations {
             return calls.call(
                             RegistryServiceGrpc.getRegisterSchemaMethod(),
                             request.toBuilder().setCompatibility(level).build())
-                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withRemedy(failure, remedy)))
-                    // During an upgrade, an older leader ignores the level of a registration. For others, this changes
-                    // nothing.
-                    .thenCompose(version -> calls.call(
-                                    RegistryServiceGrpc.getUpdateRegistryConfigMethod(),
-                                    UpdateRegistryConfigRequest.newBuilder()
-                                            .setSubject(subject)
-                                            .setCompatibility(level)
-                                            .build())
-                            .thenApply(unchanged -> version));
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withRemedy(failure, remedy)));
         });
     }
 
@@ -214,20 +226,20 @@ public final class GlueOperations {
                         "Version " + version.getVersion() + " of " + version.getSubject()
                                 + " refers to other schemas, which Glue's API cannot express. Read it from the registry's own port.");
             }
-            return tree(version, calls.context()).put("SchemaDefinition", source.getText());
+            return tree(version, input, calls.context()).put("SchemaDefinition", source.getText());
         });
     }
 
     /** Serializers report the stream's name in this way after each registration. Nothing is stored. */
     private static CompletableFuture<ObjectNode> putSchemaVersionMetadata(Input input, RegistryCalls calls) {
         return requestedVersion(input, calls)
-                .thenApply(version -> tree(version, calls.context())
+                .thenApply(version -> tree(version, input, calls.context())
                         .setAll(input.structure("MetadataKeyValue").tree()));
     }
 
     private static CompletableFuture<SchemaVersion> requestedVersion(Input input, RegistryCalls calls) {
         Input number = input.structure("SchemaVersionNumber");
-        boolean byId = input.has("SchemaVersionId");
+        boolean byId = input.has(ID);
         if (byId == input.has("SchemaId") || (!byId && number.flag("LatestVersion") == number.has("VersionNumber"))) {
             throw GlueErrors.invalid("Specify either SchemaVersionId, or SchemaId and a SchemaVersionNumber that has"
                     + " either VersionNumber or LatestVersion.");
@@ -239,17 +251,13 @@ public final class GlueOperations {
         return calls.lookUp(
                         RegistryServiceGrpc.getGetRegisteredSchemaMethod(),
                         GetRegisteredSchemaRequest.newBuilder()
-                                .setGuid(input.text("SchemaVersionId"))
+                                .setGuid(input.text(ID))
                                 .setIncludeVersions(true)
                                 .setOnlyFirstVersion(true)
                                 .build())
                 .thenApply(GlueOperations::firstVersion);
     }
 
-    /**
-     * Deserializers show the version's name to the application and derive Protobuf's class names from it, so a later registration under
-     * another name must not change it. The schema has the ID that was asked for, which may be an imported one.
-     */
     private static SchemaVersion firstVersion(RegisteredSchema schema) {
         SubjectVersion first = schema.getVersionsList().stream()
                 .findFirst()
@@ -274,14 +282,18 @@ public final class GlueOperations {
     }
 
     /** Returns the members that describe a version. The model selects those of each operation. */
-    private static ObjectNode tree(SchemaVersion version, RequestContext context) {
+    private static ObjectNode tree(SchemaVersion version, Input input, RequestContext context) {
         GlueNames.Name name = GlueNames.name(version.getSubject());
         return NamedOperation.output()
                 .put("RegistryName", name.registry())
                 .put("RegistryArn", name.registryArn(context.region(), context.accountId()))
                 .put("SchemaName", name.schema())
                 .put("SchemaArn", name.schemaArn(context.region(), context.accountId()))
-                .put("SchemaVersionId", version.getSchema().getGuid())
+                .put(
+                        ID,
+                        input.has(ID)
+                                ? input.text(ID)
+                                : GlueIds.of(version.getSchema().getGuid(), version.getSubject()))
                 .put("VersionNumber", version.getVersion())
                 .put(
                         "DataFormat",

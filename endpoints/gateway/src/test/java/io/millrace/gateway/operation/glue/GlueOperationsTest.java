@@ -12,7 +12,9 @@ import io.grpc.stub.StreamObserver;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.RequestContext;
 import io.millrace.gateway.operation.backend.Backend;
@@ -29,8 +31,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** GetSchemaVersion over a registry that fails for a while. */
+/** The operations over a registry that fails for a while, in a cluster whose upgrade is not finalized. */
 class GlueOperationsTest {
 
     private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
@@ -68,7 +71,23 @@ class GlueOperationsTest {
         assertThat(attempts > 1).isEqualTo(repeated);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"CreateSchema", "GetSchemaByDefinition", "GetSchemaVersion", "RegisterSchemaVersion"})
+    void noIdIsHandedOutWhileAnOlderControllerMayRun(String operation) throws IOException {
+        CompletableFuture<ObjectNode> response = call(operation, NamedOperation.output(), ErrorCode.INTERNAL, 0);
+
+        assertThatThrownBy(response::join).cause().isInstanceOfSatisfying(AwsException.class, error -> {
+            assertThat(error.code()).isEqualTo("InvalidInputException");
+            assertThat(error).hasMessageContaining("finalize-upgrade");
+        });
+    }
+
     private CompletableFuture<ObjectNode> lookUp(ErrorCode code, int failures) throws IOException {
+        return call("GetSchemaVersion", NamedOperation.output().put("SchemaVersionId", "any"), code, failures);
+    }
+
+    private CompletableFuture<ObjectNode> call(String called, ObjectNode input, ErrorCode code, int failures)
+            throws IOException {
         String name = InProcessServerBuilder.generateName();
         server = InProcessServerBuilder.forName(name)
                 .directExecutor()
@@ -89,14 +108,13 @@ class GlueOperationsTest {
                 .build()
                 .start();
         channel = InProcessChannelBuilder.forName(name).directExecutor().build();
-        CompletableFuture<ObjectNode> response = new GlueOperations(new Backend(channel), environment)
+        ClusterInfo cluster = new ClusterInfo("cluster", "00", 1, FeatureLevels.FLOOR);
+        CompletableFuture<ObjectNode> response = new GlueOperations(new Backend(channel), environment, () -> cluster)
                 .all().stream()
-                        .filter(operation -> operation.name().equals("GetSchemaVersion"))
+                        .filter(operation -> operation.name().equals(called))
                         .findFirst()
                         .orElseThrow()
-                        .handle(
-                                NamedOperation.output().put("SchemaVersionId", "any"),
-                                new RequestContext("id", "123456789012", "eu-west-1", Callers.ANONYMOUS))
+                        .handle(input, new RequestContext("id", "123456789012", "eu-west-1", Callers.ANONYMOUS))
                         .toCompletableFuture();
         environment.runFor(Duration.ofSeconds(20));
         assertThat(response).isDone();
