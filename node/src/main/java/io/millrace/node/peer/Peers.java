@@ -246,9 +246,13 @@ public final class Peers {
         return call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(definite(failure)));
     }
 
-    /** Only a refusal that the peer has typed itself says for certain that nothing was stored (INV-6). */
+    /** Only the peer's own typed refusal, or a failure to connect, says for certain that nothing was stored (INV-6). */
     private static MillraceException definite(Throwable failure) {
         MillraceException known = GrpcErrors.fromStatus(failure);
+        if (!GrpcErrors.isTyped(failure) && GrpcErrors.isConnectFailure(failure)) {
+            return new MillraceException(
+                    ErrorCode.NO_LEADER, "the shard's leader cannot be reached: " + known.getMessage(), known);
+        }
         return GrpcErrors.isTyped(failure) && known.code() != ErrorCode.INTERNAL
                 ? known
                 : new MillraceException(
