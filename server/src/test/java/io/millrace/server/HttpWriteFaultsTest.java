@@ -19,14 +19,22 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.Partitioning;
 import io.millrace.common.metadata.ShardInfo;
+import io.millrace.common.metadata.StreamCapacity;
 import io.millrace.common.metadata.StreamInfo;
+import io.millrace.common.metadata.StreamMode;
+import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.metadata.StreamStatus;
+import io.millrace.common.metadata.TopicInfo;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
 import io.millrace.proto.api.v1.AppendBlocksResponse;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.api.v1.PutRecordsRequest;
+import io.millrace.proto.api.v1.PutRecordsResponse;
 import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
+import io.millrace.proto.storage.v1.MirrorStreamState;
 import io.millrace.registry.Authenticator;
 import io.millrace.registry.RegistryPort;
 import io.millrace.registry.WriteAccess;
@@ -43,11 +51,15 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +78,8 @@ class HttpWriteFaultsTest {
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final CollectorRegistry metrics = new CollectorRegistry();
     private final AtomicInteger connections = new AtomicInteger();
+    private final AtomicInteger dryRuns = new AtomicInteger();
+    private volatile MetadataImage image = image(StreamStatus.ACTIVE, 2);
     private final int port = TestPorts.row(1);
 
     private record Append(AppendBlocksRequest request, StreamObserver<AppendBlocksResponse> reply) {
@@ -133,6 +147,66 @@ class HttpWriteFaultsTest {
         assertThat(response(writer)).startsWith("HTTP/1.1 504").contains("unknown: 3");
     }
 
+    @Test
+    void aClosingPortFinishesItsWritesAndBeginsNoOthers() throws Exception {
+        RegistryPort registry = start(WriteAccess.ANONYMOUS);
+        Socket writer = post("/topics/s", "begun");
+        append(0);
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(registry::close, Thread::startVirtualThread);
+        Await.until(
+                "writes are rejected",
+                () -> response(post("/topics/other", "x")).contains("is stopping"));
+        append(0).respond("");
+
+        assertThat(response(writer)).startsWith("HTTP/1.1 200");
+        closed.get();
+    }
+
+    @Test
+    void aWriteWaitsForAStreamThatIsBeingCreated() throws IOException {
+        image = image(StreamStatus.CREATING, 2);
+        start(WriteAccess.ANONYMOUS);
+        Socket writer = post("/topics/s", "early");
+        Await.until("the stream is looked up again", () -> dryRuns.get() > 1);
+
+        image = image(StreamStatus.ACTIVE, 2);
+        append(0).respond("");
+
+        assertThat(response(writer)).startsWith("HTTP/1.1 200");
+        assertThat(response(post("/topics/other", "x"))).startsWith("HTTP/1.1 404");
+    }
+
+    @Test
+    void aTopicWithoutAStoredPlacementTakesAKeyOnlyWithItsPartition() throws IOException {
+        image = image(StreamStatus.ACTIVE, 2, new TopicInfo(Partitioning.FIXED, true, Map.of()));
+        start(WriteAccess.ANONYMOUS);
+
+        assertThat(response(post("/topics/s?key=a", "x")))
+                .startsWith("HTTP/1.1 422")
+                .contains("finalized");
+        post("/topics/s/partitions/1?key=a", "x");
+
+        assertThat(append(0).request.getBlocks(0).getShardUid()).isEqualTo(11);
+    }
+
+    @Test
+    void aCallHasAtMost500Blocks() throws IOException {
+        image = image(StreamStatus.ACTIVE, 501);
+        start(WriteAccess.ANONYMOUS);
+        Socket writer = post(
+                "/topics/s",
+                IntStream.range(0, 8000)
+                        .mapToObj(key -> "{\"key\":" + key + ",\"value\":1}")
+                        .collect(Collectors.joining(",", "{\"records\":[", "]}")),
+                "Content-Type: application/vnd.kafka.json.v2+json\r\n");
+
+        append(1).respond("");
+        append(0).respond(Collections.nCopies(500, "").toArray(String[]::new));
+
+        assertThat(response(writer)).startsWith("HTTP/1.1 200");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"Content-Length: 9\r\n\r\nhalf", "Transfer-Encoding: chunked\r\n\r\n4\r\nhalf\r\n"})
     void aTruncatedBodyIsNotStored(String rest) throws IOException {
@@ -187,8 +261,28 @@ class HttpWriteFaultsTest {
             }
         });
 
+        assertThat(requests("503")).isPositive();
         assertLookupsSucceed();
         assertThat(response(post("/topics/s", "x"))).startsWith("HTTP/1.1 403").contains("registry.writes");
+    }
+
+    @Test
+    void anOversizedBodyIsExplainedAndCounted() throws IOException {
+        start(WriteAccess.ANONYMOUS);
+        String rest = " HTTP/1.1\r\nHost: h\r\nContent-Length: 4000000\r\n\r\nx";
+
+        assertThat(response(send("POST /topics/s" + rest)))
+                .startsWith("HTTP/1.1 413")
+                .contains("{\"error_code\":413,\"message\":\"The body exceeds 3145728 bytes.");
+        assertThat(response(send("POST /subjects/s" + rest))).startsWith("HTTP/1.1 413");
+        assertThat(requests("413")).isEqualTo(1);
+    }
+
+    private Double requests(String status) {
+        return metrics.getSampleValue(
+                "millrace_registry_requests_total",
+                new String[] {"operation", "status"},
+                new String[] {"Produce", status});
     }
 
     private void assertLookupsSucceed() {
@@ -239,11 +333,25 @@ class HttpWriteFaultsTest {
         }
     }
 
-    private void start(WriteAccess access) throws IOException {
+    private RegistryPort start(WriteAccess access) throws IOException {
         var shards = new StreamServiceGrpc.StreamServiceImplBase() {
             @Override
             public void appendBlocks(AppendBlocksRequest request, StreamObserver<AppendBlocksResponse> reply) {
                 appends.add(new Append(request, reply));
+            }
+
+            @Override
+            public void putRecords(PutRecordsRequest request, StreamObserver<PutRecordsResponse> reply) {
+                dryRuns.incrementAndGet();
+                if (image.stream(request.getStreamName())
+                        .filter(it -> it.status() == StreamStatus.ACTIVE)
+                        .isEmpty()) {
+                    reply.onError(
+                            GrpcErrors.toStatus(new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "not found")));
+                    return;
+                }
+                reply.onNext(PutRecordsResponse.getDefaultInstance());
+                reply.onCompleted();
             }
         };
         InProcessEndpoint endpoint = new InProcessEndpoint(
@@ -251,8 +359,7 @@ class HttpWriteFaultsTest {
         opened.add(endpoint);
         SystemEnvironment environment = new SystemEnvironment();
         opened.add(environment);
-        MetadataImage image = image();
-        opened.add(new RegistryPort(
+        RegistryPort registry = new RegistryPort(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                 Optional.empty(),
                 Duration.ZERO,
@@ -260,7 +367,9 @@ class HttpWriteFaultsTest {
                 new Anybody(),
                 new WriteContext(access, () -> image, Counted::new),
                 environment,
-                metrics));
+                metrics);
+        opened.add(registry);
+        return registry;
     }
 
     /** Gives every call an empty response. */
@@ -277,10 +386,14 @@ class HttpWriteFaultsTest {
         }));
     }
 
-    private static MetadataImage image() {
+    private static MetadataImage image(StreamStatus status, int count) {
+        return image(status, count, TopicInfo.NONE);
+    }
+
+    private static MetadataImage image(StreamStatus status, int count, TopicInfo topic) {
         NumberedMap.Edit<ShardInfo> shards = NumberedMap.<ShardInfo>empty().edit();
         TreePMap<HashKey, ShardId> open = TreePMap.empty();
-        for (HashKeyRange range : HashKeyRange.even(2)) {
+        for (HashKeyRange range : HashKeyRange.even(count)) {
             ShardId id = new ShardId(open.size());
             shards.put(id.number(), new ShardInfo(10 + id.number(), id, range, new GroupId(1), 1, List.of(), 0, -1));
             open = open.plus(range.start(), id);
@@ -288,18 +401,24 @@ class HttpWriteFaultsTest {
         StreamInfo stream = new StreamInfo(
                 1,
                 "s",
-                StreamStatus.ACTIVE,
+                status,
                 Duration.ofDays(1),
                 0,
                 1024,
                 shards.apply(),
                 open,
-                2,
+                count,
                 TreePMap.empty(),
-                HashTreePMap.empty());
+                HashTreePMap.empty(),
+                StreamCapacity.in(StreamMode.PROVISIONED),
+                StreamOptions.NONE,
+                topic,
+                NumberedMap.empty(),
+                MirrorStreamState.getDefaultInstance(),
+                List.of());
         return new MetadataImage(
                 1,
-                ClusterInfo.NONE,
+                new ClusterInfo("c", "", 20, 10),
                 TreePMap.singleton("s", stream),
                 HashTreePMap.singleton(1L, "s"),
                 TreePMap.empty(),

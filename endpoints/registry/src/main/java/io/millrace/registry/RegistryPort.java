@@ -9,6 +9,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.web.Uploads;
 import io.millrace.web.WebServer;
 import io.millrace.web.WebServer.Answer;
 import io.millrace.web.WebServer.Request;
@@ -38,6 +39,7 @@ public final class RegistryPort implements AutoCloseable {
     private static final WebServer.Limits LIMITS =
             new WebServer.Limits(WriteRequest.MAX_BODY_BYTES, 4096, Duration.ofMinutes(5), Duration.ofSeconds(40));
 
+    private static final String PRODUCE = "Produce";
     private static final int THREADS = 8;
     private static final int MAX_WAITING = 4096;
 
@@ -83,7 +85,19 @@ public final class RegistryPort implements AutoCloseable {
         WebServer.Limits limits =
                 idleTimeout.compareTo(LIMITS.idleTimeout()) > 0 ? LIMITS.withIdleTimeout(idleTimeout) : LIMITS;
         writes = new Writes(writeContext, services, environment, producers, metrics);
-        web = WebServer.start("millrace-registry-http", address, keys, this::accept, limits, Writes::serves);
+        web = WebServer.start("millrace-registry-http", address, keys, this::accept, limits, Optional.of(new Bodies()));
+    }
+
+    private final class Bodies implements Uploads {
+        @Override
+        public boolean includes(String encodedPath) {
+            return Writes.serves(encodedPath);
+        }
+
+        @Override
+        public Answer answer(Failure failure) {
+            return counted(PRODUCE, WriteResponses.error(WriteFailure.of(failure, LIMITS)));
+        }
     }
 
     private static ThreadPoolExecutor pool(String name) {
@@ -106,7 +120,7 @@ public final class RegistryPort implements AutoCloseable {
                 .build();
         if (Writes.serves(request.encodedPath())) {
             return respond(
-                    "Produce",
+                    PRODUCE,
                     anonymous,
                     writes.serve(request, () -> identify(request, anonymous)),
                     failure -> WriteResponses.error(WriteFailure.notStored(failure)));
@@ -152,10 +166,12 @@ public final class RegistryPort implements AutoCloseable {
             Function<MillraceException, Answer> errors) {
         return response.exceptionallyCompose(
                         failure -> failed(translated(GrpcErrors.unwrap(failure), operation), anonymous, errors))
-                .thenApply(answer -> {
-                    requests.labels(operation, String.valueOf(answer.status())).inc();
-                    return answer;
-                });
+                .thenApply(answer -> counted(operation, answer));
+    }
+
+    private Answer counted(String operation, Answer answer) {
+        requests.labels(operation, String.valueOf(answer.status())).inc();
+        return answer;
     }
 
     private CompletableFuture<Answer> failed(
@@ -182,6 +198,7 @@ public final class RegistryPort implements AutoCloseable {
 
     @Override
     public void close() {
+        writes.stop();
         web.close();
         readers.shutdownNow();
         writers.shutdownNow();

@@ -97,9 +97,10 @@ final class WriteCall {
     }
 
     private CompletableFuture<Void> attempt() {
-        Optional<WritePlan> found = parts.image().get().stream(request.stream())
+        MetadataImage image = parts.image().get();
+        Optional<WritePlan> found = image.stream(request.stream())
                 .filter(stream -> stream.status() != StreamStatus.CREATING)
-                .map(stream -> new WritePlan(stream, spread));
+                .map(stream -> new WritePlan(image.cluster(), stream, spread));
         if (found.isEmpty()) {
             return checked ? retry() : check();
         }
@@ -116,7 +117,7 @@ final class WriteCall {
         return send(plan.blocks());
     }
 
-    /** Only a caller who may write learns anything about a stream. The dry run also finds a stream that has just been created. */
+    /** Only a caller who may write learns anything about a stream. */
     private CompletableFuture<Void> check() {
         checked = true;
         PutRecordsRequest dryRun = PutRecordsRequest.newBuilder()
@@ -127,10 +128,18 @@ final class WriteCall {
         return Reply.<PutRecordsResponse>to(reply -> stub.putRecords(dryRun, reply))
                 .handle((response, failure) -> Optional.ofNullable(failure))
                 .thenComposeAsync(
-                        failure -> failure.isEmpty()
-                                ? attempt()
-                                : failRest(WriteFailure.notStored(translated(failure.get()))),
+                        failure -> failure.isEmpty() ? attempt() : rejected(translated(failure.get())),
                         parts.executor());
+    }
+
+    private CompletableFuture<Void> rejected(MillraceException error) {
+        // The API does not find a stream that is being created, but a sender would drop its records after status 404.
+        if (error.code() == ErrorCode.RESOURCE_NOT_FOUND
+                && parts.image().get().stream(request.stream()).isPresent()) {
+            checked = false;
+            return retry();
+        }
+        return failRest(WriteFailure.notStored(error));
     }
 
     private CompletableFuture<Void> send(List<WritePlan.Block> blocks) {

@@ -2,6 +2,8 @@ package io.millrace.registry;
 
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.web.Uploads;
+import io.millrace.web.WebServer;
 import java.time.Duration;
 
 /** Why a write request, or some of its records, did not succeed. */
@@ -51,6 +53,20 @@ final class WriteFailure extends RuntimeException implements WriteOutcome {
 
     static WriteFailure unknown(MillraceException error) {
         return new WriteFailure(UNKNOWN, String.valueOf(error.getMessage()));
+    }
+
+    static WriteFailure of(Uploads.Failure failure, WebServer.Limits limits) {
+        long seconds = limits.requestTimeout().toSeconds();
+        return switch (failure) {
+            case TOO_LARGE ->
+                new WriteFailure(
+                        413, "The body exceeds " + limits.maxRequestBytes() + " bytes. Send smaller requests.");
+            case NO_MEMORY -> new WriteFailure(503, "Too many bodies are arriving at this server. Try again later.");
+            case INCOMPLETE ->
+                new WriteFailure(408, "The body did not arrive in " + seconds + " seconds. Send smaller requests.");
+            case UNANSWERED ->
+                new WriteFailure(UNKNOWN, "The write did not end in " + seconds + " seconds, and may be stored.");
+        };
     }
 
     int number() {

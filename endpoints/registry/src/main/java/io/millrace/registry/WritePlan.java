@@ -8,13 +8,16 @@ import io.millrace.common.batch.BatchBuilder;
 import io.millrace.common.batch.BatchCompression;
 import io.millrace.common.batch.BatchRecord;
 import io.millrace.common.batch.RecordHeaders;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.hash.KeyHash;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.KeyHomes;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.common.metadata.Partitions;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.record.BatchBlocks;
+import io.millrace.common.record.KplAggregates;
 import io.millrace.proto.api.v1.ShardBlock;
 import io.millrace.registry.WriteRequest.Entry;
 import java.nio.ByteBuffer;
@@ -38,12 +41,16 @@ final class WritePlan {
     private final Map<Long, Block> blocks = new LinkedHashMap<>();
     private final Map<Integer, WriteOutcome.Stored> starts = new HashMap<>();
     private final boolean compacted;
+    private final boolean cleaned;
+    private final boolean placesKeys;
 
     /** @param spread a random number, which chooses the one shard for all records without a key */
-    WritePlan(StreamInfo stream, long spread) {
+    WritePlan(ClusterInfo cluster, StreamInfo stream, long spread) {
         this.stream = stream;
         this.spread = spread;
         compacted = stream.topic().isCompacted();
+        cleaned = stream.topic().isCleaned();
+        placesKeys = cluster.allows(FeatureLevels.KEY_PLACEMENT) || Partitions.count(stream) == 1;
     }
 
     /** Returns why the stream cannot take a record. The shard's leader checks the same, but would reject the whole block. */
@@ -59,7 +66,21 @@ final class WritePlan {
         if (record.key() == null && compacted) {
             return new WriteFailure(422, "The record has no key, which the compacted " + stream.name() + " requires.");
         }
+        if (cleaned
+                && record.value() != null
+                && KplAggregates.message(record.value()).isPresent()) {
+            return new WriteFailure(
+                    422,
+                    "The value is an aggregate of the KPL, which the compacted " + stream.name()
+                            + " rejects. Send its records singly.");
+        }
         if (stream.topic().isFixed()) {
+            if (!placesKeys && record.key() != null && record.partition() == ANY_PARTITION) {
+                return new WriteFailure(
+                        422,
+                        "Topic " + stream.name() + " stores no placement of keys until the cluster's upgrade is"
+                                + " finalized. Finalize it, or give the key's partition.");
+            }
             return record.partition() < Partitions.count(stream)
                     ? null
                     : new WriteFailure(

@@ -30,8 +30,8 @@ record WriteRequest(String stream, List<Entry> records, int bodyBytes) {
     private static final String OPAQUE = "application/octet-stream";
 
     private static final Pattern OTHER_CHARSET = Pattern.compile(";\\s*charset\\s*=(?!\\s*\"?(utf-?8|us-ascii)\\b)");
-    private static final Pattern ENVELOPE =
-            Pattern.compile("\\s*\\{\\s*\"records\"\\s*:\\s*\\[\\s*\\{\\s*\"(key|value|partition)\"");
+    private static final Pattern ENVELOPE = Pattern.compile(
+            "\\s*\\{\\s*\"(records\"\\s*:\\s*\\[\\s*\\{\\s*\"(key|value|partition)|(key|value)_schema(_id)?)\"");
     private static final int ENVELOPE_BYTES = 128;
 
     /** One record. The buffers must not be modified. */

@@ -49,6 +49,7 @@ final class Writes {
     private final BytesInFlight memory = new BytesInFlight(MAX_BYTES);
     private final Counter records;
     private final Histogram latency;
+    private volatile boolean stopping;
 
     Writes(
             WriteContext context,
@@ -96,6 +97,9 @@ final class Writes {
             return refused(
                     new WriteFailure(40301, "This port accepts no records, because registry.writes is disabled."));
         }
+        if (stopping) {
+            return refused(new WriteFailure(503, "This server is stopping. Try again, or write to another one."));
+        }
         BytesInFlight.Reservation reservation = memory.reservation();
         if (!reservation.tryAdd(REQUEST_COST + (long) request.body().length)) {
             return refused(overloaded());
@@ -120,6 +124,11 @@ final class Writes {
                     reservation.release();
                     latency.observe((parts.environment().time().monotonicNanos() - start) / 1e9);
                 });
+    }
+
+    /** Rejects further writes, so that none is in progress when the port breaks its connections. */
+    void stop() {
+        stopping = true;
     }
 
     private void admit(Caller caller, ConnectionQuota quota) {

@@ -1,5 +1,6 @@
 package io.millrace.web;
 
+import com.linecorp.armeria.common.ContentTooLargeException;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
@@ -11,9 +12,13 @@ import com.linecorp.armeria.common.SessionProtocol;
 import com.linecorp.armeria.common.util.EventLoopGroups;
 import com.linecorp.armeria.common.util.Exceptions;
 import com.linecorp.armeria.common.util.TimeoutMode;
+import com.linecorp.armeria.server.HttpStatusException;
+import com.linecorp.armeria.server.RequestTimeoutException;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.millrace.web.Uploads.Failure;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -21,9 +26,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import javax.net.ssl.X509ExtendedKeyManager;
+import org.jspecify.annotations.Nullable;
 
 /** Serves a site for browsers, over plain HTTP or TLS: whole requests come in, whole answers go out. Thread-safe. */
 public final class WebServer implements AutoCloseable {
@@ -34,6 +39,11 @@ public final class WebServer implements AutoCloseable {
     private static final int SMALL_BODY_BYTES = 8 * 1024;
 
     private static final int MAX_LARGE_BODY_BYTES = 64 << 20;
+
+    /** How long a server with uploads lets requests finish when it closes. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final AttributeKey<Boolean> ARRIVED = AttributeKey.valueOf(WebServer.class, "ARRIVED");
 
     private final ServerOnOneLoop server;
 
@@ -106,14 +116,12 @@ public final class WebServer implements AutoCloseable {
             Function<Request, CompletionStage<Answer>> site,
             Limits limits)
             throws IOException {
-        return start(thread, address, keys, site, limits, path -> false);
+        return start(thread, address, keys, site, limits, Optional.empty());
     }
 
     /**
      * Starts a server that also takes uploads. These have their own memory, so that slow ones leave room for other requests. Their
      * timeout begins again when the body has arrived, so that the site always has the time to say what became of them.
-     *
-     * @param isUpload tests the encoded path
      */
     public static WebServer start(
             String thread,
@@ -121,26 +129,28 @@ public final class WebServer implements AutoCloseable {
             Optional<X509ExtendedKeyManager> keys,
             Function<Request, CompletionStage<Answer>> site,
             Limits limits,
-            Predicate<String> isUpload)
+            Optional<Uploads> uploads)
             throws IOException {
         EventLoopGroup loop = EventLoopGroups.newEventLoopGroup(1, thread, true);
         ConnectionLimit connections = new ConnectionLimit(limits.maxConnections());
         BytesInFlight bodies = new BytesInFlight(MAX_LARGE_BODY_BYTES);
-        BytesInFlight uploads = new BytesInFlight(MAX_LARGE_BODY_BYTES);
+        BytesInFlight uploaded = new BytesInFlight(MAX_LARGE_BODY_BYTES);
         ServerBuilder builder = ServerDefaults.on(loop)
                 .serviceUnder("/", (context, request) -> {
-                    boolean upload = isUpload.test(context.path());
-                    return HttpResponse.of(body(context, request, upload ? uploads : bodies, limits)
+                    boolean upload =
+                            uploads.filter(it -> it.includes(context.path())).isPresent();
+                    return HttpResponse.of(body(context, request, upload ? uploaded : bodies, limits)
                             .thenCompose(body -> {
                                 connections.answering(context);
                                 if (upload) {
+                                    context.setAttr(ARRIVED, true);
                                     context.setRequestTimeout(TimeoutMode.SET_FROM_NOW, limits.requestTimeout());
                                 }
                                 return site.apply(request(context, request.headers(), body));
                             })
-                            .thenApply(answer -> response(upload ? charged(answer, context, uploads) : answer))
-                            .exceptionally(WebServer::refusal));
+                            .thenApply(answer -> response(upload ? charged(answer, context, uploaded) : answer)));
                 })
+                .errorHandler((context, failure) -> refusal(context, Exceptions.peel(failure), uploads))
                 .http2MaxStreamsPerConnection(MAX_STREAMS)
                 .maxRequestLength(limits.maxRequestBytes())
                 .http1MaxHeaderSize(MAX_HEADER_BYTES)
@@ -148,6 +158,8 @@ public final class WebServer implements AutoCloseable {
                 .idleTimeout(limits.idleTimeout())
                 .requestTimeout(limits.requestTimeout());
         connections.install(builder);
+        // A quiet period of zero would turn the wait off.
+        uploads.ifPresent(any -> builder.gracefulShutdownTimeout(Duration.ofNanos(1), CLOSE_TIMEOUT));
         if (keys.isPresent()) {
             builder.port(address, SessionProtocol.HTTPS).tls(new GivenKeys(keys.get()));
         } else {
@@ -185,14 +197,26 @@ public final class WebServer implements AutoCloseable {
         return answer;
     }
 
-    private static HttpResponse refusal(Throwable failure) {
-        Throwable cause = Exceptions.peel(failure);
-        if (cause instanceof BodyCollector.TooLargeException) {
-            return HttpResponse.of(HttpStatus.REQUEST_ENTITY_TOO_LARGE);
+    /** Returns null for Armeria's own response. */
+    private static @Nullable HttpResponse refusal(
+            ServiceRequestContext context, Throwable cause, Optional<Uploads> uploads) {
+        Failure failure = switch (cause) {
+            case BodyCollector.TooLargeException _, ContentTooLargeException _ -> Failure.TOO_LARGE;
+            case HttpStatusException e
+            when e.httpStatus().equals(HttpStatus.REQUEST_ENTITY_TOO_LARGE) -> Failure.TOO_LARGE;
+            case BodyCollector.OverloadedException _ -> Failure.NO_MEMORY;
+            case RequestTimeoutException _ -> context.hasAttr(ARRIVED) ? Failure.UNANSWERED : Failure.INCOMPLETE;
+            default -> null;
+        };
+        if (failure == null) {
+            return null;
         }
-        return cause instanceof BodyCollector.OverloadedException
-                ? HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE)
-                : HttpResponse.ofFailure(cause);
+        return uploads.filter(it -> it.includes(context.path()))
+                .map(it -> response(it.answer(failure)))
+                .orElseGet(() -> HttpResponse.of(
+                        failure == Failure.TOO_LARGE
+                                ? HttpStatus.REQUEST_ENTITY_TOO_LARGE
+                                : HttpStatus.SERVICE_UNAVAILABLE));
     }
 
     private static Request request(ServiceRequestContext context, RequestHeaders headers, byte[] body) {

@@ -15,6 +15,7 @@ import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.Program;
 import io.millrace.testkit.TestAuthority;
+import io.millrace.testkit.TestIssuer;
 import io.millrace.testkit.Tool;
 import io.millrace.testkit.cluster.TestCluster;
 import io.millrace.testkit.cluster.TestStreams;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +57,7 @@ class HttpWritesIT {
     private static MillraceClient client;
     private static TestStreams streams;
     private static String url;
+    private static TestIssuer issuer;
 
     private record Response(int status, String retryAfter, String body) {
         JsonNode json() throws IOException {
@@ -64,7 +67,9 @@ class HttpWritesIT {
 
     @BeforeAll
     static void start() throws IOException {
+        issuer = new TestIssuer();
         cluster = TestCluster.builder(directory)
+                .settings(issuer.settings())
                 .settings(Logins.serverSettings(directory, new TestAuthority("servers"), new TestAuthority("clients")))
                 .setting("cluster.secret", TestCluster.SECRET)
                 .setting("registry.writes", "authenticated")
@@ -93,6 +98,7 @@ class HttpWritesIT {
     static void stop() {
         client.close();
         cluster.close();
+        issuer.close();
     }
 
     @ParameterizedTest
@@ -171,6 +177,7 @@ class HttpWritesIT {
             415 | UTF-8             | empty              | Content-Type: application/vnd.kafka.json.v2+json;charset=latin1 | {}
             415 | list of records   | empty              | Content-Type: application/json | { "records": [{"value":1}]}
             415 | list of records   | empty              | Accept: */*             | {"records":[{"key":1,"value":1}]}
+            415 | list of records   | empty              | Accept: */*             | {"value_schema_id":1,"records":[]}
             415 | 'br'              | empty              | Content-Encoding: br    | x
             400 | gzip              | empty              | Content-Encoding: gzip  | x
             400 | empty             | empty              | Accept: */*             | ``
@@ -224,8 +231,7 @@ class HttpWritesIT {
                         curl(APP, "empty", gzip(large), protocol, "-H", "Content-Encoding: gzip"),
                         curl(APP, "empty", new byte[2 << 20], protocol),
                         post("empty", records(50_001, "1"), protocol, "-H", JSON)))
-                .extracting(Response::status)
-                .containsOnly(413);
+                .allSatisfy(it -> assertThat(it.status + " " + it.body).startsWith("413 {\"error_code\":413"));
         assertThat(streams.read("empty")).isEmpty();
     }
 
@@ -256,6 +262,17 @@ class HttpWritesIT {
         assertThat(cluster.metrics(0))
                 .contains("millrace_registry_written_records_total{outcome=\"not_stored\"")
                 .contains("millrace_registry_requests_total{operation=\"Produce\",status=\"422\"");
+    }
+
+    @Test
+    void anAggregateInACompactedTopicFailsAlone() throws IOException {
+        streams.createTopic("aggregates", 1, Map.of("cleanup.policy", "compact"));
+
+        Response response = post("aggregates", """
+                {"records": [{"key": "YQ==", "value": "84mawgoBYRoFCAAaAXgnT6SiIWCSQZZrAsevv0KD"}, {"key": "YQ==", "value": null}]}""", "-H", BINARY);
+
+        assertThat(response.json().findValuesAsText("outcome")).containsExactly("not_stored", "stored");
+        assertThat(streams.read("aggregates")).hasSize(1);
     }
 
     @Test
@@ -297,6 +314,25 @@ class HttpWritesIT {
                 () -> accessLog()
                         .anyMatch(line -> Stream.of("AppendBlocks", "user/app", "secret", "curl/", "ACCESS_DENIED")
                                 .allMatch(line::contains)));
+    }
+
+    @Test
+    void aTokenWritesWithinThePoliciesOfItsOwner() {
+        streams.createTopic("tokens", 1);
+        client.access().putIdentity(new IdentityDescription(issuer.identity("hook"), List.of("put"), List.of()));
+        String token = issuer.token("hook", "none");
+
+        Await.until("the policy applies", () -> withToken(token, "tokens") == 200);
+
+        assertThat(withToken(token, "secret-tokens")).isEqualTo(403);
+        assertThat(withToken(issuer.token("stranger", "none"), "tokens")).isEqualTo(401);
+        assertThat(withToken(issuer.token("hook", "none", Instant.EPOCH), "tokens"))
+                .isEqualTo(401);
+        assertThat(streams.read("tokens")).hasSize(1);
+    }
+
+    private static int withToken(String token, String path) {
+        return curl("", path, new byte[1], "--oauth2-bearer", token).status;
     }
 
     private static AclBinding acl(String user, AclBinding.Effect effect) {
