@@ -342,7 +342,7 @@ class TypedValuesIT {
         List<Path> files;
         try (Stream<Path> all = Files.walk(directory.resolve("lake").resolve(delivery))) {
             files = all.filter(Files::isRegularFile)
-                    .filter(file -> !file.getFileName().toString().startsWith(".start-"))
+                    .filter(file -> !file.getFileName().toString().startsWith("."))
                     .toList();
         }
         List<String> errors = new ArrayList<>();

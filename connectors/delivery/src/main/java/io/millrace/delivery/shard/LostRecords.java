@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import com.google.common.base.Suppliers;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.ReadRecord;
 import io.millrace.client.ShardDescription;
@@ -85,8 +86,8 @@ final class LostRecords {
     /** Whether an ancestor has expired, and nothing names its own ancestors. */
     private boolean isLineageBroken;
 
-    private boolean areExpiredEndsSettled;
-    private boolean areRetriesSettled;
+    private final Runnable expiredEnds = once(this::requireExpiredEnds);
+    private final Runnable retries = once(this::compareRetries);
 
     /** The results of {@link #completeClosed}, which the children of a split share. */
     private final Map<Integer, List<Mark>> closed = new HashMap<>();
@@ -107,6 +108,21 @@ final class LostRecords {
         positions = table.apply(shards.keySet().stream()
                 .flatMap(shard -> Stream.concat(Stream.of(shard), parents(shard).stream()))
                 .collect(Collectors.toSet()));
+    }
+
+    /** All shards share the result of such a check, and also its failure. */
+    private static Runnable once(Runnable check) {
+        Supplier<Optional<RuntimeException>> failure = Suppliers.memoize(() -> {
+            try {
+                check.run();
+                return Optional.empty();
+            } catch (RuntimeException e) {
+                return Optional.of(e);
+            }
+        });
+        return () -> failure.get().ifPresent(e -> {
+            throw e;
+        });
     }
 
     private static int number(String shardId) {
@@ -142,7 +158,9 @@ final class LostRecords {
         Optional<FirstCommit> noted = known.or(() -> noted(shard));
         List<Mark> ancestors = completeParents(shard, noted, isStopping);
         FirstCommit first = noted.orElseGet(() -> {
-            requireExpiredEnds();
+            if (isLineageBroken) {
+                expiredEnds.run();
+            }
             boolean isNewTable = same.isEmpty() && ancestors.isEmpty();
             FirstCommit next = new FirstCommit(isNewTable ? progress : Optional.empty(), ancestors);
             notes.write(noteOf(shard), next.text());
@@ -159,10 +177,13 @@ final class LostRecords {
 
     /** Stalls because the table has lost commits of {@code retry-errors}, until the user accepts that. */
     void requireRetries() {
-        if (!areRetriesSettled) {
-            new RetryCommits(parts.store(), parts.target(), source.stream())
-                    .require(positions, () -> table.apply(Set.of()));
-            areRetriesSettled = true;
+        retries.run();
+    }
+
+    private void compareRetries() {
+        RetryCommits commits = new RetryCommits(parts.store(), parts.target(), source.stream());
+        if (!commits.areIn(positions)) {
+            commits.require(positions, () -> table.apply(Set.of()));
         }
     }
 
@@ -186,13 +207,12 @@ final class LostRecords {
         return marks;
     }
 
-    /** Checks every expired shard, if any of them may be an ancestor. */
+    /** Checks every expired shard, because any of them may be an ancestor. */
     private void requireExpiredEnds() {
-        if (isLineageBroken && !areExpiredEndsSettled && ends.hasAny()) {
+        if (ends.hasAny()) {
             IntStream.range(0, shards.keySet().stream().reduce(0, Math::max))
                     .filter(shard -> !shards.containsKey(shard))
                     .forEach(this::requireEnd);
-            areExpiredEndsSettled = true;
         }
     }
 

@@ -2,12 +2,14 @@ package io.millrace.delivery.shard;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.env.Timers.Timer;
+import io.millrace.common.error.SafeText;
 import io.millrace.common.id.ShardId;
 import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Positions;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
+import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.workers.Stall;
 import java.time.Duration;
 import java.util.HashMap;
@@ -280,7 +282,16 @@ final class PositionGuard {
                                 .filter(mark -> mark.shard() == number)
                                 .findFirst())
                         .orElseGet(() -> known.progress().map(mark -> new Mark(mark.sequence(), 0)));
-                new ShardEnds(parts.store(), parts.target(), stream).note(number, last);
+                try {
+                    new ShardEnds(parts.store(), parts.target(), stream).note(number, last);
+                } catch (ObjectStoreException e) {
+                    // A lock can keep an earlier note for years. The children note this commit too, once they begin.
+                    LOG.warn(
+                            "Delivery {} cannot note its last commit of {} in its error output: {}",
+                            SafeText.of(parts.target().name()),
+                            name,
+                            SafeText.of(Reasons.of(e)));
+                }
             }
         }
 

@@ -5,6 +5,7 @@ import io.millrace.delivery.destination.Positions;
 import io.millrace.delivery.format.RetryCommit;
 import io.millrace.delivery.name.ReceiptNames;
 import io.millrace.objectstore.ObjectStore;
+import io.millrace.objectstore.ObjectStoreException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -22,6 +23,9 @@ public record RetryCommits(ObjectStore bucket, Target target, String stream) {
     private static final Logger LOG = LoggerFactory.getLogger(RetryCommits.class);
     private static final String UNKNOWN = "the records of an interrupted run";
 
+    /** Only interrupted and concurrent runs leave numbers without a note. A new error prefix lacks them all. */
+    private static final int MAX_GAP = 100;
+
     /** Notes a commit that has succeeded. Anyone may do so, any number of times. */
     public void note(RetryCommit commit) {
         String table = commit.identity();
@@ -34,16 +38,25 @@ public record RetryCommits(ObjectStore bucket, Target target, String stream) {
             write(table, lastNoted(table, commit.number()) + 1, "either " + noted + " or " + commit.text());
         }
         long first = commit.number();
-        while (first > 1 && read(table, first - 1).isEmpty()) {
+        while (first > Math.max(1, commit.number() - MAX_GAP)
+                && read(table, first - 1).isEmpty()) {
             first--;
         }
         LongStream.range(first, commit.number()).forEach(number -> write(table, number, UNKNOWN));
         write(table, commit.number(), commit.text());
     }
 
-    /** Returns false if the table has lost commits, or has got another one since its positions were read. */
+    /**
+     * Returns false if the table has lost commits, or has got another one since its positions were read. Returns true while the bucket is
+     * unavailable, because the commits of shards do not hide such a loss from a later call.
+     */
     boolean areIn(Positions positions) {
-        return read(positions.identity(), positions.retries() + 1).isEmpty();
+        try {
+            return read(positions.identity(), positions.retries() + 1).isEmpty();
+        } catch (ObjectStoreException e) {
+            LOG.debug("The retries of delivery {} cannot be compared now", SafeText.of(target.name()), e);
+            return true;
+        }
     }
 
     /**

@@ -557,6 +557,27 @@ class IcebergDeliveryTest {
     }
 
     @Test
+    void aCommitSucceedsAlthoughTheEndOfAnExpiredShardCannotBeRead() {
+        start();
+        deliver("{'id': 1}");
+        environment.runFor(Duration.ofDays(8));
+        lake.beforeLookup = key -> {
+            if (key.contains(".end-")) {
+                throw new ObjectStoreException("the error output is away");
+            }
+        };
+        TestLake.Server server = server();
+        ConsumerRecord next = record(8, "{'id': 2}");
+        RecordConverter converter =
+                new RecordConverter(server.parts(), List.of(), server.sink().open());
+
+        server.sink()
+                .append(List.of(new TableSink.Segment(TableSink.Entry.of(next, converter.contents(next)), next, 0)));
+
+        assertThat(server.sink().positions(Set.of(0, 8)).byShard()).containsOnlyKeys(0, 8);
+    }
+
+    @Test
     void aNamespaceIsCreatedWhateverStatusReportsItMissing() {
         network = calls -> (endpoint, request) -> {
             EndpointAnswer answer = calls.call(endpoint, request);

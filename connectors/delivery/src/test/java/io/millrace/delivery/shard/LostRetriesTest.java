@@ -181,6 +181,14 @@ class LostRetriesTest {
     }
 
     @Test
+    void anErrorOutputWithoutTheEarlierNotesGetsOnlyTheLatest() {
+        commits().note(new RetryCommit("table", 10_000, "a"));
+        assertThat(lake.objects).hasSize(101);
+        assertThat(commits().areIn(after(9_899))).isFalse();
+        assertThat(commits().areIn(after(10_000))).isTrue();
+    }
+
+    @Test
     void aRetryThatGetsTheNumberOfALostOneDoesNotHideIt() {
         commits().note(new RetryCommit("table", 1, "a"));
         commits().note(new RetryCommit("table", 1, "b"));

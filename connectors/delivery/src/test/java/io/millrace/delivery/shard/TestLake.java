@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
@@ -92,6 +93,8 @@ final class TestLake {
     private final DeliveryMetrics.Series series = new DeliveryMetrics(registry).of("d", "s");
 
     /** Without columns, the delivery has no schema. */
+    Consumer<String> beforeLookup = key -> {};
+
     TestLake(String columns, String... partitionBy) {
         delivery.getSpecBuilder()
                 .setStreamName("s")
@@ -352,6 +355,7 @@ final class TestLake {
 
         @Override
         public boolean exists(String key) {
+            beforeLookup.accept(key);
             return objects.containsKey(key);
         }
 

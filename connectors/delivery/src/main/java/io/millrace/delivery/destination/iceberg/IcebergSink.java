@@ -18,6 +18,7 @@ import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RetryCommit;
 import io.millrace.delivery.parquet.ParquetFile;
 import io.millrace.delivery.sink.Stores;
+import io.millrace.objectstore.ObjectStoreException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -358,7 +359,7 @@ final class IcebergSink implements TableSink {
                 expired.values().removeIf(it -> context.endsLater().test(new Mark(it.sequence(), it.subSequence())));
                 progress.forget(next, expired, until);
             }
-        } catch (MillraceException e) {
+        } catch (MillraceException | ObjectStoreException e) {
             LOG.warn("The positions of expired shards stay in {} for now: {}", this, e.getMessage());
         }
     }
