@@ -8,6 +8,7 @@ import io.millrace.common.limits.Limits;
 import io.millrace.controller.coordination.job.Coordination;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
 import io.millrace.proto.api.v1.CreateStreamRequest;
+import io.millrace.proto.api.v1.DeleteOffsetsRequest;
 import io.millrace.proto.api.v1.FetchOffsetsRequest;
 import io.millrace.proto.api.v1.KafkaGroupResponse;
 import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
@@ -123,6 +124,39 @@ class KafkaGroupApiTest {
                         .getUnstableList())
                 .extracting(KafkaOffset::getPartition)
                 .containsExactly(1);
+    }
+
+    @Test
+    void aDeletedOffsetBecomesTheStartWhileTheGroupHasAnotherInTheTopic() throws IOException {
+        cluster.ready();
+        createStream(2);
+        begin("g", KafkaStartPosition.KAFKA_START_OTHER);
+        KafkaOffset.Builder second =
+                KafkaOffset.newBuilder().setTopicName("s").setPartition(1).setOffset(5);
+        groups(2)
+                .commitOffsets(CommitOffsetsRequest.newBuilder()
+                        .setGroupName("g")
+                        .setGeneration(-1)
+                        .addOffsets(second)
+                        .build());
+
+        deleteOffset("g", 0);
+        assertThat(toRead("g", 0)).containsExactlyInAnyOrder(5L, 0L);
+
+        deleteOffset("g", 1);
+        assertThat(toRead("g", 0)).isEmpty();
+    }
+
+    private void deleteOffset(String group, int partition) {
+        assertThat(groups(2)
+                        .deleteOffsets(DeleteOffsetsRequest.newBuilder()
+                                .setGroupName(group)
+                                .addOffsets(KafkaOffset.newBuilder()
+                                        .setTopicName("s")
+                                        .setPartition(partition))
+                                .build())
+                        .getResultsList())
+                .containsExactly("NONE");
     }
 
     /** Commits offset 3 in partition 0. */
