@@ -48,6 +48,11 @@ public record GlueSample(String name, UUID versionId, String type, String schema
         return new GlueSample(name, id, type, schema);
     }
 
+    /** The same with an ID of Amazon's form that ends in a number. */
+    public GlueSample withId(int number) {
+        return withId(new UUID(0x4000, Long.MIN_VALUE + number));
+    }
+
     public byte[] plain() {
         return bytes("plain");
     }

@@ -65,7 +65,7 @@ public final class GlueKeys {
     }
 
     /**
-     * Returns the version ID of a key that cannot be decoded. One hash in 32,768 begins like Glue's framing, so such keys do not count if
+     * Returns the version ID of a key that cannot be decoded. One hash in a million begins like Glue's framing, so such keys do not count if
      * bytes are sought among other binary keys.
      */
     public Optional<UUID> undecoded() {

@@ -55,10 +55,16 @@ public record Framing(Kind kind, Object schema) {
             if (kind.begins(bytes)) {
                 ByteBuffer id = bytes.slice(bytes.position() + kind.marker.length, kind.idBytes);
                 return Optional.of(
-                        new Framing(kind, kind == Kind.ID ? id.getInt() : new UUID(id.getLong(), id.getLong())));
+                                new Framing(kind, kind == Kind.ID ? id.getInt() : new UUID(id.getLong(), id.getLong())))
+                        .filter(it -> !it.isGlue() || isVersionId((UUID) it.schema));
             }
         }
         return Optional.empty();
+    }
+
+    /** Amazon's IDs are random UUIDs, and Millrace's are hashed ones. */
+    private static boolean isVersionId(UUID id) {
+        return id.variant() == 2 && (id.version() == 4 || id.version() == 5);
     }
 
     /** Returns whether data begins as a serializer would have written it. */

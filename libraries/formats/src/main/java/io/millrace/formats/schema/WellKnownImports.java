@@ -25,6 +25,17 @@ final class WellKnownImports {
             package confluent.type;
             message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }
             """;
+    private static final String GLUE_METADATA = """
+            syntax = "proto3";
+            package metadata;
+            import "google/protobuf/descriptor.proto";
+            extend google.protobuf.FieldOptions { string metadata_key = 50001; string metadata_value = 50002; }
+            """;
+    private static final String GLUE_DECIMAL = """
+            syntax = "proto3";
+            package additionalTypes;
+            message Decimal { int64 units = 1; int32 fraction = 2; uint32 precision = 3; int32 scale = 4; }
+            """;
 
     private static final Map<String, FileDescriptor> FILES = new HashMap<>();
 
@@ -63,6 +74,8 @@ final class WellKnownImports {
         add("confluent/type/decimal.proto", DECIMAL, List.of());
         // The path in Confluent's clients for Python and JavaScript.
         add("confluent/types/decimal.proto", DECIMAL, List.of());
+        add("metadata/metadata.proto", GLUE_METADATA, List.of(com.google.protobuf.DescriptorProtos.getDescriptor()));
+        add("additionalTypes/decimal.proto", GLUE_DECIMAL, List.of());
     }
 
     private WellKnownImports() {}

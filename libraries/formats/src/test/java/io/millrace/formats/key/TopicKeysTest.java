@@ -110,7 +110,7 @@ class TopicKeysTest {
     private GlueSample addGlue(String name) {
         GlueSample sample = GlueSample.named(name);
         add(SchemaType.valueOf(sample.type()), sample.schema());
-        return sample.withId(new UUID(-1, versions.size()));
+        return sample.withId(versions.size());
     }
 
     @Test
@@ -160,6 +160,17 @@ class TopicKeysTest {
                         .glue()
                         .undecoded())
                 .isEmpty();
+    }
+
+    @Test
+    void binaryKeysThatBeginLikeGluesAreErasedWithoutTheRegistry() {
+        String key = "0300" + "00".repeat(19);
+
+        KeyCensus census = census("0x" + key + "07", ANY, hex(key + "07"), hex(key + "08"));
+
+        assertThat(census.matches()).isOne();
+        assertThat(census.glue().undecoded()).isEmpty();
+        assertThat(requestedIds).isEmpty();
     }
 
     private List<byte[]> allEncodings(String typed) {

@@ -10,7 +10,6 @@ import io.millrace.testkit.GlueSample;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,7 +23,7 @@ class GlueFramingTest {
 
     private GlueSample registered(String name) {
         GlueSample sample = GlueSample.named(name);
-        return sample.withId(new UUID(-1, schemas.add(SchemaType.valueOf(sample.type()), sample.schema())));
+        return sample.withId(schemas.add(SchemaType.valueOf(sample.type()), sample.schema()));
     }
 
     @ParameterizedTest
@@ -43,6 +42,25 @@ class GlueFramingTest {
         assertThat(schemas.decode(sample.zlib())).isEqualTo(json);
         assertThat(schemas.decoder.key(sample.zlib(), List.of())).isPresent();
         assertThat(schemas.lookups).isOne();
+    }
+
+    /** Glue's library prints these options without parentheses. */
+    @Test
+    void aSchemaMayImportGluesOwnFiles() throws BadRecordException {
+        int id = schemas.add(SchemaType.PROTOBUF, """
+                syntax = "proto3";
+                import "additionalTypes/decimal.proto";
+                import "metadata/metadata.proto";
+                message Row {
+                  additionalTypes.Decimal price = 1 [metadata.metadata_key = "connect.decimal.scale", metadata.metadata_value = "2"];
+                  int32 small = 2 [(metadata.metadata_key) = "CONNECT_SCHEMA_TYPE", (metadata.metadata_value) = "INT8"];
+                }""");
+        Framing framing =
+                Framing.of(GlueSample.named("json").withId(id).plain()).orElseThrow();
+        byte[] body = HexFormat.of().parseHex("00" + "0a0c" + "080c" + "1080cab5ee01" + "1804" + "2002" + "1003");
+
+        assertThat(schemas.decode(GlueBody.write(framing, null, body)))
+                .isEqualTo("{'price':{'units':12,'fraction':500000000,'precision':4,'scale':2},'small':3}");
     }
 
     @Test
@@ -91,9 +109,12 @@ class GlueFramingTest {
     @ValueSource(
             strings = {
                 "03",
-                "0300000000000000000000000000000001",
-                "0301000000000000000000000000000000010e00",
-                "0205000000000000000000000000000000010e00"
+                "0300000000000000400080000000000001",
+                "0300000000000000000000000000000000010e00",
+                "0305000000000000400000000000000000010e00",
+                "0300000000000000300080000000000000010e00",
+                "0301000000000000400080000000000000010e00",
+                "0205000000000000400080000000000000010e00"
             })
     void otherBinaryDataNamesNoSchema(String hex) throws BadRecordException {
         byte[] data = HexFormat.of().parseHex(hex);
