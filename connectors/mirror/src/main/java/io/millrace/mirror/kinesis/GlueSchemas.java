@@ -33,6 +33,9 @@ final class GlueSchemas {
     /** No records are copied during a pass, so the next one waits for this many times its duration. */
     private static final int PAUSE_FACTOR = 10;
 
+    /** Random data, such as ciphertext, has over 200 records that only begin like Glue's for each that seems to name a version. */
+    private static final int LOOKALIKE_FACTOR = 4;
+
     private final GlueSettings settings;
     private final GlueSource source;
     private final GlueCopy copy;
@@ -59,8 +62,15 @@ final class GlueSchemas {
 
     private boolean overflowed;
     private boolean used;
+    private long naming;
+    private long lookalikes;
+
+    /** How often a missing version was named again. A record may be examined twice, but chance repeats no ID. */
+    private long repetitions;
+
     private boolean passed;
     private long passDueNanos;
+    private long lastPassDueNanos;
     private long reported;
 
     GlueSchemas(GlueSettings settings, ClusterCalls calls, TimeSource time, Consumer<String> notices) {
@@ -71,6 +81,7 @@ final class GlueSchemas {
         copy = new GlueCopy(source, calls, this::noticeOnce);
         used = !settings.registries().isEmpty();
         passDueNanos = time.monotonicNanos();
+        lastPassDueNanos = passDueNanos;
     }
 
     boolean isSkipped() {
@@ -97,9 +108,20 @@ final class GlueSchemas {
         used = true;
     }
 
+    /** Notes a record that has the first byte of Glue's framing, but names no schema. */
+    void noteLookalike() {
+        lookalikes++;
+    }
+
+    /** Returns false while no version has been found, and chance explains the records that seem to name one. */
+    boolean isUsed() {
+        return used || !present.isEmpty() || naming * LOOKALIKE_FACTOR > lookalikes || repetitions > missing.size();
+    }
+
     /** Copies the schema that a record names, unless the cluster has it. */
     void need(UUID id) {
-        used = true;
+        naming++;
+        repetitions += missing.contains(id) ? 1 : 0;
         if (present.contains(id) || missing.contains(id)) {
             return;
         }
@@ -169,7 +191,13 @@ final class GlueSchemas {
     /** Copies what is new in the registries, and looks for the missing schemas again, if that is due or the run ends. */
     void synchronize(boolean last) {
         long start = time.monotonicNanos();
-        if (settings.skip() || !used || (!last && start - passDueNanos < 0)) {
+        if (!isUsed() && naming > 0) {
+            noticeOnce(
+                    "warning: A few records begin like those of Glue's serializers, but count as other binary data, because"
+                            + " their schemas were not found. If the stream uses Glue, add --glue-registry.");
+        }
+        boolean due = last ? start - lastPassDueNanos >= 0 || !shortfalls().isEmpty() : start - passDueNanos >= 0;
+        if (settings.skip() || !isUsed() || !due) {
             return;
         }
         rejected.clear();
@@ -188,6 +216,8 @@ final class GlueSchemas {
         }
         long end = time.monotonicNanos();
         passDueNanos = end + Math.max(MIN_PASS_INTERVAL.toNanos(), PAUSE_FACTOR * (end - start));
+        // Producers wait for a promotion, so it does not repeat a long pass that has just ended.
+        lastPassDueNanos = end + (end - start);
         if (settings.acceptMissing()) {
             shortfalls().forEach(text -> noticeOnce("warning: " + text));
         }
@@ -246,7 +276,8 @@ final class GlueSchemas {
         List<String> problems = settings.acceptMissing() ? new ArrayList<>() : shortfalls();
         if (!problems.isEmpty()) {
             problems.add(
-                    "To go on without those schemas, add --accept-missing-schemas. If the records do not use Glue, or"
+                    "To go on without those schemas, add --accept-missing-schemas, or name only the needed registries with"
+                            + " --glue-registry. If the records do not use Glue, or"
                             + " their readers keep Amazon's registry, add --skip-glue.");
         }
         return problems;
@@ -255,6 +286,9 @@ final class GlueSchemas {
     /** Returns a sentence for each thing that the cluster lacks. */
     List<String> shortfalls() {
         List<String> texts = new ArrayList<>();
+        if (!isUsed()) {
+            return texts;
+        }
         rejected.forEach((subject, cause) -> texts.add("The Glue schema " + subject + " cannot be copied: " + cause));
         unlisted.ifPresent(cause -> texts.add("Glue's registries were not copied completely: " + cause));
         if (!missing.isEmpty()) {

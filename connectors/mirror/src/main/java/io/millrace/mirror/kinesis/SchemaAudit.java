@@ -8,6 +8,7 @@ import io.millrace.mirror.kinesis.SourceCursor.SourceRecord;
 import io.millrace.proto.api.v1.ImportState;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongFunction;
 
@@ -17,6 +18,7 @@ import java.util.function.LongFunction;
  */
 final class SchemaAudit {
     private static final int STEP_RECORDS = 20_000;
+    private static final byte FIRST_BYTE = 3;
 
     private final GlueSchemas schemas;
 
@@ -44,10 +46,13 @@ final class SchemaAudit {
     /** Returns what the next mark can say about the records so far. */
     Schemas result(ImportState state) {
         adopt(state);
-        if (schemas.isSkipped() || offset < state.getEndOffset() || (usesGlue && !schemas.isComplete())) {
+        if (schemas.isSkipped() || offset < state.getEndOffset()) {
             return Schemas.UNCHECKED;
         }
-        return usesGlue ? Schemas.FOUND : Schemas.UNUSED;
+        if (!usesGlue || !schemas.isUsed()) {
+            return Schemas.UNUSED;
+        }
+        return schemas.isComplete() ? Schemas.FOUND : Schemas.UNCHECKED;
     }
 
     /**
@@ -88,18 +93,12 @@ final class SchemaAudit {
     }
 
     private void note(ByteBuffer data) {
-        Framing.of(data)
-                .filter(Framing::isGlue)
-                .flatMap(Framing::guid)
-                .filter(SchemaAudit::isVersionId)
-                .ifPresent(id -> {
-                    usesGlue = true;
-                    schemas.need(id);
-                });
-    }
-
-    /** Other binary data can begin like Glue's framing. Amazon's IDs are random UUIDs, and Millrace's are hashed ones. */
-    private static boolean isVersionId(UUID id) {
-        return id.variant() == 2 && (id.version() == 4 || id.version() == 5);
+        Optional<UUID> id = Framing.of(data).filter(Framing::isGlue).flatMap(Framing::guid);
+        if (id.isPresent()) {
+            usesGlue = true;
+            schemas.need(id.get());
+        } else if (data.hasRemaining() && data.get(data.position()) == FIRST_BYTE) {
+            schemas.noteLookalike();
+        }
     }
 }

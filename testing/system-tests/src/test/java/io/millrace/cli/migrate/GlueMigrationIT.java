@@ -153,6 +153,18 @@ class GlueMigrationIT {
     }
 
     @Test
+    void ciphertextThatResemblesGluesFramingIsNoObstacle() {
+        put(ORDER.withId(UUID.randomUUID()).plain());
+        for (int i = 0; i < 8; i++) {
+            put(new byte[] {3, (byte) i, 1});
+        }
+
+        assertThat(run(cluster, command() + " --promote"))
+                .startsWith("0: ")
+                .contains("count as other binary data", "Verified");
+    }
+
+    @Test
     void aMissingSchemaPreventsThePromotionInEveryLaterRun() {
         UUID id = add("locked/orders", ORDER);
         put(ORDER.withId(id).plain());
@@ -244,6 +256,13 @@ class GlueMigrationIT {
             assertThat(run(mirror, restore)).startsWith("1: ").contains(added + " (missing)", "--import-guid");
             assertThat(run(mirror, follow)).startsWith("0: ");
             assertThat(run(mirror, restore)).startsWith("0: ");
+
+            UUID last = UUID.randomUUID();
+            registry.importGuid("kept/orders", new SchemaSource(SchemaFormat.AVRO, LATER_ORDER.schema()), last, 2);
+            cluster.client().put(stream, "key", LATER_ORDER.withId(last).plain());
+            assertThat(run(mirror, "mirror promote kept --from " + cluster.endpoint()))
+                    .startsWith("0: ");
+            assertThat(run(mirror, "get " + stream + " --decode -o raw")).contains("Rome");
         }
     }
 
