@@ -1,11 +1,14 @@
 package io.millrace.mirror.schemas;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.Multimap;
 import io.millrace.common.error.MillraceException;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.proto.api.v1.CompatibilityLevel;
 import io.millrace.proto.api.v1.DeleteSubjectRequest;
 import io.millrace.proto.api.v1.ImportSchemaGuidRequest;
 import io.millrace.proto.api.v1.RegisterSchemaRequest;
+import io.millrace.proto.api.v1.RegisteredSchema;
 import io.millrace.proto.api.v1.RegistryMode;
 import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.RegistrySettings;
@@ -32,6 +35,7 @@ public final class SchemaCopy {
     private final ClusterCalls calls;
     private final Set<String> visited = new HashSet<>();
     private final Set<String> importing = new TreeSet<>();
+    private final Multimap<String, Map.Entry<Integer, String>> aliases = LinkedListMultimap.create();
     private final Deque<DeleteSubjectRequest> deletions = new ArrayDeque<>();
     private final List<String> problems = new ArrayList<>();
 
@@ -44,6 +48,10 @@ public final class SchemaCopy {
     /** Copies subjects and those that they refer to. Returns a sentence for each that has failed; a transient failure is thrown. */
     public List<String> copy(List<String> subjects) {
         subjects.forEach(subject -> attempt(subject, () -> copyVersions(subject, Integer.MAX_VALUE)));
+        // A cluster that rejects aliases still gets all versions, which other records name by their IDs.
+        aliases.asMap()
+                .forEach((subject, all) ->
+                        attempt(subject, () -> all.forEach(it -> copyAlias(subject, it.getKey(), it.getValue()))));
         importing.addAll(subjects);
         if (!subjects.isEmpty()) {
             importing.add("");
@@ -87,26 +95,30 @@ public final class SchemaCopy {
                                 .setVersion(number)
                                 .build());
             }
-            for (String guid : version.getAliasesList()) {
-                // A schema's own GUID needs neither the permission nor the feature level of an alias.
-                if ((present == null || !present.getAliasesList().contains(guid))
-                        && !destination.registered(subject, number).getGuid().equals(guid)) {
-                    calls.call(
-                            RegistryServiceGrpc.getImportSchemaGuidMethod(),
-                            ImportSchemaGuidRequest.newBuilder()
-                                    .setSubject(subject)
-                                    .setSource(schema)
-                                    .setVersion(number)
-                                    .setGuid(guid)
-                                    .build());
-                }
-            }
+            version.getAliasesList().stream()
+                    .filter(guid -> present == null || !present.getAliasesList().contains(guid))
+                    .forEach(guid -> aliases.put(subject, Map.entry(number, guid)));
             if (version.getDeleted() && (present == null || !present.getDeleted())) {
                 deletions.push(DeleteSubjectRequest.newBuilder()
                         .setSubject(subject)
                         .setVersion(number)
                         .build());
             }
+        }
+    }
+
+    private void copyAlias(String subject, int version, String guid) {
+        RegisteredSchema stored = destination.registered(subject, version);
+        // A schema's own GUID needs neither the permission nor the feature level of an alias.
+        if (!stored.getGuid().equals(guid)) {
+            calls.call(
+                    RegistryServiceGrpc.getImportSchemaGuidMethod(),
+                    ImportSchemaGuidRequest.newBuilder()
+                            .setSubject(subject)
+                            .setSource(stored.getSource())
+                            .setVersion(version)
+                            .setGuid(guid)
+                            .build());
         }
     }
 

@@ -32,9 +32,11 @@ class RegistryCopyIT {
             String guid = exchange.getRequestHeaders().containsKey("Confluent-Accept-Unknown-Properties")
                     ? "\"guid\": \"" + GUID + "\", "
                     : "";
-            String body = exchange.getRequestURI().getPath().endsWith("/versions")
-                    ? "[3]"
-                    : "{" + guid + "\"id\": 4711, \"schema\": \"[\\\"int\\\"]\"}";
+            String path = exchange.getRequestURI().getPath();
+            String schema = path.endsWith("/c/versions/3")
+                    ? "4712, \"schema\": \"[\\\"long\\\"]\""
+                    : "4711, \"schema\": \"[\\\"int\\\"]\"";
+            String body = path.endsWith("/versions") ? "[3, 4]" : "{" + guid + "\"id\": " + schema + "}";
             exchange.sendResponseHeaders(200, body.length());
             exchange.getResponseBody().write(body.getBytes(UTF_8));
             exchange.close();
@@ -52,6 +54,13 @@ class RegistryCopyIT {
                 assertThat(new SchemaCopy(source, ClusterCalls.of(cluster.client())).copy(List.of("a", "b")))
                         .isEmpty();
             }
+            assertThat(new SchemaCopy(source, ClusterCalls.of(cluster.client())).copy(List.of("c")))
+                    .singleElement()
+                    .asString()
+                    .contains(GUID + " belongs to another schema");
+            assertThat(cluster.client().registry().versions("c", false))
+                    .as("the versions after a rejected GUID")
+                    .hasSize(2);
         } finally {
             mock.stop(0);
         }
