@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
@@ -210,6 +211,17 @@ class RegistryApiTest {
         }
         assertThat(catchThrowable(() -> alias("a", record("a"), 0, AMAZONS)))
                 .hasMessageContaining("already has 4 imported GUIDs");
+    }
+
+    @Test
+    void aliasesNeedAFinalizedUpgrade() throws IOException {
+        cluster.close();
+        cluster = new ControllerCluster(directory.resolve("old"), Limits.UNLIMITED)
+                .madeAtLevel(FeatureLevels.FLOOR)
+                .ready();
+
+        assertThat(catchThrowable(() -> alias("a", record("a"), 0, AMAZONS))).hasMessageContaining("finalize-upgrade");
+        assertThat(machine().registry().versionCount()).isZero();
     }
 
     private SchemaVersion alias(String subject, String text, int version, String guid) {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.NewRecord;
 import io.millrace.client.Producer;
+import io.millrace.client.kpl.KplAggregator;
 import io.millrace.client.registry.SchemaFormat;
 import io.millrace.client.registry.SchemaSource;
+import io.millrace.common.record.UserRecord;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.GlueSample;
 import io.millrace.testkit.cluster.SharedCluster;
@@ -107,17 +109,23 @@ class SqlIT {
         server.client().registry().register("shop/glued", source);
         UUID guid =
                 server.client().registry().register("glued", source).schema().guid();
-        server.client().put("glued", "k", order.withId(guid).zlib());
+        KplAggregator aggregator = new KplAggregator();
+        for (byte[] data : List.of(order.withId(guid).zlib(), order.withId(guid).plain())) {
+            assertThat(aggregator.add(new UserRecord("k", null, data))).isTrue();
+        }
+        server.client().put("glued", "k", aggregator.take().orElseThrow().data());
 
         assertThat(ok("SELECT id, counts['a'] AS a, due FROM glued", "-o", "json")
                         .out())
-                .containsExactly("{\"id\":7,\"a\":2,\"due\":\"2026-05-18\"}");
+                .hasSize(2)
+                .containsOnly("{\"id\":7,\"a\":2,\"due\":\"2026-05-18\"}");
         assertThat(ok(
                                 "CREATE TABLE notes (note STRING) WITH ('stream' = 'glued', 'subject' = 'shop/glued'); SELECT * FROM notes",
                                 "-o",
                                 "json")
                         .out())
-                .containsExactly("{\"note\":\"gift\"}");
+                .hasSize(2)
+                .containsOnly("{\"note\":\"gift\"}");
     }
 
     @Test

@@ -9,8 +9,10 @@ import io.millrace.cli.CommandLineHarness;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewRecord;
 import io.millrace.client.Producer;
+import io.millrace.client.kpl.KplAggregator;
 import io.millrace.client.registry.SchemaFormat;
 import io.millrace.client.registry.SchemaSource;
+import io.millrace.common.record.UserRecord;
 import io.millrace.formats.record.BadRecordException;
 import io.millrace.formats.record.RecordEncoder;
 import io.millrace.formats.schema.SchemaParser;
@@ -234,10 +236,17 @@ class DecodingIT {
             put("glued", NewRecord.of("k", second.plain()), withKey(key.zlib(), null));
 
             awaitRows(postgres, "glued", "SELECT * FROM glued", "8||Rome");
+            KplAggregator aggregator = new KplAggregator();
+            for (byte[] data : List.of(second.zlib(), first.plain())) {
+                assertThat(aggregator.add(new UserRecord("k", null, data))).isTrue();
+            }
+            client.put("glued", "k", aggregator.take().orElseThrow().data());
+            awaitRows(postgres, "glued", "SELECT * FROM glued ORDER BY id", "7|gift|Oslo\n8||Rome");
             Await.until("the bomb is written", () -> files("unglued").contains("more than 10 MiB"), () -> files(""));
             run("delivery delete glued");
         }
         assertThat(run("get glued --decode")).contains("{'id':7,'note':'gift'}", "{'id':7,'region':'eu'}");
+        assertThat(run("get glued --decode -o raw")).contains("'Rome'}\n{'id':7,'note':'gift'}\n");
         assertThat(run("get glued")).contains("--decode prints them as JSON");
     }
 
