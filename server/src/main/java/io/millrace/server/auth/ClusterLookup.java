@@ -91,7 +91,7 @@ final class ClusterLookup implements ResourceNames.Lookup {
     @Override
     public List<Map.Entry<String, ResourceNames.Namesake>> copies(String name) {
         MetadataImage now = image.get();
-        return new ErasedCopies(now, name, named(now, name))
+        return new ErasedCopies(now, now.cluster(), name, named(now, name))
                 .streams().stream()
                         // No policy can name the stream of a standalone queue.
                         .filter(copy -> !Queues.isOwnStream(now, copy.name()))

@@ -150,8 +150,14 @@ class MirroredErasuresIT {
 
     @Test
     void anErasureThatReturnsThroughAThirdClusterSparesLaterRecords() {
-        try (TestCluster north =
-                TestCluster.builder(directory.resolve("north")).unlimited().start()) {
+        try (TestCluster north = TestCluster.builder(directory.resolve("north"))
+                .unlimited()
+                .setting("retention.deleted-streams", "1h")
+                .start()) {
+            north.streams().create("third");
+            north.streams().put("third", "bea", "kept");
+            north.streams().put("third", "ann", "in a deleted stream with other offsets");
+            north.streams().delete("third");
             east.streams().create("third");
             east.streams().put("third", "ann", "erased");
             assertThat(erase(east, "third")).startsWith("0:");
@@ -159,6 +165,9 @@ class MirroredErasuresIT {
             east.streams().put("third", "ann", "written afterward");
             assertThat(millrace(west, "mirror", "promote", "third", "--force")).startsWith("0:");
             assertThat(mirror(west, north, "run", "third", "--once")).startsWith("0:");
+            assertThat(millrace(north, "stream", "undelete", "third", "--as", "earlier"))
+                    .startsWith("0:");
+            assertThat(north.streams().texts("earlier")).containsExactly("kept");
             assertThat(millrace(north, "mirror", "promote", "third", "--force")).startsWith("0:");
 
             assertThat(mirror(north, east, "rejoin", "third")).startsWith("0:");

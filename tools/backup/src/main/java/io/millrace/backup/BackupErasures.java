@@ -177,9 +177,14 @@ public final class BackupErasures {
         String name = family.sharesNames() ? erasure.getStreamName() : DeletedStreams.publicName(roots.getFirst());
         ErasedCopies copies = known.computeIfAbsent(
                 List.of(name, roots.stream().map(StreamInfo::uid).toList()),
-                first -> new ErasedCopies(restored, name, roots));
+                first -> new ErasedCopies(restored, cut.cluster(), name, roots));
         return Stream.concat(
-                namesakes.stream().map(stream -> ErasureBounds.forCopy(erasure, stream.uid())),
+                namesakes.stream()
+                        .map(stream -> ErasureBounds.forCopy(
+                                erasure,
+                                stream.uid(),
+                                Set.of(MirrorStreams.lineage(cut.cluster(), stream)
+                                        .getOrigin()))),
                 copies.erasures(erasure).stream());
     }
 

@@ -4,6 +4,7 @@ import io.millrace.proto.api.v1.Erasure;
 import io.millrace.proto.api.v1.ErasureOrBuilder;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -31,10 +32,14 @@ public final class ErasureBounds {
 
     /**
      * Returns an erasure for another stream that has the records of its own, with their offsets. All of those are older than the
-     * erasure, unless a promotion lies between it and its arrival.
+     * erasure, unless a promotion lies between it and its arrival. The offsets mean nothing in another stream of its name.
+     *
+     * @param lineages the origins of the lineages whose records that stream has, as far as they are known
      */
-    public static Erasure forCopy(Erasure erasure, long copyUid) {
-        return (erasure.getBeforePromotion() ? erasure : unbounded(erasure))
+    public static Erasure forCopy(Erasure erasure, long copyUid, Set<String> lineages) {
+        boolean isBounded =
+                erasure.getBeforePromotion() && (lineages.isEmpty() || lineages.contains(erasure.getOrigin()));
+        return (isBounded ? erasure : unbounded(erasure))
                 .toBuilder().setStreamUid(copyUid).build();
     }
 

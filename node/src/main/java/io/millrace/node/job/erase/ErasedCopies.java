@@ -1,5 +1,6 @@
 package io.millrace.node.job.erase;
 
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.proto.api.v1.Erasure;
@@ -10,9 +11,12 @@ public final class ErasedCopies {
 
     private final List<Target> copies;
 
-    /** @param roots the streams with the name, which may all be gone */
-    public ErasedCopies(MetadataImage image, String name, List<StreamInfo> roots) {
-        copies = Target.withCopies(image, name, roots).stream()
+    /**
+     * @param home the cluster in which the streams were made
+     * @param roots the streams with the name, which may all be gone
+     */
+    public ErasedCopies(MetadataImage image, ClusterInfo home, String name, List<StreamInfo> roots) {
+        copies = Target.withCopies(image, home, name, roots).stream()
                 .filter(target -> !target.isRoot())
                 .toList();
     }

@@ -1,10 +1,12 @@
 package io.millrace.node.job.erase;
 
 import io.millrace.common.erasure.ErasureBounds;
+import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.CopyOrigins;
 import io.millrace.common.metadata.CopyOrigins.Kind;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
@@ -27,17 +29,24 @@ import java.util.stream.Stream;
  *
  * @param isRoot whether the erasure was asked for this stream, and not for one whose records it has
  * @param hasRecords whether it has the records of a root as they are
+ * @param lineages the origins of the lineages of those roots, unless they are gone
  * @param copiedFrom the names under which it has dead letters or failure records of such streams
  * @param isQueue whether it holds the messages of a standalone queue
  */
-record Target(StreamInfo stream, boolean isRoot, boolean hasRecords, List<String> copiedFrom, boolean isQueue) {
+record Target(
+        StreamInfo stream,
+        boolean isRoot,
+        boolean hasRecords,
+        Set<String> lineages,
+        List<String> copiedFrom,
+        boolean isQueue) {
     /** Returns some streams of one name, followed by all their copies. A copy comes after those through which it got its records. */
     static List<Target> withCopies(MetadataImage image, List<StreamInfo> roots) {
-        return withCopies(image, DeletedStreams.publicName(roots.getFirst()), roots);
+        return withCopies(image, image.cluster(), DeletedStreams.publicName(roots.getFirst()), roots);
     }
 
-    /** Does the same for a name that no stream may have anymore. */
-    static List<Target> withCopies(MetadataImage image, String name, List<StreamInfo> roots) {
+    /** Does the same for a name that no stream may have anymore, and for streams that a restore takes from another cluster. */
+    static List<Target> withCopies(MetadataImage image, ClusterInfo home, String name, List<StreamInfo> roots) {
         Set<Long> rootUids = roots.stream().map(StreamInfo::uid).collect(Collectors.toSet());
         // The name stands for an origin that is gone, and for the source of a mirror whose dead letters were mirrored
         // too.
@@ -67,6 +76,16 @@ record Target(StreamInfo stream, boolean isRoot, boolean hasRecords, List<String
                         stream,
                         rootUids.contains(stream.uid()),
                         hasRecords.test(stream.uid()),
+                        Stream.concat(
+                                        Stream.of(stream.uid()),
+                                        ancestors.getOrDefault(stream.uid(), List.of()).stream()
+                                                .filter(Target::keepsRecords)
+                                                .map(CopyOrigins::localUid))
+                                .filter(rootUids::contains)
+                                .map(uid -> MirrorStreams.lineage(
+                                                home, image.stream(uid).orElseThrow())
+                                        .getOrigin())
+                                .collect(Collectors.toSet()),
                         ancestors.getOrDefault(stream.uid(), List.of()).stream()
                                 .filter(origin -> !keepsRecords(origin)
                                         && (isRoot.test(origin) || hasRecords.test(CopyOrigins.localUid(origin))))
@@ -91,7 +110,7 @@ record Target(StreamInfo stream, boolean isRoot, boolean hasRecords, List<String
 
     /** Returns what an erasure of the root means for this stream. The results have different IDs. */
     List<Erasure> erasures(Erasure ofRoot) {
-        Erasure ofCopy = ErasureBounds.forCopy(ofRoot, stream.uid()).toBuilder()
+        Erasure ofCopy = ErasureBounds.forCopy(ofRoot, stream.uid(), lineages).toBuilder()
                 .setQueue(isQueue)
                 .build();
         List<Erasure> erasures = new ArrayList<>();
