@@ -21,8 +21,8 @@ import software.amazon.kinesis.producer.UserRecordResult;
 
 /**
  * Two KPL producers that race to create the schema {@code orders-FORMAT} for each format, and then put {@code count} orders each: {@code
- * glue-0=URL glue-1=URL count} and the options of {@link KplWriter}. The stream of a format has the name of its schema. The second
- * producer compresses. Exits with 0 when all records were put.
+ * glue-0=URL glue-1=URL count} and the options of {@link KplWriter}. Each goes to the stream with its schema's name, and to
+ * {@code orders}. The second producer compresses. Exits with 0 when all records were put.
  */
 public final class GlueProducers {
 
@@ -61,8 +61,10 @@ public final class GlueProducers {
                 String name = "orders-" + format.name().toLowerCase(Locale.ROOT);
                 Schema schema = new Schema(format.definition(), format.name(), name);
                 for (long id = (long) number * count + 1; id <= (number + 1L) * count; id++) {
-                    results.add(
-                            producer.addUserRecord(name, "key-" + id, null, ByteBuffer.wrap(format.bytes(id)), schema));
+                    for (String stream : List.of(name, "orders")) {
+                        ByteBuffer data = ByteBuffer.wrap(format.bytes(id));
+                        results.add(producer.addUserRecord(stream, "key-" + id, null, data, schema));
+                    }
                 }
             }
             for (Future<UserRecordResult> result : results) {

@@ -77,6 +77,7 @@ class GlueSerializersIT {
                 StandardOpenOption.APPEND);
         cluster.servers().forEach(LocalServer::launch);
         cluster.servers().forEach(LocalServer::awaitReady);
+        millrace("stream create orders --shards 1");
         FORMATS.forEach(format -> millrace("stream create orders-" + format + " --shards 1"));
     }
 
@@ -129,40 +130,25 @@ class GlueSerializersIT {
     @Order(3)
     void theKclReadsEachFormatWithItsSchema() {
         String url = cluster.server(NO_CONTROLLER).kinesisUrl();
-        try (Program avro = worker("avro", url);
-                Program json = worker("json", url);
-                Program protobuf = worker("protobuf", url)) {
-            Map.of("avro", avro, "json", json, "protobuf", protobuf).forEach((format, worker) -> {
-                Await.until(
-                        "the worker has all orders",
-                        LIMIT,
-                        () -> orders(worker).distinct().count() >= 2 * PER_PRODUCER,
-                        worker::logTail);
-                assertThat(orders(worker).distinct())
-                        .containsExactlyInAnyOrderElementsOf(
-                                ids().mapToObj(id -> "orders-" + format + " " + order(format, id))
-                                        .toList());
-            });
-        }
-    }
-
-    private static Program worker(String format, String url) {
-        String name = "orders-" + format;
-        return Libraries.kcl(
-                "glue-" + format,
+        List<String> expected = FORMATS.stream()
+                .flatMap(format -> ids().mapToObj(id -> "orders-" + format + " " + order(format, id)))
+                .toList();
+        try (Program worker = Libraries.kcl(
+                "glue-worker",
                 Map.of(
-                        "application",
-                        name,
-                        "worker",
-                        "only",
-                        "stream",
-                        name,
-                        "retrieval",
-                        "polling",
-                        "kinesis",
-                        url,
-                        "glue",
-                        url));
+                        "application", "glue",
+                        "worker", "only",
+                        "stream", "orders",
+                        "retrieval", "polling",
+                        "kinesis", url,
+                        "glue", url))) {
+            Await.until(
+                    "the worker has all orders",
+                    LIMIT,
+                    () -> orders(worker).distinct().count() >= expected.size(),
+                    worker::logTail);
+            assertThat(orders(worker).distinct()).containsExactlyInAnyOrderElementsOf(expected);
+        }
     }
 
     @Test
