@@ -4,8 +4,10 @@ import static io.millrace.cli.Commands.millrace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.millrace.common.erasure.ErasedRecords;
 import io.millrace.common.erasure.KeyHashes;
 import io.millrace.mirror.ClusterCalls;
+import io.millrace.proto.api.v1.CopyKind;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.Erasure;
 import io.millrace.proto.api.v1.ErasureEntry;
@@ -13,10 +15,13 @@ import io.millrace.proto.api.v1.ErasureLedgerServiceGrpc;
 import io.millrace.proto.api.v1.ImportErasureRequest;
 import io.millrace.proto.api.v1.ListErasuresRequest;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
+import io.millrace.proto.api.v1.OriginServiceGrpc;
+import io.millrace.proto.api.v1.RecordOriginRequest;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.TestSettings;
 import io.millrace.testkit.cluster.TestCluster;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +32,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -121,6 +127,7 @@ class MirroredErasuresIT {
         assertThat(mirror(east, west, "run", "forced", "--once")).startsWith("0:");
         east.streams().put("forced", "ann", "FORCED-diverged");
         east.streams().put("forced", "bea", "saved");
+        putDeadLetter("forced", "failures", "FORCED-failed");
         assertThat(millrace(west, "mirror", "promote", "forced", "--force")).startsWith("0:");
 
         assertThat(erase(west, "forced")).startsWith("1:").contains("has the records of stream forced");
@@ -163,6 +170,7 @@ class MirroredErasuresIT {
             assertThat(erase(east, "third")).startsWith("0:");
             assertThat(mirror(east, west, "run", "third", "--once")).startsWith("0:");
             east.streams().put("third", "ann", "written afterward");
+            putDeadLetter("third", "letters", "failed afterward");
             assertThat(millrace(west, "mirror", "promote", "third", "--force")).startsWith("0:");
             assertThat(mirror(west, north, "run", "third", "--once")).startsWith("0:");
             assertThat(millrace(north, "stream", "undelete", "third", "--as", "earlier"))
@@ -174,6 +182,7 @@ class MirroredErasuresIT {
             assertThat(mirror(north, east, "run", "third", "--once")).startsWith("0:");
 
             assertThat(east.streams().texts("third.diverged-2")).containsExactly("written afterward");
+            assertThat(east.streams().texts("letters")).containsExactly("failed afterward");
             assertThat(ClusterCalls.of(east.client())
                             .call(
                                     ErasureLedgerServiceGrpc.getListErasuresMethod(),
@@ -273,6 +282,25 @@ class MirroredErasuresIT {
         Await.until("the entry is applied", isApplied);
 
         assertThat(west.streams().texts("late")).containsExactly("written afterward");
+    }
+
+    /** Writes a dead letter of a stream to a new topic, as a share group would. */
+    private void putDeadLetter(String stream, String topic, String text) {
+        assertThat(millrace(east, "topic", "create", topic, "--partitions", "1"))
+                .startsWith("0:");
+        ClusterCalls.of(east.client())
+                .call(
+                        OriginServiceGrpc.getRecordOriginMethod(),
+                        RecordOriginRequest.newBuilder()
+                                .setStreamName(topic)
+                                .setKind(CopyKind.COPY_KIND_SHARE_DEAD_LETTERS)
+                                .setOriginName(stream)
+                                .build());
+        var letter = new ProducerRecord<>(topic, "ann", text);
+        letter.headers().add(ErasedRecords.DEAD_LETTER_TOPIC, stream.getBytes(StandardCharsets.UTF_8));
+        try (var producer = east.kafka().producer(Map.of())) {
+            assertThat(producer.send(letter)).succeedsWithin(LIMIT);
+        }
     }
 
     private static boolean has(TestCluster cluster, String stream, String text) {

@@ -117,7 +117,8 @@ record Target(
         if (hasRecords) {
             erasures.add(ofRoot.getStreamUid() == stream.uid() ? ofRoot : copiedPart(ofCopy));
         }
-        if (!copiedFrom.isEmpty()) {
+        // Dead letters may be of later records, and an erasure from before a promotion has been here or has failed.
+        if (!copiedFrom.isEmpty() && !ofRoot.getBeforePromotion()) {
             erasures.add(ErasureBounds.unbounded(ofCopy).toBuilder()
                     .setId(~ofRoot.getId())
                     .addAllCopiedFrom(ofRoot.getCopiedFromCount() == 0 ? copiedFrom : List.of())
