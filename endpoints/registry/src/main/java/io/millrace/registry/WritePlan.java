@@ -54,8 +54,7 @@ final class WritePlan {
     }
 
     /** Returns why the stream cannot take a record. The shard's leader checks the same, but would reject the whole block. */
-    @Nullable
-    WriteFailure fault(Entry record) {
+    @Nullable WriteFailure fault(Entry record) {
         long size = (long) size(record.key()) + size(record.value());
         if (size > stream.maxRecordKib() * 1024L) {
             return new WriteFailure(
