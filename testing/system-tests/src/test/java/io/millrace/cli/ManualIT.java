@@ -89,7 +89,9 @@ class ManualIT {
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         this.directory = directory;
-        cluster = new ManualCluster(directory, environment, List.of("n1"), List.of(), Map.of());
+        // The guides assume `millrace dev`, which has this setting.
+        cluster = new ManualCluster(
+                directory, environment, List.of("n1"), List.of(), Map.of("registry.writes", "anonymous"));
         neighbours = new ManualNeighbours(cluster::systemctl);
         shell = new ManualShell(directory, neighbours.url());
         cluster.awaitReady();
