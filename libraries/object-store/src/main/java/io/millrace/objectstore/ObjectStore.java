@@ -203,7 +203,11 @@ public interface ObjectStore {
         return Optional.empty();
     }
 
-    /** Makes an object's retention period last at least as long as one that {@link #lock} has returned. */
+    /**
+     * Makes an object's retention period last at least as long as one that {@link #lock} has returned.
+     *
+     * @throws ObjectStoreException with {@link Problem#LOCKED} if the object's own lock prevents that, or has another mode
+     */
     default void extendLock(String key, Lock lock) {
         throw new ObjectStoreException("the store cannot lock " + key);
     }

@@ -43,9 +43,15 @@ record S3Locks(S3Client client, String bucket, S3Failures failures) {
     }
 
     void extend(String key, Lock lock) {
-        if (call(() -> retention(key))
-                .filter(now -> !now.until().isBefore(lock.until()))
-                .isEmpty()) {
+        Optional<Lock> present = call(() -> retention(key));
+        if (present.isPresent() && !present.get().mode().equals(lock.mode())) {
+            throw new ObjectStoreException(
+                    Problem.LOCKED,
+                    "bucket '" + bucket + "' now locks objects in the mode " + lock.mode() + " instead of "
+                            + present.get().mode(),
+                    null);
+        }
+        if (present.filter(now -> !now.until().isBefore(lock.until())).isEmpty()) {
             call(() -> client.putObjectRetention(put -> put.bucket(bucket)
                     .key(key)
                     .retention(retention -> retention.mode(lock.mode()).retainUntilDate(lock.until()))));

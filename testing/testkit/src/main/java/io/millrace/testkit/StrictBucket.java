@@ -18,6 +18,7 @@ final class StrictBucket {
         final Instant written;
         final boolean isMarker;
         Instant lockedUntil = Instant.EPOCH;
+        String lockMode = "";
         boolean isCurrent = true;
 
         Item(String key, long id, byte[] bytes, Instant written, boolean isMarker) {
@@ -40,6 +41,9 @@ final class StrictBucket {
 
     /** The retention period of new objects. */
     Duration retention = Duration.ZERO;
+
+    /** Their mode of Object Lock. */
+    String lockMode = "COMPLIANCE";
 
     private long lastId = 1000;
 
@@ -65,6 +69,7 @@ final class StrictBucket {
         Item item = new Item(key, ++lastId, bytes, now, isMarker);
         if (!isMarker && !retention.isZero()) {
             item.lockedUntil = now.plus(retention);
+            item.lockMode = lockMode;
         }
         keys.computeIfAbsent(key, none -> new ArrayList<>()).add(item);
         return item;

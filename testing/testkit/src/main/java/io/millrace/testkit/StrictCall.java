@@ -126,6 +126,14 @@ final class StrictCall {
         }
     }
 
+    /** Sends the headers and half of the body, and makes the server close the connection. */
+    void sendHalf() throws IOException {
+        exchange.sendResponseHeaders(status, response.length);
+        exchange.getResponseBody().write(response, 0, response.length / 2);
+        exchange.getResponseBody().flush();
+        throw new IOException("The rest of the response is lost.");
+    }
+
     /** Returns the number of bytes in the body of the response. */
     int send() throws IOException {
         boolean isHead = method.equals("HEAD");

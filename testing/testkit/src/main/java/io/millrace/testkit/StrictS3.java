@@ -65,6 +65,10 @@ final class StrictS3 {
         }
     }
 
+    void forgetUploads() {
+        uploads.clear();
+    }
+
     /** Each store ignores the other's parameter. */
     private String version(StrictCall call) {
         return call.parameter(isGoogle ? "generation" : "versionId");
@@ -87,6 +91,7 @@ final class StrictS3 {
         Item copy = add(bucket, call.key, original.bytes);
         if (store.copiesKeepLocks()) {
             copy.lockedUntil = original.lockedUntil;
+            copy.lockMode = original.lockMode;
         }
         call.respond(200, "<CopyObjectResult>" + tag("ETag", copy.id) + "</CopyObjectResult>");
     }
@@ -136,17 +141,25 @@ final class StrictS3 {
             throw new Rejection(404, "NoSuchObjectLockConfiguration", "The object has no retention.");
         }
         if (call.method.equals("PUT")) {
-            Instant until = Instant.parse(new String(call.body, StandardCharsets.UTF_8)
-                    .replaceFirst("(?s).*<RetainUntilDate>(.*)</RetainUntilDate>.*", "$1"));
-            if (until.isBefore(item.lockedUntil)) {
+            Instant until = Instant.parse(element(call, "RetainUntilDate"));
+            String mode = element(call, "Mode");
+            // Only a request that bypasses governance could change these, and Millrace sends none.
+            if (until.isBefore(item.lockedUntil) || !mode.equals(item.lockMode)) {
                 requireUnlocked(item);
             }
             item.lockedUntil = until;
+            item.lockMode = mode;
         } else {
             call.respond(
                     200,
-                    "<Retention><Mode>COMPLIANCE</Mode>" + tag("RetainUntilDate", item.lockedUntil) + "</Retention>");
+                    "<Retention>" + tag("Mode", item.lockMode) + tag("RetainUntilDate", item.lockedUntil)
+                            + "</Retention>");
         }
+    }
+
+    private static String element(StrictCall call, String name) {
+        return new String(call.body, StandardCharsets.UTF_8)
+                .replaceFirst("(?s).*<" + name + ">(.*)</" + name + ">.*", "$1");
     }
 
     private void upload(StrictCall call, StrictBucket bucket) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -59,6 +61,7 @@ public final class StrictStore implements AutoCloseable {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final AtomicLong receivedBytes = new AtomicLong();
     private final AtomicLong sentBytes = new AtomicLong();
+    private final AtomicReference<Loss> loss = new AtomicReference<>(new Loss(line -> false, false));
     private volatile CompletableFuture<Boolean> released = new CompletableFuture<>();
     private volatile Instant now = Instant.parse("2040-01-01T00:00:00Z");
     private volatile Predicate<String> busy = line -> false;
@@ -117,6 +120,11 @@ public final class StrictStore implements AutoCloseable {
         bucket(bucket).hasVersioning |= vendor == Vendor.AMAZON;
     }
 
+    /** Sets the mode of Object Lock for the objects that are written from now on: COMPLIANCE, as at first, or GOVERNANCE. */
+    public synchronized void lockIn(String bucket, String mode) {
+        bucket(bucket).lockMode = mode;
+    }
+
     /** Gives a copy the lock of its source, as SeaweedFS does. */
     public void letCopiesKeepLocks() {
         copiesKeepLocks = true;
@@ -133,6 +141,24 @@ public final class StrictStore implements AutoCloseable {
     /** Responds with status 503 to the requests whose lines match. A line has the method, the path, the query and a final space. */
     public void beBusy(Predicate<String> lines) {
         busy = lines;
+    }
+
+    /** Carries out the next request whose line matches, but closes its connection before the response, or in the middle of its body. */
+    public void loseResponse(Predicate<String> lines, boolean inBody) {
+        loss.set(new Loss(lines, inBody));
+    }
+
+    /** Aborts all multipart uploads, as a lifecycle rule does. */
+    public synchronized void forgetUploads() {
+        s3.forgetUploads();
+    }
+
+    public boolean hasLostResponse() {
+        return Loss.HAPPENED.equals(loss.get());
+    }
+
+    private record Loss(Predicate<String> lines, boolean inBody) {
+        static final Loss HAPPENED = new Loss(line -> false, false);
     }
 
     /** Denies the requests whose lines match. */
@@ -185,6 +211,11 @@ public final class StrictStore implements AutoCloseable {
     /** Returns the end of the retention period of a current object. */
     public synchronized Instant lockOf(String bucket, String key) {
         return bucket(bucket).find(key, "").orElseThrow().lockedUntil;
+    }
+
+    /** Returns the mode of Object Lock of a current object. */
+    public synchronized String lockModeOf(String bucket, String key) {
+        return bucket(bucket).find(key, "").orElseThrow().lockMode;
     }
 
     /** Returns the key of each version and delete marker. */
@@ -255,7 +286,12 @@ public final class StrictStore implements AutoCloseable {
                         "<Error>" + StrictCall.tag("Code", e.code)
                                 + StrictCall.tag("Message", String.valueOf(e.getMessage())) + "</Error>");
             }
-            sentBytes.addAndGet(call.send());
+            Loss planned = Objects.requireNonNull(loss.get());
+            if (!planned.lines().test(call.line) || !loss.compareAndSet(planned, Loss.HAPPENED)) {
+                sentBytes.addAndGet(call.send());
+            } else if (planned.inBody()) {
+                call.sendHalf();
+            }
         }
     }
 

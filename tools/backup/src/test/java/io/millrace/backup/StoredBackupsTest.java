@@ -135,6 +135,35 @@ class StoredBackupsTest implements Narrator {
                 .allMatch(key -> key.endsWith("pack-7") && vendor != Vendor.AZURE);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "GOVERNANCE, COMPLIANCE, 10, false",
+        "COMPLIANCE, GOVERNANCE, 10, false",
+        "GOVERNANCE, COMPLIANCE, 3, false",
+        "COMPLIANCE, GOVERNANCE, 10, true"
+    })
+    void afterAChangeOfTheLockModeAFileIsStoredOnceMore(String before, String after, int days, boolean copiesKeepLocks)
+            throws IOException {
+        start(Vendor.AMAZON, true, 10);
+        if (copiesKeepLocks) {
+            store.letCopiesKeepLocks();
+        }
+        store.lockIn(BUCKET, before);
+        backUp(7);
+        store.lockIn(BUCKET, after);
+        store.retain(BUCKET, Duration.ofDays(days));
+
+        String changed = backUp(7);
+        backUp(7);
+
+        KeptFiles kept = Backup.open(place).kept();
+        String key = "prod/" + kept.locate(kept.files().get(0));
+        assertThat(key).contains(changed);
+        assertThat(store.lockModeOf(BUCKET, key)).isEqualTo(after);
+        assertThat(store.lockOf(BUCKET, key)).isEqualTo(store.now().plus(Duration.ofDays(days)));
+        assertThat(verifyAll(place)).hasSize(3);
+    }
+
     @Test
     void aBackupThatIsStillLockedKeepsItsUnlockedSharedFiles() throws IOException {
         start(Vendor.GOOGLE, false, 2);

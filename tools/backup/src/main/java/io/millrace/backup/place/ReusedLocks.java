@@ -21,7 +21,7 @@ final class ReusedLocks {
     private Optional<ObjectStore.Lock> lock = Optional.empty();
 
     /** Why no file is shared, if none is. */
-    private Optional<String> denial = Optional.empty();
+    private Optional<ObjectStoreException> denial = Optional.empty();
 
     private boolean hasWarned;
     private boolean copiesAreUnprotected;
@@ -32,18 +32,18 @@ final class ReusedLocks {
         this.warnings = warnings;
     }
 
-    /** Extends the lock of a shared file if necessary. Returns false if that is denied, so that only a new object is protected. */
+    /** Extends the lock of a shared file if necessary. Returns false if that is impossible, so that only a new object is protected. */
     boolean share(String file) {
         ask();
-        if (denial.isEmpty()) {
-            denial = extend(file);
-        }
-        if (denial.isPresent() && !hasWarned) {
+        Optional<ObjectStoreException> obstacle = denial.or(() -> extend(file));
+        // A lock in another mode concerns only its own file.
+        denial = obstacle.filter(e -> e.problem() == Problem.DENIED);
+        if (obstacle.isPresent() && !hasWarned) {
             hasWarned = true;
-            warnings.accept(
-                    "warning: unchanged files are stored again instead of being shared, because " + denial.get());
+            warnings.accept("warning: unchanged files are stored again instead of being shared, because "
+                    + obstacle.get().getMessage());
         }
-        return denial.isEmpty();
+        return obstacle.isEmpty();
     }
 
     /** Copies a file within the store. Returns false if the source is missing or archived, or if the copy would be unprotected. */
@@ -66,20 +66,20 @@ final class ReusedLocks {
         }
     }
 
-    private Optional<String> extend(String file) {
+    private Optional<ObjectStoreException> extend(String file) {
         return lock.flatMap(wanted -> unlessDenied(() -> place.extendLock(file, wanted)));
     }
 
-    /** Returns the message of a denial. */
-    private static Optional<String> unlessDenied(Runnable call) {
+    /** Returns the failure if a permission or an existing lock forbids the call. */
+    private static Optional<ObjectStoreException> unlessDenied(Runnable call) {
         try {
             call.run();
             return Optional.empty();
         } catch (ObjectStoreException e) {
-            if (e.problem() != Problem.DENIED) {
+            if (e.problem() != Problem.DENIED && e.problem() != Problem.LOCKED) {
                 throw BackupPlace.failure(e);
             }
-            return Optional.of(String.valueOf(e.getMessage()));
+            return Optional.of(e);
         }
     }
 }
