@@ -102,7 +102,8 @@ final class AzureFailures {
                     cause);
         }
         return new ObjectStoreException(
-                Problem.ofStatus(status),
+                // A copy whose response was lost may still be running.
+                code.equals("PendingCopyOperation") ? Problem.BUSY : Problem.ofStatus(status),
                 account.endpoint() + " rejected a request for container '" + container + "': " + code,
                 cause);
     }

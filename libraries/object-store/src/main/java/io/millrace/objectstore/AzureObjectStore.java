@@ -91,9 +91,13 @@ final class AzureObjectStore implements ObjectStore {
         }
     }
 
-    /** Azure copies in the background, and leaves an empty blob if that fails. */
     @Override
     public boolean copy(String source, String key) {
+        return RepeatedWrites.copy(this, source, key, () -> copyOnce(source, key));
+    }
+
+    /** Azure copies in the background, and leaves an empty blob if that fails. */
+    private boolean copyOnce(String source, String key) {
         return failures.translate(() -> {
             BlobClient target = blob(key);
             try {

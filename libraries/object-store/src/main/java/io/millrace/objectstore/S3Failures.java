@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import javax.xml.stream.XMLStreamException;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -32,6 +34,13 @@ final class S3Failures {
 
     /** Google's codes for its retention policies and holds. The other stores name a lock only in their message. */
     private static final Set<String> LOCKS = Set.of("RetentionPolicyNotMet", "ObjectUnderActiveHold");
+
+    /** The response to the completion of an upload that has been completed or aborted. */
+    private static final String NO_UPLOAD = "NoSuchUpload";
+
+    /** Codes that pass whatever their status is. A completion or a copy that fails late has the status 200. */
+    private static final Set<String> PASSING =
+            Set.of("RequestTimeout", "OperationAborted", "InternalError", "SlowDown", "ServiceUnavailable", NO_UPLOAD);
 
     private static final Pattern LOCK_MESSAGE = Pattern.compile("(?i)protected by object lock|WORM protected");
 
@@ -65,6 +74,11 @@ final class S3Failures {
 
     static boolean isArchived(AwsServiceException e) {
         return ARCHIVES.contains(code(e));
+    }
+
+    /** Returns whether the store no longer knows a multipart upload, perhaps because an earlier attempt has completed it. */
+    static boolean isUploadGone(@Nullable Throwable failure) {
+        return failure instanceof AwsServiceException e && code(e).equals(NO_UPLOAD);
     }
 
     private ObjectStoreException rejection(AwsServiceException e) {
@@ -102,7 +116,7 @@ final class S3Failures {
         String reason = (code.isEmpty() ? "status " + e.statusCode() : code) + ", "
                 + (details == null ? e.getMessage() : details.errorMessage());
         return failure(
-                code.equals("RequestTimeout") ? Problem.BUSY : Problem.ofStatus(e.statusCode()),
+                PASSING.contains(code) ? Problem.BUSY : Problem.ofStatus(e.statusCode()),
                 store + " rejected a request for bucket '" + bucket + "': " + reason,
                 e);
     }
@@ -130,9 +144,10 @@ final class S3Failures {
                 return failure(Problem.NO_RESPONSE, "no response from " + store + " (" + reason + ")", e);
             }
         }
-        // A URL connection reports some broken connections with a plain IOException.
-        return failure(
-                e.getCause() instanceof IOException ? Problem.NO_RESPONSE : Problem.OTHER, store + ": " + message, e);
+        // A URL connection reports some broken connections with a plain IOException, which the XML parser wraps if a
+        // body breaks off.
+        Throwable cause = e.getCause() instanceof XMLStreamException xml ? xml.getCause() : e.getCause();
+        return failure(cause instanceof IOException ? Problem.NO_RESPONSE : Problem.OTHER, store + ": " + message, e);
     }
 
     private static boolean isNetworkFailure(Throwable cause) {

@@ -63,6 +63,10 @@ final class S3ObjectStore implements ObjectStore {
 
     @Override
     public boolean copy(String source, String key) {
+        return RepeatedWrites.copy(this, source, key, () -> copyOnce(source, key));
+    }
+
+    private boolean copyOnce(String source, String key) {
         return failures.translate(() -> {
             try {
                 client.copyObject(copy -> copy.sourceBucket(bucket)

@@ -120,7 +120,9 @@ final class S3Upload {
         try {
             client.abortMultipartUpload(abort -> abort.bucket(bucket).key(key).uploadId(upload));
         } catch (SdkException e) {
-            LOG.warn("Parts of an interrupted upload of {} remain in bucket {}: {}", key, bucket, e.getMessage());
+            if (!S3Failures.isUploadGone(e)) {
+                LOG.warn("Parts of an interrupted upload of {} remain in bucket {}: {}", key, bucket, e.getMessage());
+            }
         }
     }
 

@@ -245,6 +245,15 @@ class AzureStandInTest {
     }
 
     @Test
+    void aCopyThatOverlapsItsFirstAttemptMayBeRepeated() {
+        ObjectStore store = store("", KEY, exchange -> fail(exchange, 409, "PendingCopyOperation"));
+
+        assertThatThrownBy(() -> store.copy("a", "b"))
+                .isInstanceOfSatisfying(
+                        ObjectStoreException.class, e -> assertThat(e.problem()).isEqualTo(Problem.BUSY));
+    }
+
+    @Test
     void anArchivedBlobIsNotCopiedAndSaysSo() {
         ObjectStore store = store("", KEY, exchange -> fail(exchange, 409, "BlobArchived"));
 

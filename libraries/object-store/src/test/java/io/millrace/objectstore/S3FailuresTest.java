@@ -1,8 +1,10 @@
 package io.millrace.objectstore;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.UnknownHostException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -42,6 +44,19 @@ class S3FailuresTest {
     void archivedObjectsAreNotDeniedAccess() {
         assertSays(answer(403, "InvalidObjectState"), "objects in bucket 'backups' are archived", "fix ARCHIVED");
         assertSays(answer(403, "ObjectNotInActiveTierError"), "are archived");
+    }
+
+    @Test
+    void aCompletionThatFailsLateOrOverlapsItsFirstAttemptMayBeRepeated() {
+        for (SdkException failure :
+                List.of(answer(200, "InternalError"), answer(200, "SlowDown"), answer(409, "OperationAborted"))) {
+            assertThatThrownBy(() -> failures.translate(() -> {
+                        throw failure;
+                    }))
+                    .isInstanceOfSatisfying(
+                            ObjectStoreException.class,
+                            e -> assertThat(e.problem()).isEqualTo(Problem.BUSY));
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.millrace.objectstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.objectstore.ObjectStore.Traits;
 import io.millrace.objectstore.ObjectStore.Version;
@@ -22,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The contract, and the rules for versions and locks, against one vendor's profile of the strict store. */
 abstract class StrictStoreContractTest extends ObjectStoreContractTest {
     private static final String BUCKET = "archive";
+
+    /** S3 receives it in two parts. */
+    private static final byte[] LARGE = new byte[(8 << 20) + 1];
 
     private final StrictStore.Vendor vendor;
     private StrictStore store;
@@ -129,11 +133,76 @@ abstract class StrictStoreContractTest extends ObjectStoreContractTest {
         assertThatThrownBy(() -> objects().deleteUnlessLocked("a")).isInstanceOf(ObjectStoreException.class);
     }
 
+    /** The tier and deliveries write without a {@link RetryingStore}. */
     @Test
-    void aBusyStoreIsWaitedFor() {
-        store.beBusy(line -> true);
-        List<String> failures = new ArrayList<>();
-        ObjectStore patient = new RetryingStore(objects(), new RetryingStore.Waiter() {
+    void aLargeObjectIsStoredOnceAlthoughItsLastResponseIsLost() {
+        store.retain(BUCKET, Duration.ofDays(1));
+        store.loseResponse(this::completesUpload, false);
+
+        objects().write("large", Content.of(LARGE), Traits.NONE);
+
+        assertThat(store.hasLostResponse()).isTrue();
+        assertThat(store.allVersions(BUCKET)).containsExactly("large");
+        assertThat(read("large")).isEqualTo(LARGE);
+    }
+
+    @Test
+    void anUploadWhoseResultCannotBeReadIsRepeated() {
+        assumeTrue(vendor != StrictStore.Vendor.AZURE);
+        for (boolean inBody : List.of(false, true)) {
+            ObjectStore patient = patient(new ArrayList<>());
+            patient.write("large", text("earlier"), Traits.NONE);
+            store.deny(line -> line.startsWith("GET"));
+            store.loseResponse(this::completesUpload, inBody);
+
+            patient.write("large", Content.of(LARGE), Traits.NONE);
+
+            assertThat(store.hasLostResponse()).isTrue();
+            store.deny(line -> false);
+            assertThat(read("large")).isEqualTo(LARGE);
+        }
+    }
+
+    @Test
+    void anUploadThatTheStoreHasForgottenIsNoSuccess() {
+        assumeTrue(vendor != StrictStore.Vendor.AZURE);
+        objects().write("large", text("earlier"), Traits.NONE);
+        store.deny(line -> {
+            if (completesUpload(line)) {
+                store.forgetUploads();
+            }
+            return false;
+        });
+
+        assertThatThrownBy(() -> objects().write("large", Content.of(LARGE), Traits.NONE))
+                .isInstanceOfSatisfying(
+                        ObjectStoreException.class, e -> assertThat(e.problem()).isEqualTo(Problem.BUSY));
+    }
+
+    private boolean completesUpload(String line) {
+        return vendor == StrictStore.Vendor.AZURE
+                ? line.startsWith("PUT")
+                : line.startsWith("POST") && line.contains("uploadId");
+    }
+
+    @Test
+    void aRetentionPolicyAcceptsACopyWhoseResponseIsLostButNoOtherContents() {
+        store.retain(BUCKET, Duration.ofDays(1));
+        objects().write("a", text("same"), Traits.NONE);
+        objects().write("other", text("tame"), Traits.NONE);
+        store.loseResponse(line -> line.startsWith("PUT"), false);
+
+        assertThat(objects().copy("a", "b")).isTrue();
+
+        assertThat(store.hasLostResponse()).isTrue();
+        assertThat(read("b")).asString().isEqualTo("same");
+        if (vendor != StrictStore.Vendor.AMAZON) {
+            assertThatThrownBy(() -> objects().copy("other", "b")).hasMessageContaining("forbids");
+        }
+    }
+
+    private ObjectStore patient(List<String> failures) {
+        return new RetryingStore(objects(), new RetryingStore.Waiter() {
             @Override
             public long nanos() {
                 return 0;
@@ -145,8 +214,14 @@ abstract class StrictStoreContractTest extends ObjectStoreContractTest {
                 store.beBusy(line -> false);
             }
         });
+    }
 
-        patient.write("a", text("a"), Traits.NONE);
+    @Test
+    void aBusyStoreIsWaitedFor() {
+        store.beBusy(line -> true);
+        List<String> failures = new ArrayList<>();
+
+        patient(failures).write("a", text("a"), Traits.NONE);
 
         assertThat(failures).singleElement().asString().containsAnyOf("ServiceUnavailable", "ServerBusy");
         assertThat(read("a")).asString().isEqualTo("a");
