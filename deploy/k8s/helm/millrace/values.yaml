@@ -184,7 +184,8 @@ backup:
   keep: 0
   # In a bucket, backups share unchanged files instead of copying them.
   incremental: false
-  # Only names the objects of the tier instead of copying them, so a restore needs the tier.
+  # Only names the objects of the tier instead of copying them, so a restore needs the tier. The job
+  # fails if keep spans more than tier.delete-after (7d).
   withoutTier: false
   # The status and an alert report when the last backup is older than this, for example 26h.
   maxAge: ""

@@ -62,6 +62,7 @@ public final class PruneJob {
     private final BackupPlace place;
     private final boolean dryRun;
     private final Consumer<String> progress;
+    private final Check outside;
 
     /**
      * What was deleted, or would be in a dry run.
@@ -115,7 +116,23 @@ public final class PruneJob {
         }
     }
 
+    /** Looks at what the backups to keep need from outside their place. */
+    @FunctionalInterface
+    public interface Check {
+        /**
+         * @param kept oldest first
+         * @throws CommandFailure if nothing may be deleted
+         */
+        void require(List<Backup> kept) throws IOException;
+    }
+
+    /** Creates a pruner that looks only at the place. */
     public PruneJob(BackupPlace place, boolean dryRun, Consumer<String> progress) {
+        this(place, dryRun, progress, kept -> {});
+    }
+
+    public PruneJob(BackupPlace place, boolean dryRun, Consumer<String> progress, Check outside) {
+        this.outside = outside;
         this.place = place;
         this.dryRun = dryRun;
         this.progress = progress;
@@ -205,6 +222,7 @@ public final class PruneJob {
             checkFiles(backup, shared);
             staying.add(backup);
         }
+        outside.require(staying);
         staying.removeIf(Backup::followsEarlierNames);
         for (String folder : good.subList(0, staying.isEmpty() ? 0 : good.size() - kept.size())) {
             Backup.readable(place, folder, progress)

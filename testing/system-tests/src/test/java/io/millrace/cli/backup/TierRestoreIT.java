@@ -17,6 +17,7 @@ import io.millrace.proto.storage.v1.ObjectRow;
 import io.millrace.server.tier.TierConnection;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Azurite;
+import io.millrace.testkit.FileSearch;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.testkit.Tool;
@@ -137,6 +138,52 @@ class TierRestoreIT {
             assertThat(restored.cluster().streams().texts("again")).isEqualTo(RECORDS);
             stop();
         }
+    }
+
+    @Test
+    void keptBackupsOutlastTheTiersObjectsOrPruningFails() throws Exception {
+        Path tier = Files.createDirectory(directory.resolve("tier"));
+        String whole = directory.resolve("whole").toString();
+        String named = directory.resolve("named").toString();
+        encrypts = false;
+        Running running = start("running", tier.toString(), "");
+        running.cluster().streams().create(STREAM, 1);
+        RECORDS.forEach(record -> running.client().put(STREAM, "key", record.getBytes(StandardCharsets.UTF_8)));
+        awaitEviction(running.client());
+        String[] nightly = {"cluster", "backup", "--config", running.settings(), "--keep", "14"};
+        assertThat(attempt(nightly, "--to", whole)).startsWith("0: ");
+        String oldest = Backup.open(new PlaceOptions().open(whole)).location();
+        assertThat(attempt(nightly, "--to", named, "--without-tier")).startsWith("0: ");
+
+        assertThat(attempt(nightly, "--to", named, "--without-tier"))
+                .as("before any object is deleted")
+                .startsWith("1: ")
+                .contains("tier.delete-after", "Keep at most 1 backup");
+
+        running.client().admin().deleteStream(STREAM);
+        if (!running.client().operations().deletedStreams().isEmpty()) {
+            assertThat(Commands.millrace(running.cluster(), "stream", "purge", STREAM, "--yes"))
+                    .startsWith("0: ");
+        }
+        Await.until(
+                "the tier has deleted the objects",
+                Duration.ofMinutes(4),
+                () -> FileSearch.filesWith(tier, "confidential").isEmpty(),
+                () -> running.client().operations().tier().toString());
+
+        assertThat(attempt(nightly, "--to", whole)).startsWith("0: ");
+        assertThat(attempt(nightly, "--to", named))
+                .startsWith("1: ")
+                .contains("nothing was deleted", "are missing", "Keep at most 1 backup");
+        String[] prune = {"cluster", "prune-backups", "--from", named, "--keep"};
+        assertThat(attempt(prune, "2")).startsWith("1: ").contains("are missing");
+        assertThat(attempt(prune, "1")).startsWith("0: ").contains("deleted 2 backups");
+        stop();
+        assertThat(read(start(
+                        "restored",
+                        Files.createDirectory(directory.resolve("empty")).toString(),
+                        oldest)))
+                .isEqualTo(RECORDS);
     }
 
     private static String attempt(String[] command, String... options) {
