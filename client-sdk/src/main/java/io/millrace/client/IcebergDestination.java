@@ -10,7 +10,7 @@ import java.util.List;
  * @param catalog the catalog of the table
  * @param table {@code NAMESPACE.TABLE}
  * @param partitionBy the partitioning of a new table, such as {@code day(placed)}, {@code region} or {@code bucket(16, id)};
- *     {@code none} for no partitions, or an empty list for the day of arrival
+ *     {@code none} for no partitions, or an empty list for the day of arrival (none in Glue and S3 Tables)
  * @param location the location of a new table, such as {@code s3://lake/orders}, or an empty string for the default
  */
 public record IcebergDestination(Catalog catalog, String table, List<String> partitionBy, String location)

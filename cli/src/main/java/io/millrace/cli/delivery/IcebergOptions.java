@@ -45,7 +45,7 @@ final class IcebergOptions {
             names = "--partition-by",
             paramLabel = "TERMS",
             description = "Partitioning of a new Iceberg table, such as 'day(placed), region, bucket(16, id)', or none"
-                    + " (default: the day of arrival).")
+                    + " (default: the day of arrival, or none in Glue and S3 Tables).")
     private Optional<String> partitionBy = Optional.empty();
 
     @Option(

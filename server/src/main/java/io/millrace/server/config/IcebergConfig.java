@@ -1,6 +1,7 @@
 package io.millrace.server.config;
 
 import io.millrace.common.delivery.EndpointUrls;
+import io.millrace.delivery.destination.CatalogKind;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.postgres.DatabaseUrl;
 import io.millrace.objectstore.RequestSigner;
@@ -48,7 +49,7 @@ public record IcebergConfig(
 
         @Setting(
                 doc =
-                        "Whether the catalog expires snapshots and deletes unused files itself, as S3 Tables does. Servers then never list or delete its files.",
+                        "Whether the catalog expires snapshots and deletes unused files itself. Servers then never list or delete its files. A warehouse in S3 Tables is always managed.",
                 fallback = "false")
         boolean managed) {
 
@@ -98,6 +99,15 @@ public record IcebergConfig(
                         signingName,
                         region,
                         Optional.of(profile).filter(it -> !it.isEmpty())));
-        return new CatalogSettings(catalog, user, accessKey.value(), warehouse, oauthUrl, oauthScope, signer, managed);
+        return new CatalogSettings(
+                catalog,
+                user,
+                accessKey.value(),
+                warehouse,
+                oauthUrl,
+                oauthScope,
+                signer,
+                CatalogKind.of(signingName, warehouse),
+                managed);
     }
 }

@@ -500,6 +500,8 @@ class ServerConfigTest {
                 "delivery.iceberg.region", "eu-west-1"));
         assertThat(ConfigLoader.of(settings).delivery().iceberg().settings().signer())
                 .isPresent();
+        assertThat(ConfigLoader.of(settings).delivery().iceberg().settings().kind())
+                .hasToString("GLUE");
         settings.put("delivery.iceberg.access-key", "token");
         assertThatThrownBy(() -> ConfigLoader.of(settings)).hasMessageContaining("cannot be combined");
     }

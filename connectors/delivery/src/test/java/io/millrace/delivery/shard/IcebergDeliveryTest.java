@@ -5,10 +5,12 @@ import static org.apache.iceberg.types.Types.NestedField.required;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.metadata.RestoreInfo;
 import io.millrace.common.record.SequenceNumber;
+import io.millrace.delivery.destination.CatalogKind;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.Positions;
@@ -46,6 +48,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.PartitionField;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
@@ -56,11 +59,19 @@ import org.apache.iceberg.expressions.Literal;
 import org.apache.iceberg.types.Types;
 import org.apache.parquet.example.data.Group;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** One server delivers to a table in Iceberg's own REST catalog. */
+/** One server delivers to a table in Iceberg's own REST catalog, which also plays those of Amazon. */
+@ParameterizedClass
+@EnumSource(StrictCatalog.class)
 class IcebergDeliveryTest {
+
+    @Parameter
+    private StrictCatalog vendor;
 
     private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
     private final List<ConsumerRecord> checkpoints = new ArrayList<>();
@@ -74,7 +85,8 @@ class IcebergDeliveryTest {
     private TestLake.Server server() {
         environment.runFor(Duration.ofMillis(
                 1)); // Simulated servers get the same random numbers, so only time makes their file names differ.
-        return lake.server(environment, network.apply(lake.catalog), () -> storeStep.run(), this::later, 64 << 20);
+        return lake.in(vendor)
+                .server(environment, network.apply(lake.catalog), () -> storeStep.run(), this::later, 64 << 20);
     }
 
     private void later(Runnable task) {
@@ -141,7 +153,9 @@ class IcebergDeliveryTest {
         environment.runFor(Duration.ofSeconds(2));
         assertThat(files()).singleElement().extracting(DataFile::recordCount).isEqualTo(100L);
         assertThat(checkpoints).hasSize(100);
-        assertThat(lake.table().spec().fields().get(0).name()).isEqualTo("_millrace_arrival_day");
+        assertThat(lake.table().spec().fields())
+                .extracting(PartitionField::name)
+                .isEqualTo(vendor == StrictCatalog.STANDARD ? List.of("_millrace_arrival_day") : List.of());
         assertThat(lake.registry.getSampleValue(
                         "millrace_delivery_records_total", new String[] {"delivery", "stream"}, new String[] {"d", "s"
                         }))
@@ -222,6 +236,7 @@ class IcebergDeliveryTest {
 
     @Test
     void rowsArePartitionedByTheirValuesAndFollowANewPartitioning() {
+        assumeThat(vendor).isEqualTo(StrictCatalog.STANDARD);
         lake = new TestLake(
                 "tags [text], at timestamp, place {Country text}, id integer", "Hours(at)", "place.country");
         start();
@@ -436,6 +451,7 @@ class IcebergDeliveryTest {
     /** Version 0.2.0 has appended the first record, and a frozen server has then brought the whole file back. */
     @Test
     void recordsThatAnEarlierVersionHasRetriedAreNotRepeated() {
+        assumeThat(vendor).isNotEqualTo(StrictCatalog.S3_TABLES);
         lake = new TestLake("id tinyint");
         start();
         deliver("{'id': 1}", "{'id': 1000}", "{'id': 2000}");
@@ -589,6 +605,7 @@ class IcebergDeliveryTest {
 
     @Test
     void anOauthClientRenewsARevokedToken() {
+        assumeThat(vendor).isEqualTo(StrictCatalog.STANDARD);
         lake.delivery
                 .getSpecBuilder()
                 .getHttpBuilder()
@@ -699,6 +716,7 @@ class IcebergDeliveryTest {
 
     @Test
     void namesThatDifferOnlyInCaseGetFieldsThatEveryEngineCanRead() {
+        assumeThat(vendor).isEqualTo(StrictCatalog.STANDARD);
         lake = new TestLake("T int, k {e int, E int}");
         start();
         deliver("{'T': 1, 'k': {'E': 3, 'e': 2}}");
@@ -727,6 +745,7 @@ class IcebergDeliveryTest {
 
     @Test
     void onlyOwnUnusedManifestsAreDeleted() {
+        assumeThat(vendor).isNotEqualTo(StrictCatalog.S3_TABLES);
         start();
         lake.table().updateProperties().set("millrace.max-snapshots", "1").commit();
         deliver("{'id': 1}");
@@ -841,7 +860,8 @@ class IcebergDeliveryTest {
                         .map(column -> lake.values(column).get(0)))
                 .containsExactly("7", "0.1", "1250", "2", "1234", "ab", "true", "null");
         assertThat(lake.rows().get(0).getType().containsField("former")).isTrue();
-        assertThat(files().get(0).partition().get(1, Integer.class)).isEqualTo(7);
+        assertThat(files().get(0).partition().get(lake.table().spec().fields().size() - 1, Integer.class))
+                .isEqualTo(7);
 
         lake.table()
                 .updateSchema()
@@ -901,12 +921,21 @@ class IcebergDeliveryTest {
 
     private void useServersCatalog(Optional<RequestSigner> signer) {
         lake.serversCatalog = new CatalogSettings(
-                lake.delivery.getSpec().getHttp().getUrl(), "", "", "", "", "", signer, lake.isManaged);
+                lake.delivery.getSpec().getHttp().getUrl(),
+                "",
+                "",
+                "",
+                "",
+                "",
+                signer,
+                CatalogKind.STANDARD,
+                lake.isManaged);
         lake.delivery.getSpecBuilder().getHttpBuilder().clearUrl();
     }
 
     @Test
     void theFilesOfAManagedCatalogAreNeitherListedNorDeleted() {
+        assumeThat(vendor).isEqualTo(StrictCatalog.STANDARD);
         lake.isManaged = true;
         useServersCatalog(Optional.empty());
         start();
@@ -965,7 +994,7 @@ class IcebergDeliveryTest {
     void anOldFileThatACleanerMayHaveChosenIsNotCommitted() {
         AtomicBoolean isDenied = deliverWhileCommitsAreDenied();
         List<String> chosen = lake.objects.keySet().stream()
-                .filter(key -> key.endsWith(".parquet"))
+                .filter(key -> key.endsWith("-0.parquet"))
                 .toList();
         assertThat(chosen).hasSize(1);
         environment.runFor(Duration.ofHours(1));
@@ -997,6 +1026,7 @@ class IcebergDeliveryTest {
     /** The catalog is not Amazon's, so no credentials are requested from an instance metadata service. */
     @Test
     void onlyTheServersCatalogIsSignedAndEachRequestHasTheCurrentCredentials() {
+        assumeThat(vendor).isEqualTo(StrictCatalog.STANDARD);
         Properties before = (Properties) System.getProperties().clone();
         try {
             System.setProperty("aws.disableEc2Metadata", "true");

@@ -18,12 +18,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.AlreadyExistsException;
+import org.apache.iceberg.exceptions.BadRequestException;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.NoSuchNamespaceException;
 import org.apache.iceberg.exceptions.NoSuchTableException;
+import org.apache.iceberg.exceptions.ServiceFailureException;
 import org.apache.iceberg.inmemory.InMemoryCatalog;
 import org.apache.iceberg.rest.CatalogHandlers;
 import org.apache.iceberg.rest.RESTCatalogProperties;
@@ -46,6 +49,7 @@ final class MemoryCatalog implements EndpointCalls {
     }
 
     final InMemoryCatalog tables = new InMemoryCatalog();
+    StrictCatalog rules = StrictCatalog.STANDARD;
 
     MemoryCatalog() {
         tables.initialize("test", Map.of("warehouse", "s3://lake"));
@@ -67,6 +71,10 @@ final class MemoryCatalog implements EndpointCalls {
             return error(404, e);
         } catch (CommitFailedException | AlreadyExistsException e) {
             return error(409, e);
+        } catch (BadRequestException e) {
+            return error(400, e);
+        } catch (ServiceFailureException e) {
+            return error(500, e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -80,9 +88,13 @@ final class MemoryCatalog implements EndpointCalls {
         Namespace namespace = Namespace.of(
                 URLDecoder.decode(path.group(1), StandardCharsets.UTF_8).split("\u001f", -1));
         if (path.group(2) == null) {
-            return CatalogHandlers.createTable(tables, namespace, JSON.readValue(body, CreateTableRequest.class));
+            CreateTableRequest creation = JSON.readValue(body, CreateTableRequest.class);
+            rules.checkCreation(creation);
+            return CatalogHandlers.createTable(tables, namespace, creation);
         }
         TableIdentifier table = TableIdentifier.of(namespace, path.group(2));
+        rules.checkAccess(
+                () -> ((BaseTable) tables.loadTable(table)).operations().current());
         return request.isGet()
                 ? CatalogHandlers.loadTable(tables, table, RESTCatalogProperties.SnapshotMode.ALL)
                 : CatalogHandlers.updateTable(tables, table, JSON.readValue(body, UpdateTableRequest.class));

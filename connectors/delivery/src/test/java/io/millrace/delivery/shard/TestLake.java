@@ -109,6 +109,17 @@ final class TestLake {
         columns(columns);
     }
 
+    /** Makes a vendor's catalog that of the servers, with the default settings. */
+    TestLake in(StrictCatalog vendor) {
+        catalog.rules = vendor;
+        if (vendor != StrictCatalog.STANDARD) {
+            isManaged |= vendor == StrictCatalog.S3_TABLES;
+            serversCatalog = vendor.settings("https://catalog.example/api/", serversCatalog.isManaged());
+            delivery.getSpecBuilder().getHttpBuilder().clearUrl();
+        }
+        return this;
+    }
+
     void columns(String columns) {
         delivery.getSpecBuilder().setSchemaName(columns.isEmpty() ? "" : "orders");
         delivery.getSchemaBuilder().setColumns(columns);

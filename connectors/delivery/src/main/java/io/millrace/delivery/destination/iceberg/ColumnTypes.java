@@ -4,6 +4,7 @@ import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.ColumnType.Plain;
 import io.millrace.common.schema.EpochUnit;
+import io.millrace.delivery.destination.CatalogKind;
 import io.millrace.delivery.destination.TableException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -23,29 +24,29 @@ final class ColumnTypes {
     private ColumnTypes() {}
 
     /** Returns a type whose members are all optional, with field IDs from a counter. */
-    static Type toIceberg(ColumnType type, AtomicInteger ids) {
+    static Type toIceberg(ColumnType type, AtomicInteger ids, CatalogKind catalog) {
         if (type instanceof ColumnType.Group group) {
-            FieldNames names = new FieldNames(List.of(), group.members());
+            FieldNames names = new FieldNames(List.of(), group.members(), catalog);
             List<NestedField> fields = new ArrayList<>();
             for (Column member : group.members()) {
                 String name = names.add(member.name());
                 fields.add(NestedField.optional(
                         ids.incrementAndGet(),
                         name,
-                        toIceberg(member.type(), ids),
+                        toIceberg(member.type(), ids, catalog),
                         FieldNames.comment(member.name(), name)));
             }
             return Types.StructType.of(fields);
         }
         if (type instanceof ColumnType.Sequence list) {
-            return Types.ListType.ofOptional(ids.incrementAndGet(), toIceberg(list.element(), ids));
+            return Types.ListType.ofOptional(ids.incrementAndGet(), toIceberg(list.element(), ids, catalog));
         }
         if (type instanceof ColumnType.Mapping map) {
             return Types.MapType.ofOptional(
                     ids.incrementAndGet(),
                     ids.incrementAndGet(),
-                    toIceberg(map.key(), ids),
-                    toIceberg(map.value(), ids));
+                    toIceberg(map.key(), ids, catalog),
+                    toIceberg(map.value(), ids, catalog));
         }
         if (type instanceof ColumnType.Decimal decimal) {
             return Types.DecimalType.of(decimal.precision(), decimal.scale());

@@ -166,8 +166,8 @@ public final class IcebergDestination implements Destination {
         return Routes.remote(
                 delivery,
                 new Output.Table((route, context) -> {
-                    TableDefinition definition = new TableDefinition(delivery, columns);
                     CatalogSettings catalog = own.url().isEmpty() ? context.catalog() : own;
+                    TableDefinition definition = new TableDefinition(delivery, columns, catalog.kind());
                     return new IcebergSink(
                             definition,
                             catalog(catalog, definition, route, context),
@@ -187,6 +187,6 @@ public final class IcebergDestination implements Destination {
         }
         return DatabaseUrl.parse(settings.url())
                 .<TableCatalog>map(url -> new PostgresCatalog(url, settings, table, route.bucket(), context))
-                .orElseGet(() -> new RestCatalog(settings, table, context));
+                .orElseGet(() -> new RestCatalog(settings, table, route.bucket(), context));
     }
 }

@@ -334,8 +334,10 @@ final class IcebergSink implements TableSink {
         upload.snapshots().add(draft.current().currentSnapshot().snapshotId());
 
         TableMetadata.Builder next = TableMetadata.buildFrom(draft.current());
-        List<Long> expired = SnapshotExpiry.expired(draft.current(), definition.deliveryId(), now());
-        if (!expired.isEmpty() && !files.isManaged()) {
+        List<Long> expired = files.isManaged()
+                ? SnapshotExpiry.excess(draft.current(), definition.deliveryId())
+                : SnapshotExpiry.expired(draft.current(), definition.deliveryId(), now());
+        if (!expired.isEmpty() && (!files.isManaged() || definition.catalog().isAmazon())) {
             next.removeSnapshots(expired);
         }
         Progress progress = progress(base);

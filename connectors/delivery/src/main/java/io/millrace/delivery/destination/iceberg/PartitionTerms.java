@@ -2,6 +2,7 @@ package io.millrace.delivery.destination.iceberg;
 
 import static io.millrace.common.delivery.FieldChecks.invalid;
 
+import io.millrace.delivery.destination.CatalogKind;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.parquet.TableRows;
 import java.util.List;
@@ -43,13 +44,13 @@ final class PartitionTerms {
     }
 
     /** Returns the partitioning for terms that have passed {@link #check}. */
-    static PartitionSpec spec(List<String> terms, Schema schema) {
-        if (terms.equals(List.of(NONE))) {
+    static PartitionSpec spec(List<String> terms, Schema schema, CatalogKind catalog) {
+        if (terms.equals(List.of(NONE)) || (terms.isEmpty() && catalog.isAmazon())) {
             return PartitionSpec.unpartitioned();
         }
         PartitionSpec.Builder spec = PartitionSpec.builderFor(schema);
         try {
-            (terms.isEmpty() ? List.of(DEFAULT) : terms).forEach(term -> add(term, schema, spec));
+            (terms.isEmpty() ? List.of(DEFAULT) : terms).forEach(term -> add(term, schema, catalog, spec));
             return spec.build();
         } catch (IllegalArgumentException | ValidationException e) {
             throw new TableException(
@@ -57,18 +58,22 @@ final class PartitionTerms {
         }
     }
 
-    private static void add(String term, Schema schema, PartitionSpec.Builder spec) {
+    private static void add(String term, Schema schema, CatalogKind catalog, PartitionSpec.Builder spec) {
         Matcher parts = TERM.matcher(term);
         if (!parts.matches()) {
             throw new IllegalArgumentException("'" + term + "' is malformed");
         }
         String given =
                 Objects.requireNonNullElse(parts.group(4), parts.group(5)).strip();
-        NestedField field = schema.caseInsensitiveFindField(given);
+        NestedField field = FieldNames.find(schema, given);
         if (field == null) {
             throw new IllegalArgumentException("the schema has no column '" + given + "'");
         }
         String column = schema.findColumnName(field.fieldId());
+        if (catalog.isAmazon() && schema.asStruct().field(field.fieldId()) == null) {
+            throw new IllegalArgumentException("'" + given + "' is a nested field, by which Glue and Athena cannot"
+                    + " partition; choose a top-level column, or none");
+        }
         // Manifests are Avro files, and readers differ in how they escape other characters in the names of fields.
         String name = column.replaceAll("\\W", "_").replaceFirst("^(?=\\d)", "_");
         String transform = Stream.of(parts.group(1), parts.group(2))

@@ -1,6 +1,5 @@
 package io.millrace.delivery.destination.iceberg;
 
-import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.RandomSource;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.TableException;
@@ -70,7 +69,7 @@ final class PostgresCatalog implements TableCatalog {
         this.context = context;
         random = context.environment().random("iceberg-metadata");
         catalogName = settings.warehouse().isEmpty() ? DEFAULT_NAME : settings.warehouse();
-        defaultBucket = Deliveries.tableBucket(table.options()).orElse(bucket);
+        defaultBucket = bucket;
         files = new TableFiles(context.places(), table.deliveryId(), false);
     }
 
@@ -93,10 +92,7 @@ final class PostgresCatalog implements TableCatalog {
 
     @Override
     public void create(Schema schema, PartitionSpec partitions, Map<String, String> properties) {
-        String location = table.options().getLocation().isEmpty()
-                ? context.places().location(defaultBucket) + "/" + String.join("/", table.namespace()) + "/"
-                        + table.name()
-                : table.options().getLocation();
+        String location = table.location(context.places(), defaultBucket);
         String file = write(TableMetadata.newTableMetadata(schema, partitions, location, properties), 0);
         boolean isCreated = transact(connection -> {
             if (!hasCatalog(connection)) {

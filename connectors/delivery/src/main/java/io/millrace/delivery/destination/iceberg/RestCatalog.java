@@ -7,11 +7,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import io.millrace.delivery.destination.CatalogKind;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.workers.http.EndpointAnswer;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.iceberg.PartitionSpec;
@@ -25,6 +28,8 @@ import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.rest.requests.UpdateTableRequest;
 import org.apache.iceberg.rest.requests.UpdateTableRequestParser;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A table in a REST catalog. Of the settings that the catalog sends, only those for its own paths are used, so it cannot
@@ -32,18 +37,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestCatalog implements TableCatalog {
 
+    private static final Logger LOG = LoggerFactory.getLogger(RestCatalog.class);
+
     /** The paths of the catalog's namespaces, and of the table's. */
     private record Paths(String namespaces, String tables) {}
 
     private final RestCalls calls;
     private final TableDefinition table;
     private final String warehouse;
+    private final Supplier<String> location;
+    private final AtomicBoolean wasLarge = new AtomicBoolean();
     private volatile @Nullable Paths paths;
 
-    RestCatalog(CatalogSettings settings, TableDefinition table, TableSink.Context context) {
+    RestCatalog(CatalogSettings settings, TableDefinition table, String bucket, TableSink.Context context) {
         calls = new RestCalls(settings, context);
         this.table = table;
         warehouse = settings.warehouse();
+        // Glue does not choose one.
+        location = table.catalog() == CatalogKind.GLUE
+                ? () -> table.location(context.places(), bucket)
+                : table.options()::getLocation;
     }
 
     private Paths paths() {
@@ -80,6 +93,10 @@ final class RestCatalog implements TableCatalog {
     @Override
     public Optional<TableMetadata> load() {
         EndpointAnswer answer = calls.get(tablePath());
+        AmazonTables.sizeWarning(table.catalog(), answer.body().length())
+                .filter(warning -> !wasLarge.getAndSet(true))
+                .ifPresent(
+                        warning -> LOG.warn("The table {} {}", table.options().getName(), warning));
         return answer.status() == HTTP_NOT_FOUND
                 ? Optional.empty()
                 : Optional.of(TableMetadataParser.fromJson(
@@ -90,8 +107,8 @@ final class RestCatalog implements TableCatalog {
     public void create(Schema schema, PartitionSpec partitions, Map<String, String> properties) {
         ObjectNode request =
                 JsonNodeFactory.instance.objectNode().put("name", table.name()).put("stage-create", false);
-        if (!table.options().getLocation().isEmpty()) {
-            request.put("location", table.options().getLocation());
+        if (!location.get().isEmpty()) {
+            request.put("location", location.get());
         }
         request.putRawValue("schema", new RawValue(SchemaParser.toJson(schema)));
         request.putRawValue("partition-spec", new RawValue(PartitionSpecParser.toJson(partitions)));

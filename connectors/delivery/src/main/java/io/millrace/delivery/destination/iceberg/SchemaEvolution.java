@@ -2,6 +2,7 @@ package io.millrace.delivery.destination.iceberg;
 
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
+import io.millrace.delivery.destination.CatalogKind;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.parquet.TableRows;
 import io.millrace.formats.value.TypePairs;
@@ -45,12 +46,16 @@ record SchemaEvolution(
 
     /** @param isSubject whether the columns are the declared types of the values, which the table's must then be able to hold */
     static SchemaEvolution of(
-            List<Column> wanted, TableMetadata table, boolean isSubject, List<List<String>> unwritable) {
+            List<Column> wanted,
+            TableMetadata table,
+            boolean isSubject,
+            CatalogKind catalog,
+            List<List<String>> unwritable) {
         List<Schema> history = table.schemas().stream()
                 .sorted(Comparator.comparingInt(Schema::schemaId).reversed())
                 .toList();
         Comparison comparison = new Comparison(
-                table.schema(), history, isSubject, new ArrayList<>(), new HashMap<>(), new ArrayList<>());
+                table.schema(), history, isSubject, catalog, new ArrayList<>(), new HashMap<>(), new ArrayList<>());
         List<Column> columns = comparison.members(wanted, table.schema().asStruct(), null);
         return new SchemaEvolution(
                 columns, comparison.changes(), comparison.renamed(), comparison.dropped(), unwritable);
@@ -60,6 +65,7 @@ record SchemaEvolution(
             Schema table,
             List<Schema> history,
             boolean isSubject,
+            CatalogKind catalog,
             List<Consumer<UpdateSchema>> changes,
             Map<Integer, String> renamed,
             List<String> dropped) {
@@ -69,7 +75,7 @@ record SchemaEvolution(
             Set<Integer> filled = new HashSet<>();
             Map<String, NestedField> matches = FieldNames.match(wanted, struct.fields());
             matches.values().forEach(field -> filled.add(field.fieldId()));
-            FieldNames names = new FieldNames(struct.fields(), wanted);
+            FieldNames names = new FieldNames(struct.fields(), wanted, catalog);
             for (Column column : wanted) {
                 NestedField field = matches.get(column.name());
                 if (field != null) {
@@ -169,8 +175,8 @@ record SchemaEvolution(
                     : type;
         }
 
-        private static Type iceberg(ColumnType type) {
-            return ColumnTypes.toIceberg(type, new AtomicInteger());
+        private Type iceberg(ColumnType type) {
+            return ColumnTypes.toIceberg(type, new AtomicInteger(), catalog);
         }
 
         private String path(NestedField field) {

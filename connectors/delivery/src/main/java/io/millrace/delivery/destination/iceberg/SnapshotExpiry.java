@@ -20,6 +20,8 @@ final class SnapshotExpiry {
     static final String MAX_SNAPSHOTS = "millrace.max-snapshots";
 
     private static final int DEFAULT_MAX_SNAPSHOTS = 1000;
+    /** These take about half of the metadata that Glue allows. */
+    private static final int DEFAULT_MAX_MANAGED_SNAPSHOTS = 10_000;
 
     private SnapshotExpiry() {}
 
@@ -29,6 +31,18 @@ final class SnapshotExpiry {
     }
 
     static List<Long> expired(TableMetadata table, String deliveryId, long nowMillis) {
+        return expired(table, deliveryId, nowMillis, DEFAULT_MAX_SNAPSHOTS);
+    }
+
+    /**
+     * Returns those that must go although the catalog expires snapshots by their age. Its maintenance may be off, blocked or too slow, and
+     * Amazon's catalogs reject a table with too much metadata.
+     */
+    static List<Long> excess(TableMetadata table, String deliveryId) {
+        return expired(table, deliveryId, 0, DEFAULT_MAX_MANAGED_SNAPSHOTS);
+    }
+
+    private static List<Long> expired(TableMetadata table, String deliveryId, long nowMillis, int defaultMax) {
         SnapshotRef main = table.ref(SnapshotRef.MAIN_BRANCH);
         if (main == null || !isAllowed(table)) {
             return List.of();
@@ -38,7 +52,7 @@ final class SnapshotExpiry {
                 table.propertyAsLong(TableProperties.MAX_SNAPSHOT_AGE_MS, TableProperties.MAX_SNAPSHOT_AGE_MS_DEFAULT));
         int min = Objects.requireNonNullElse(
                 main.minSnapshotsToKeep(), table.propertyAsInt(TableProperties.MIN_SNAPSHOTS_TO_KEEP, 1));
-        int max = table.propertyAsInt(MAX_SNAPSHOTS, DEFAULT_MAX_SNAPSHOTS);
+        int max = table.propertyAsInt(MAX_SNAPSHOTS, defaultMax);
         Set<Long> named =
                 table.refs().values().stream().map(SnapshotRef::snapshotId).collect(Collectors.toSet());
         List<Snapshot> newestFirst = table.snapshots().stream()

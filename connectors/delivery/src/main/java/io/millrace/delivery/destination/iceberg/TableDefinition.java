@@ -1,6 +1,9 @@
 package io.millrace.delivery.destination.iceberg;
 
+import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.schema.Schema;
+import io.millrace.delivery.destination.CatalogKind;
+import io.millrace.delivery.sink.Stores;
 import io.millrace.formats.value.Conversions;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.IcebergTable;
@@ -12,7 +15,7 @@ import java.util.Optional;
  *
  * @param columns empty if the table's own columns are used, and the table is neither created nor changed
  */
-record TableDefinition(Delivery delivery, Optional<Schema> columns) {
+record TableDefinition(Delivery delivery, Optional<Schema> columns, CatalogKind catalog) {
 
     String deliveryId() {
         return delivery.getId();
@@ -37,6 +40,14 @@ record TableDefinition(Delivery delivery, Optional<Schema> columns) {
     /** Returns the name of the table within its namespace. */
     String name() {
         return options().getName().substring(options().getName().lastIndexOf('.') + 1);
+    }
+
+    /** Returns the location of a new table in a catalog that chooses none. */
+    String location(Stores places, String bucket) {
+        return options().getLocation().isEmpty()
+                ? places.location(Deliveries.tableBucket(options()).orElse(bucket)) + "/"
+                        + String.join("/", namespace()) + "/" + name()
+                : options().getLocation();
     }
 
     Conversions conversions() {

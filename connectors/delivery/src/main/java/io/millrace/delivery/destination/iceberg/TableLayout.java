@@ -79,7 +79,8 @@ final class TableLayout {
                                 ? TableRows.METADATA
                                 : new Column(it.name(), isFirehose ? ColumnTypes.inMicros(it.type()) : it.type()))
                         .toList());
-        return SchemaEvolution.of(wanted, table, definition.delivery().getColumnsFromSubject(), unwritable);
+        return SchemaEvolution.of(
+                wanted, table, definition.delivery().getColumnsFromSubject(), definition.catalog(), unwritable);
     }
 
     /** Returns the columns of a table for a schema. */
@@ -111,7 +112,10 @@ final class TableLayout {
     /** Returns the members of a Parquet group with the IDs and constraints of the fields that have their names. */
     private List<Type> withFields(GroupType group, List<NestedField> fields) {
         Map<String, NestedField> byName = fields.stream()
-                .collect(Collectors.toMap(it -> renamed.getOrDefault(it.fieldId(), it.name()), it -> it));
+                .collect(Collectors.toMap(
+                        it -> renamed.getOrDefault(it.fieldId(), FieldNames.member(it)),
+                        it -> it,
+                        (first, second) -> renamed.containsKey(first.fieldId()) ? first : second));
         return group.getFields().stream()
                 .map(member -> withField(member, Objects.requireNonNull(byName.get(member.getName()))))
                 .toList();

@@ -3,11 +3,14 @@ package io.millrace.delivery.destination.iceberg;
 import io.millrace.common.error.SafeText;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
+import io.millrace.delivery.destination.CatalogKind;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.parquet.TableRows;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
@@ -22,15 +25,16 @@ final class TableSetup {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableSetup.class);
     private static final int MAX_CONFLICTS = 20;
+    private static final String SNAPSHOT_AGE = Long.toString(Duration.ofDays(1).toMillis());
+    private static final String SHARD_METRICS =
+            TableProperties.METRICS_MODE_COLUMN_CONF_PREFIX + TableRows.METADATA.name() + ".shard";
     private static final Map<String, String> NEW_TABLE_PROPERTIES = Map.of(
             TableProperties.FORMAT_VERSION,
             "2",
             TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED,
             "true",
-            TableProperties.MAX_SNAPSHOT_AGE_MS,
-            Long.toString(Duration.ofDays(1).toMillis()),
             // The default keeps 16 characters, in which shard IDs do not differ.
-            TableProperties.METRICS_MODE_COLUMN_CONF_PREFIX + TableRows.METADATA.name() + ".shard",
+            SHARD_METRICS,
             "full",
             TableProperties.PARQUET_COMPRESSION,
             "snappy");
@@ -53,15 +57,21 @@ final class TableSetup {
                 .columns()
                 .orElseThrow(() -> new TableException("the catalog has no table "
                         + definition.options().getName() + "; create it, or give the delivery a schema")));
-        Schema schema = new Schema(ColumnTypes.toIceberg(new ColumnType.Group(columns), new AtomicInteger())
-                .asStructType()
-                .fields());
-        PartitionSpec partitions = PartitionTerms.spec(definition.options().getPartitionByList(), schema);
+        Schema schema = new Schema(
+                ColumnTypes.toIceberg(new ColumnType.Group(columns), new AtomicInteger(), definition.catalog())
+                        .asStructType()
+                        .fields());
+        PartitionSpec partitions =
+                PartitionTerms.spec(definition.options().getPartitionByList(), schema, definition.catalog());
         if (!definition.options().getLocation().isEmpty()) {
             var unused = files.locate(definition.options().getLocation() + "/");
         }
+        Map<String, String> properties = new HashMap<>(NEW_TABLE_PROPERTIES);
+        if (!files.isManaged()) {
+            properties.put(TableProperties.MAX_SNAPSHOT_AGE_MS, SNAPSHOT_AGE);
+        }
         try {
-            catalog.create(schema, partitions, NEW_TABLE_PROPERTIES);
+            catalog.create(schema, partitions, properties);
         } catch (TableException e) {
             if (catalog.load().isEmpty()) {
                 throw e;
@@ -83,6 +93,9 @@ final class TableSetup {
             TableMetadata base = load();
             SchemaEvolution evolution = TableLayout.evolution(definition, base);
             if (evolution.changes().isEmpty()) {
+                AmazonTables.warnings(definition.catalog(), withoutOwnSnapshotAge(base))
+                        .forEach(warning ->
+                                LOG.warn("The table {} {}", definition.options().getName(), SafeText.of(warning)));
                 if (!evolution.dropped().isEmpty()) {
                     LOG.warn(
                             "Delivery {} leaves out {}, because the table has dropped these columns; add them to the table to deliver them",
@@ -98,5 +111,18 @@ final class TableSetup {
             var unused = catalog.commit(base, draft.current());
         }
         throw new TableException("the columns cannot be changed, because other writers keep changing the table");
+    }
+
+    /** Version 0.2.0 gave every new table this property, with which S3 Tables expires no snapshots. */
+    private TableMetadata withoutOwnSnapshotAge(TableMetadata table) {
+        if (definition.catalog() != CatalogKind.S3_TABLES
+                || !table.properties().containsKey(SHARD_METRICS)
+                || !SNAPSHOT_AGE.equals(table.properties().get(TableProperties.MAX_SNAPSHOT_AGE_MS))) {
+            return table;
+        }
+        TableMetadata next = TableMetadata.buildFrom(table)
+                .removeProperties(Set.of(TableProperties.MAX_SNAPSHOT_AGE_MS))
+                .build();
+        return catalog.commit(table, next) ? next : table;
     }
 }
