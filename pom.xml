@@ -75,7 +75,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Libraries. Armeria is the gateway's HTTP server; the Kafka port shares its Netty, and gRPC carries its own. -->
+    <!-- Libraries. Armeria is the gateway's HTTP server; the Kafka port and gRPC share its Netty. -->
     <!-- Name its Java codecs, so that clients load no native code. Its factories prefer the native ones. -->
     <aircompressor-v3.version>3.18</aircompressor-v3.version>
     <!-- ORC, Parquet and Iceberg are compiled against version 2, which has other packages. -->
@@ -569,7 +569,7 @@
         <artifactId>armeria</artifactId>
         <version>${armeria.version}</version>
         <exclusions>
-          <!-- TLS is the JDK's, and bodies are never compressed. endpoints/gateway/pom.xml adds epoll again, for two processors. -->
+          <!-- Its TLS is the JDK's, and bodies are never compressed. endpoints/gateway/pom.xml adds epoll again, for two processors. -->
           <exclusion>
             <groupId>io.netty</groupId>
             <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -815,6 +815,17 @@
         <version>${common-protos.version}</version>
       </dependency>
 
+      <!--
+        Applications get this transport with the SDK, so that their own Netty can have any version. Its Netty lags behind the
+        fixes, so the server, the command line and the agent use grpc-netty instead. A module that ships it sets another scope.
+      -->
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-netty-shaded</artifactId>
+        <version>${grpc.version}</version>
+        <scope>test</scope>
+      </dependency>
+
       <!-- Transitive, pinned. -->
       <dependency>
         <groupId>com.google.errorprone</groupId>
@@ -1007,7 +1018,7 @@
                     <arg pathref="maven.runtime.classpath" />
                     <arg value="${third-party.extra-jar}" />
                   </exec>
-                  <!-- .ci/release lists the distributed libraries from these files. -->
+                  <!-- deploy/advisories/components.sh lists the distributed libraries from these files. -->
                   <echo file="${project.build.directory}/distributed-jars.txt" message="${toString:maven.runtime.classpath}" />
                   <echo file="${project.build.directory}/maven-repository.txt" message="${settings.localRepository}" />
                 </target>

@@ -43,6 +43,7 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty-shaded</artifactId>
+      <scope>compile</scope>
     </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>

@@ -2,7 +2,7 @@ package io.millrace.chaos;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.millrace.client.Producer;
 import io.millrace.client.ShardDescription;
 import io.millrace.client.ShardFilter;

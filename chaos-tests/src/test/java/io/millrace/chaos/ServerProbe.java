@@ -3,7 +3,7 @@ package io.millrace.chaos;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.SequenceNumber;

@@ -6,7 +6,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.millrace.client.ReadRecord;
 import io.millrace.client.ReaderOptions;
 import io.millrace.client.StartPosition;

@@ -28,8 +28,7 @@ final class GrpcEventLoops {
     }
 
     static ExecutorService shared() throws ReflectiveOperationException {
-        Field resource = Class.forName("io.grpc.netty.shaded.io.grpc.netty.Utils")
-                .getDeclaredField("DEFAULT_WORKER_EVENT_LOOP_GROUP");
+        Field resource = Class.forName("io.grpc.netty.Utils").getDeclaredField("DEFAULT_WORKER_EVENT_LOOP_GROUP");
         resource.setAccessible(true);
         return (ExecutorService) Class.forName("io.grpc.internal.SharedResourceHolder")
                 .getMethod("get", resource.getType())

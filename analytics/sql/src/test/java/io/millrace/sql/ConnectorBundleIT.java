@@ -49,6 +49,16 @@ class ConnectorBundleIT {
         }
     }
 
+    /** It could conflict with the Netty of another connector. */
+    @Test
+    void bundleHasNoNettyUnderItsOwnName() throws Exception {
+        try (JarFile bundle = new JarFile("target/connector/millrace-flink-connector.jar")) {
+            assertThat(bundle.stream().map(ZipEntry::getName))
+                    .anyMatch(entry -> entry.contains("/io/netty/"))
+                    .noneMatch(entry -> entry.startsWith("io/netty/"));
+        }
+    }
+
     @Test
     void timeUnitsAreSerializedByName() throws Exception {
         JsonTimes times = new JsonTimes(ZoneId.of("Europe/Berlin"), Map.of("paid", EpochUnit.MICROS));

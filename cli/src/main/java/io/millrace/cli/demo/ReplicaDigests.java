@@ -2,7 +2,7 @@ package io.millrace.cli.demo;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.millrace.cli.terminal.Human;
 import io.millrace.client.ClusterDescription;
 import io.millrace.client.ShardDescription;

@@ -84,8 +84,7 @@ final class AgentLog {
         root.setLevel(Level.WARN);
         root.addAppender(output);
         // A machine without a MAC address is no problem: Netty uses a random one.
-        context.getLogger("io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil")
-                .setLevel(Level.ERROR);
+        context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
         // The MQTT client logs an error for each message that it rejects; the flow reports the cause once.
         context.getLogger("com.hivemq.client.internal.mqtt.handler.publish.incoming.MqttIncomingQosHandler")
                 .setLevel(Level.OFF);

@@ -1,5 +1,6 @@
 package io.millrace.web;
 
+import com.linecorp.armeria.common.util.TlsEngineType;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
@@ -18,6 +19,8 @@ public final class ServerDefaults {
                 .workerGroup(loops, false)
                 .bossGroupFactory(BossGroup::new)
                 .meterRegistry(new CompositeMeterRegistry())
+                // Armeria would otherwise use the BoringSSL that gRPC brings.
+                .tlsEngineType(TlsEngineType.JDK)
                 .disableServerHeader()
                 .unloggedExceptionsReportInterval(Duration.ZERO);
     }

@@ -1,15 +1,13 @@
 package io.millrace.server.grpc;
 
 import io.grpc.HandlerRegistry;
-import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.millrace.common.grpc.GrpcErrors;
+import io.grpc.netty.NettyServerBuilder;
 import io.millrace.common.tls.TlsFiles;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.server.config.ServerConfig;
@@ -28,13 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcEndpoint implements AutoCloseable {
 
     private static final Duration LAST_CALLS = Duration.ofSeconds(2);
-
-    /**
-     * The response headers whose values a caller can vary. The Netty inside gRPC lets a client choose the size of the
-     * server's table of sent headers (CVE-2026-93492), so these stay out of that table, which they could grow without limit.
-     */
-    private static final List<Metadata.Key<?>> VARYING_HEADERS =
-            List.of(Metadata.Key.of("grpc-message", Metadata.ASCII_STRING_MARSHALLER), GrpcErrors.DETAIL);
 
     private final Server server;
 
@@ -64,7 +55,6 @@ public final class GrpcEndpoint implements AutoCloseable {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
                 .maxInboundMessageSize(GrpcLimits.MESSAGE_BYTES)
                 .maxInboundMetadataSize(GrpcLimits.HEADER_BYTES)
-                .neverIndexMetadataKeys(VARYING_HEADERS)
                 .flowControlWindow(GrpcLimits.FLOW_CONTROL_WINDOW_BYTES)
                 .maxConcurrentCallsPerConnection(GrpcLimits.CALLS_PER_CONNECTION)
                 .keepAliveTime(GrpcLimits.KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)

@@ -26,16 +26,15 @@ public final class LogOutput extends ContextAwareBase implements Configurator {
     private static final String TEXT =
             "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{0}: %msg%replace( {%mdc}){' \\{\\}', ''}%n%ex";
     private static final String OURS = "io.millrace";
-    /** The gateway's, that of gRPC, and that of Ratis. */
-    private static final List<String> NETTIES =
-            List.of("io.netty", "io.grpc.netty.shaded.io.netty", "org.apache.ratis.thirdparty.io.netty");
+    /** That of the ports, and that of Ratis. */
+    private static final List<String> NETTIES = List.of("io.netty", "org.apache.ratis.thirdparty.io.netty");
     /** Held here, because the JDK forgets loggers that nobody holds, and their levels. */
     private static final java.util.logging.Logger RAFT_CONNECTIONS =
             java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc.netty");
 
     /** It warns with a stack trace whenever a reader stops in the middle of a response. */
     private static final java.util.logging.Logger CLIENT_STREAMS =
-            java.util.logging.Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler");
+            java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerHandler");
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.Channel;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptor;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.error.ErrorCode;
@@ -103,32 +102,42 @@ class GrpcEndpointTest {
         }
     }
 
-    /** An error that the server had put into its table of headers would be only an index in the second response. */
+    /** An error that is still in the server's table of headers is only an index in a later response (CVE-2026-93492). */
     @Test
-    void remembersNoErrorsHoweverLargeAClientMakesTheTableOfHeaders() throws IOException {
+    void forgetsErrorsHoweverLargeAClientMakesTheTableOfHeaders() throws IOException {
         try (Socket socket = new Socket("127.0.0.1", endpoint.port())) {
             socket.setSoTimeout((int) Await.LIMIT.toMillis());
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             DataInputStream in = new DataInputStream(socket.getInputStream());
+            socket.setTcpNoDelay(true);
             out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
             byte[] largestTable = {0, 1, 127, -1, -1, -1};
             writeFrame(out, SETTINGS, 0, 0, largestTable);
 
-            for (int stream : List.of(1, 3)) {
-                writeFrame(out, HEADERS, END_HEADERS, stream, headersOf(AdminServiceGrpc.getDescribeLimitsMethod()));
-                writeFrame(out, DATA, END_STREAM, stream, new byte[5]);
-                assertThat(nextHeaders(in)).contains("too many", GrpcErrors.DETAIL.name());
+            String failing = AdminServiceGrpc.getDescribeLimitsMethod().getFullMethodName();
+            assertThat(call(out, in, 1, failing)).contains("too many");
+            assertThat(call(out, in, 3, failing)).doesNotContain("too many");
+            for (int stream = 5; stream < 605; stream += 2) {
+                assertThat(call(out, in, stream, "a".repeat(100) + "/" + stream))
+                        .contains("Method not found");
             }
+            assertThat(call(out, in, 605, failing)).contains("too many");
         }
     }
 
-    private static byte[] headersOf(MethodDescriptor<?, ?> method) {
+    private static String call(DataOutputStream out, DataInputStream in, int stream, String method) throws IOException {
+        writeFrame(out, HEADERS, END_HEADERS, stream, headersOf(method));
+        writeFrame(out, DATA, END_STREAM, stream, new byte[5]);
+        return nextHeaders(in);
+    }
+
+    private static byte[] headersOf(String method) {
         StringBuilder literals = new StringBuilder();
         for (String header : List.of(
                 ":method POST",
                 ":scheme http",
                 ":authority localhost",
-                ":path /" + method.getFullMethodName(),
+                ":path /" + method,
                 "content-type application/grpc",
                 "te trailers")) {
             literals.append('\0');

@@ -49,7 +49,7 @@ class LogOutputTest {
         // Armeria logs this at each start.
         LoggerFactory.getLogger("com.linecorp.armeria.common.Flags").warn("Inconsistent Netty versions detected");
         // By each command in a container without a network.
-        LoggerFactory.getLogger("io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil")
+        LoggerFactory.getLogger("io.netty.util.internal.MacAddressUtil")
                 .warn(
                         "Failed to find a usable hardware address from the network interfaces; using random bytes: {}",
                         1);

@@ -1,7 +1,7 @@
 package io.millrace.bench;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;

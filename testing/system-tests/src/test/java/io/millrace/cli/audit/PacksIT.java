@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
 import io.millrace.client.Producer;
 import io.millrace.proto.internal.v1.AuditServiceGrpc;
 import io.millrace.proto.internal.v1.VerifyReplicaRequest;
