@@ -28,15 +28,19 @@ jobs:
           .ci/set-version --check "$version"
           printf '%s\n' "version=$version" "repository=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_OUTPUT"
 
-  verify:
+  advisories:
     needs: version
+    uses: ./.github/workflows/advisories.yml
+
+  verify:
+    needs: advisories
     uses: ./.github/workflows/build.yml
     with:
       all: true
 
   # The class-data archive of the server's image must be made on the processor that runs it.
   arm64:
-    needs: version
+    needs: [version, advisories]
     runs-on: ubuntu-24.04-arm
     timeout-minutes: 30
     env:
@@ -83,13 +87,6 @@ jobs:
           java-version: 25
       - name: Build the archives and the images
         run: IMAGE=$REPOSITORY:$VERSION SOURCE_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME .ci/release "$VERSION"
-      - uses: mamba-org/setup-micromamba@v3
-        with:
-          init-shell: none
-      - name: Scan the libraries for advisories
-        run: |
-          micromamba create --yes --prefix "$RUNNER_TEMP/osv" --override-channels --channel conda-forge osv-scanner=2
-          PATH=$RUNNER_TEMP/osv/bin:$PATH .ci/advisories
       - uses: actions/download-artifact@v8
         with:
           name: arm64
