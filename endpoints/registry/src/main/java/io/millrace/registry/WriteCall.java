@@ -3,6 +3,7 @@ package io.millrace.registry;
 import io.grpc.Channel;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.grpc.Reply;
@@ -38,10 +39,9 @@ import org.jspecify.annotations.Nullable;
 final class WriteCall {
 
     /** The time in which rejected blocks are sent again. It covers an election. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
-    private static final Duration MAX_PAUSE = Duration.ofMillis(160);
+    private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(10, 160);
 
     /** The limit of AppendBlocks. */
     private static final int MAX_BLOCKS = 500;
@@ -74,7 +74,7 @@ final class WriteCall {
 
     private boolean checked;
     private String obstacle = "the stream has no open shard yet";
-    private Duration pause = FIRST_PAUSE;
+    private int retries;
 
     /** @param spread a random number */
     WriteCall(Parts parts, WriteRequest request, Channel asCaller, long spread) {
@@ -199,13 +199,13 @@ final class WriteCall {
     }
 
     private CompletableFuture<Void> retry() {
-        if (parts.environment().time().monotonicNanos() - startNanos > PATIENCE.toNanos()) {
+        if (parts.environment().time().monotonicNanos() - startNanos > RETRY_TIMEOUT.toNanos()) {
             return failRest(new WriteFailure(
-                    503, "Try again. No shard took the record in " + PATIENCE.toSeconds() + " seconds: " + obstacle));
+                    503,
+                    "Try again. No shard took the record in " + RETRY_TIMEOUT.toSeconds() + " seconds: " + obstacle));
         }
         CompletableFuture<Void> paused = new CompletableFuture<>();
-        parts.environment().timers().after(pause, () -> paused.complete(null));
-        pause = pause.compareTo(MAX_PAUSE) < 0 ? pause.multipliedBy(2) : pause;
+        parts.environment().timers().after(BACKOFF.delay(++retries), () -> paused.complete(null));
         return paused.thenComposeAsync(over -> attempt(), parts.executor());
     }
 

@@ -92,13 +92,10 @@ record GlueSource(AwsCalls glue) {
                 json.path("VersionNumber").asInt(), json.path("SchemaVersionId").asText());
     }
 
-    /** An ARN ends with {@code schema/REGISTRY/NAME}. */
     private static Name name(String arn) {
-        String[] parts = arn.split("/", 3);
-        if (parts.length < 3) {
-            throw new Failure(new MigrationException("Glue has returned '" + arn + "' as the ARN of a schema"), true);
-        }
-        return new Name(parts[1], parts[2]);
+        return GlueNames.ofArn(arn)
+                .orElseThrow(() -> new Failure(
+                        new MigrationException("Glue has returned '" + arn + "' as the ARN of a schema"), true));
     }
 
     private static Map<String, ?> schemaId(Name name) {

@@ -18,7 +18,6 @@ import java.util.function.LongFunction;
  */
 final class SchemaAudit {
     private static final int STEP_RECORDS = 20_000;
-    private static final byte FIRST_BYTE = 3;
 
     private final GlueSchemas schemas;
 
@@ -97,7 +96,7 @@ final class SchemaAudit {
         if (id.isPresent()) {
             usesGlue = true;
             schemas.need(id.get());
-        } else if (data.hasRemaining() && data.get(data.position()) == FIRST_BYTE) {
+        } else if (Framing.hasFirstByteOfGlue(data)) {
             schemas.noteLookalike();
         }
     }

@@ -67,7 +67,12 @@ final class GlueAliases {
 
     /** Returns the aliases of a request, or empty if it is not for a schema. */
     static Optional<GlueAliases> of(AccessRequest request, String actionInLowerCase) {
-        Matcher arn = SCHEMA.matcher(request.resources().getFirst());
+        String resource = request.resources().getFirst();
+        // Most requests are for streams, and should not pay for the pattern.
+        if (!resource.contains(":schema/")) {
+            return Optional.empty();
+        }
+        Matcher arn = SCHEMA.matcher(resource);
         return arn.matches() ? Optional.of(new GlueAliases(request, actionInLowerCase, arn)) : Optional.empty();
     }
 

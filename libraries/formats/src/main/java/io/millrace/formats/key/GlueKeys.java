@@ -20,9 +20,6 @@ import java.util.stream.Stream;
  */
 public final class GlueKeys {
 
-    /** The size of Glue's framing. */
-    private static final int MIN_BYTES = 18;
-
     private final TopicKeys keys;
     private final boolean areBytesTyped;
     private final Set<GlueFormat> formats = new LinkedHashSet<>();
@@ -42,7 +39,7 @@ public final class GlueKeys {
             hasOtherBinaryKeys = hasOtherBinaryKeys
                     || (areBytesTyped
                             && framing.isEmpty()
-                            && key.length >= MIN_BYTES
+                            && key.length >= Framing.GLUE_BYTES
                             && KeyNotation.TEXT.print(key).isEmpty());
         } else if (keys.subject().guess(key, headers).isPresent()) {
             keys.glueFormat(key, headers).ifPresent(formats::add);

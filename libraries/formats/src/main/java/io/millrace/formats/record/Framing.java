@@ -13,6 +13,9 @@ import java.util.UUID;
  */
 public record Framing(Kind kind, Object schema) {
 
+    /** The length of Glue's framing, in bytes. */
+    public static final int GLUE_BYTES = Kind.GLUE.length();
+
     /** The forms that serializers write. */
     public enum Kind {
         /** Confluent's, with an ID of 4 bytes. */
@@ -36,8 +39,12 @@ public record Framing(Kind kind, Object schema) {
             this.marker = marker;
         }
 
+        private int length() {
+            return marker.length + idBytes;
+        }
+
         private boolean begins(ByteBuffer bytes) {
-            boolean begins = bytes.remaining() >= marker.length + idBytes;
+            boolean begins = bytes.remaining() >= length();
             for (int i = 0; begins && i < marker.length; i++) {
                 begins = bytes.get(bytes.position() + i) == marker[i];
             }
@@ -72,6 +79,11 @@ public record Framing(Kind kind, Object schema) {
         return of(data).filter(framing -> framing.kind != Kind.GUID).isPresent();
     }
 
+    /** Returns whether the byte at the position of a buffer is the first of Glue's framing. */
+    public static boolean hasFirstByteOfGlue(ByteBuffer bytes) {
+        return bytes.hasRemaining() && bytes.get(bytes.position()) == Kind.GLUE.marker[0];
+    }
+
     public OptionalInt id() {
         return schema instanceof Integer id ? OptionalInt.of(id) : OptionalInt.empty();
     }
@@ -89,7 +101,7 @@ public record Framing(Kind kind, Object schema) {
     }
 
     int length() {
-        return kind.marker.length + kind.idBytes;
+        return kind.length();
     }
 
     byte[] bytes() {

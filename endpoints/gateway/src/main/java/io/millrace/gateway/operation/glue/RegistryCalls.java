@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 final class RegistryCalls {
 
     /** No attempt begins later than this after the request. The SDK waits for 30 seconds. */
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
@@ -57,7 +57,7 @@ final class RegistryCalls {
     private <Q, A> CompletableFuture<A> attempt(
             MethodDescriptor<Q, A> method, Q request, Duration timeout, int number) {
         return backend.callUntranslated(context, method, request, timeout).exceptionallyCompose(failure -> {
-            if (!isTransient(failure) || environment.time().monotonicNanos() - startNanos > PATIENCE.toNanos()) {
+            if (!isTransient(failure) || environment.time().monotonicNanos() - startNanos > RETRY_TIMEOUT.toNanos()) {
                 return CompletableFuture.failedFuture(failure);
             }
             CompletableFuture<Integer> next = new CompletableFuture<>();
