@@ -46,6 +46,17 @@ public interface DeliveryClient {
     Optional<RemoteDestination> describeRemote(String name);
 
     /**
+     * Describes the Iceberg table of a delivery.
+     *
+     * @param name the name of the delivery
+     * @return its state, or empty if the delivery has no such table, or no server has reported on it lately
+     * @throws MillraceException with RESOURCE_NOT_FOUND if no delivery has that name
+     */
+    default Optional<TableDescription> describeTable(String name) {
+        return Optional.empty();
+    }
+
+    /**
      * Changes where and how a delivery writes. The change takes effect with the next object.
      *
      * @param name the name of the delivery

@@ -10,10 +10,18 @@ import java.util.List;
  * @param catalog the catalog of the table
  * @param table {@code NAMESPACE.TABLE}
  * @param partitionBy the partitioning of a new table, such as {@code day(placed)}, {@code region} or {@code bucket(16, id)};
- *     {@code none} for no partitions, or an empty list for the day of arrival (none in Glue and S3 Tables)
+ *     {@code none} for no partitions, or an empty list for the day of arrival (none with a key, and in Glue and S3 Tables)
  * @param location the location of a new table, such as {@code s3://lake/orders}, or an empty string for the default
+ * @param keyColumns the columns by which records insert, update and delete rows, or an empty list to only append rows
+ * @param keyFormat how the keys of tombstones are encoded
  */
-public record IcebergDestination(Catalog catalog, String table, List<String> partitionBy, String location)
+public record IcebergDestination(
+        Catalog catalog,
+        String table,
+        List<String> partitionBy,
+        String location,
+        List<String> keyColumns,
+        KeyFormat keyFormat)
         implements RemoteDestination {
 
     /**
@@ -40,15 +48,30 @@ public record IcebergDestination(Catalog catalog, String table, List<String> par
     }
 
     /**
-     * Creates a destination, with a copy of the partitioning.
+     * Creates a destination, with copies of the lists.
+     *
+     * @param catalog the catalog of the table
+     * @param table {@code NAMESPACE.TABLE}
+     * @param partitionBy the partitioning of a new table
+     * @param location the location of a new table
+     * @param keyColumns the columns of the key
+     * @param keyFormat the format of keys
+     */
+    public IcebergDestination {
+        partitionBy = List.copyOf(partitionBy);
+        keyColumns = List.copyOf(keyColumns);
+    }
+
+    /**
+     * Creates a destination that only appends rows.
      *
      * @param catalog the catalog of the table
      * @param table {@code NAMESPACE.TABLE}
      * @param partitionBy the partitioning of a new table
      * @param location the location of a new table
      */
-    public IcebergDestination {
-        partitionBy = List.copyOf(partitionBy);
+    public IcebergDestination(Catalog catalog, String table, List<String> partitionBy, String location) {
+        this(catalog, table, partitionBy, location, List.of(), KeyFormat.AUTO);
     }
 
     /**
@@ -59,6 +82,16 @@ public record IcebergDestination(Catalog catalog, String table, List<String> par
      */
     public IcebergDestination(Catalog catalog, String table) {
         this(catalog, table, List.of(), "");
+    }
+
+    /**
+     * Returns a destination whose table has the current row of each key.
+     *
+     * @param columns the columns of the primary key
+     * @return a copy with that key
+     */
+    public IcebergDestination withPrimaryKey(String... columns) {
+        return new IcebergDestination(catalog, table, partitionBy, location, List.of(columns), keyFormat);
     }
 
     @Override

@@ -301,7 +301,14 @@ public final class DeliveryCommand {
             throws IOException {
         return connection.run(cluster -> {
             DeliveryDescription it = cluster.deliveries().describe(named.name);
-            return output.print(json(it), () -> details(it));
+            Map<String, Object> json = json(it);
+            cluster.deliveries().describeTable(named.name).ifPresent(table -> {
+                json.put("dataFiles", table.dataFiles());
+                json.put("deleteFiles", table.deleteFiles());
+                json.put("compactionFailure", table.compactionFailure());
+                json.put("tableWarning", table.warning());
+            });
+            return output.print(json, () -> details(it, json));
         });
     }
 
@@ -540,9 +547,9 @@ public final class DeliveryCommand {
         return table.lines();
     }
 
-    private static List<String> details(DeliveryDescription it) {
+    private static List<String> details(DeliveryDescription it, Map<String, Object> json) {
         Table table = Table.of("", "");
-        json(it).forEach((name, value) -> table.row(name, String.valueOf(value)));
+        json.forEach((name, value) -> table.row(name, String.valueOf(value)));
         List<String> lines = new ArrayList<>(table.body());
         lines.add("");
         lines.add("To check its progress, run: millrace group lag delivery." + it.name());

@@ -78,6 +78,8 @@ final class DeliveryDifferences {
             all.of("--iceberg", a.table(), b.table())
                     .of("--partition-by", a.partitionBy(), b.partitionBy())
                     .of("--location", a.location(), b.location())
+                    .of("--primary-key", a.keyColumns(), b.keyColumns())
+                    .of("--key-format", a.keyFormat(), b.keyFormat())
                     .ofHidden("--catalog", a.url(), b.url())
                     .of("--user", a.catalog().user(), b.catalog().user())
                     .of("--warehouse", a.catalog().warehouse(), b.catalog().warehouse())

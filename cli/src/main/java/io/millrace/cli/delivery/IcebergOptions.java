@@ -2,6 +2,7 @@ package io.millrace.cli.delivery;
 
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.IcebergDestination;
+import io.millrace.client.KeyFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +73,12 @@ final class IcebergOptions {
     }
 
     /** Returns a destination with the options that are given. */
-    IcebergDestination change(IcebergDestination present, Optional<String> user, String accessKey) {
+    IcebergDestination change(
+            IcebergDestination present,
+            Optional<String> user,
+            String accessKey,
+            List<String> keyColumns,
+            KeyFormat keyFormat) {
         boolean isOtherTable =
                 table.filter(name -> !name.equals(present.table())).isPresent();
         if (!isOtherTable && (partitionBy.isPresent() || location.isPresent())) {
@@ -91,7 +97,9 @@ final class IcebergOptions {
                         oauthScope.orElse(before.oauthScope())),
                 table.orElse(present.table()),
                 partitionBy.map(IcebergOptions::terms).orElse(present.partitionBy()),
-                location.orElse(isOtherTable ? "" : present.location()));
+                location.orElse(isOtherTable ? "" : present.location()),
+                keyColumns,
+                keyFormat);
     }
 
     /** Splits at the commas outside parentheses. */

@@ -102,7 +102,7 @@ final class RemoteOptions {
             names = "--primary-key",
             paramLabel = "COLUMNS",
             description =
-                    "Keep the PostgreSQL table current: insert, update and delete its rows by these columns, separated"
+                    "Keep the PostgreSQL or Iceberg table current: insert, update and delete its rows by these columns, separated"
                             + " by commas (default: only insert rows).")
     private Optional<String> keyColumns = Optional.empty();
 
@@ -188,7 +188,7 @@ final class RemoteOptions {
         if (isGiven()) {
             throw CommandFailure.usage(
                     "--index, --rotation, --user and --access-key-file belong to --opensearch URL,"
-                            + " --table, --primary-key and --key-format to --postgres URL, and --splunk-endpoint and --splunk-acks to --splunk URL; add that option too");
+                            + " --table to --postgres URL, --primary-key and --key-format to that or --iceberg, and --splunk-endpoint and --splunk-acks to --splunk URL; add that option too");
         }
         return Optional.empty();
     }
@@ -207,9 +207,16 @@ final class RemoteOptions {
             if (present instanceof IcebergDestination it) {
                 requireOnly(
                         "an Iceberg table",
-                        Stream.concat(iceberg.byName().keySet().stream(), Stream.of("--user"))
+                        Stream.concat(
+                                        iceberg.byName().keySet().stream(),
+                                        Stream.of("--user", "--primary-key", "--key-format"))
                                 .toArray(String[]::new));
-                return iceberg.change(it, user, key);
+                return iceberg.change(
+                        it,
+                        user,
+                        key,
+                        keyColumns.map(RemoteOptions::columns).orElse(it.keyColumns()),
+                        keyFormat.orElse(it.keyFormat()));
             }
             if (present instanceof PostgresDestination it) {
                 requireOnly("PostgreSQL", "--postgres", "--table", "--user", "--primary-key", "--key-format");

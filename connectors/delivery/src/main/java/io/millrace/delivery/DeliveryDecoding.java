@@ -3,7 +3,7 @@ package io.millrace.delivery;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.SafeText;
 import io.millrace.common.schema.Column;
-import io.millrace.delivery.destination.postgres.PostgresDestination;
+import io.millrace.delivery.destination.PrimaryKey;
 import io.millrace.delivery.format.Decoder.NotYetException;
 import io.millrace.delivery.format.SchemaDecoder;
 import io.millrace.delivery.shard.Target;
@@ -165,7 +165,7 @@ final class DeliveryDecoding {
 
     private Target decoding(Delivery withColumns, Function<Delivery, Target> targets, SchemaDecoder.Reader reader) {
         Target target = targets.apply(withColumns);
-        SchemaDecoder decoder = new SchemaDecoder(registry, time, reader, PostgresDestination.keys(withColumns));
+        SchemaDecoder decoder = new SchemaDecoder(registry, time, reader, PrimaryKey.decoding(withColumns));
         return target.decoding(decoder.step(), decoder);
     }
 

@@ -148,6 +148,7 @@ public final class DeliveryEngine implements AutoCloseable {
     private final FunctionCalls functions;
     private final DeliveryDecodings decodings;
     private final LossReports losses;
+    private final TableReports tables;
     private final ExecutorService writers;
     private final ExecutorService callers;
     private final DeliveryWorker.Parts parts;
@@ -198,6 +199,15 @@ public final class DeliveryEngine implements AutoCloseable {
         DeliveryMetrics series = new DeliveryMetrics(metrics);
         series.memory(memory::held);
         losses = new LossReports(cluster.reports(), series);
+        tables = new TableReports(
+                report -> {
+                    // A controller of the previous release would take the report for the end of a stall.
+                    if (cluster.allows().test(FeatureLevels.ICEBERG_DELETES)) {
+                        cluster.reports().accept(report);
+                    }
+                },
+                series,
+                environment.time());
         parts = new DeliveryWorker.Parts(
                 client,
                 places,
@@ -218,6 +228,7 @@ public final class DeliveryEngine implements AutoCloseable {
             List<Delivery> deliveries = cluster.deliveries().get();
             stalls.update(deliveries, name -> decodings.stall(name).or(() -> workers.stall(name)));
             losses.update(deliveries);
+            tables.update(deliveries);
         });
         reconciler = new PeriodicTask("millrace-delivery-", environment.timers(), INTERVAL, failure, this::reconcile);
     }
@@ -275,8 +286,9 @@ public final class DeliveryEngine implements AutoCloseable {
         WorkInProgress.Work work = cluster.erasures().begin(delivery);
         try {
             WorkInProgress.Work previous = lastWork.get(delivery.getName());
-            Worker worker = start(delivery, work, previous != null && previous.isOutdated());
+            DeliveryWorker worker = start(delivery, work, previous != null && previous.isOutdated());
             lastWork.put(delivery.getName(), work);
+            tables.watch(delivery, worker::tableReport);
             return worker;
         } catch (RuntimeException e) {
             work.close();
@@ -284,7 +296,7 @@ public final class DeliveryEngine implements AutoCloseable {
         }
     }
 
-    private Worker start(Delivery delivery, WorkInProgress.Work work, boolean isSuccessor) {
+    private DeliveryWorker start(Delivery delivery, WorkInProgress.Work work, boolean isSuccessor) {
         String stream = delivery.getSpec().getStreamName();
         Target target = target(delivery);
         DeliveryErasures erasures = cluster.erasures();
@@ -299,6 +311,7 @@ public final class DeliveryEngine implements AutoCloseable {
                                 .withGaps(shard ->
                                         cluster.lineages().apply(stream).getPromotedAtOrDefault(shard, 0)),
                         () -> cluster.allows().test(FeatureLevels.POSITION_ROWS),
+                        () -> cluster.allows().test(FeatureLevels.ICEBERG_DELETES),
                         () -> cluster.columnLists()
                                 .apply(delivery.getSpec().getSchemaName())
                                 .filter(columns -> !columns.equals(delivery.getSchema()))

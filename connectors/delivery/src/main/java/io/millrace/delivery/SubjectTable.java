@@ -3,6 +3,7 @@ package io.millrace.delivery;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.common.schema.Schema;
+import io.millrace.delivery.destination.PrimaryKey;
 import io.millrace.delivery.format.RowOptions;
 import io.millrace.formats.column.SubjectColumns;
 import io.millrace.formats.registry.Registry;
@@ -68,14 +69,10 @@ record SubjectTable(DeliverySpec spec, SchemaLoader.Loaded version, String messa
         return spec.getTypedTables() ? SubjectColumns.Rules.TYPED : SubjectColumns.Rules.LEGACY;
     }
 
-    private static boolean isKeyed(DeliverySpec spec) {
-        return spec.getHttp().getPostgres().getKeyColumnsCount() > 0;
-    }
-
     private static Schema columns(DeliverySpec spec, ParsedSchema schema, ParsedSchema reader, String message) {
         List<Column> fields = SubjectColumns.of(schema, reader, message, rules(spec));
         Optional<List<Column>> row = SubjectColumns.rowOfEvent(fields, RowOptions.envelope(spec), rules(spec));
-        List<Column> columns = row.isPresent() && !isKeyed(spec)
+        List<Column> columns = row.isPresent() && !PrimaryKey.of(spec).isPresent()
                 ? SubjectColumns.merged(row.get(), List.of(OPERATION))
                 : row.orElse(fields);
         return Schema.parseOfAnySize(new Schema(columns).toString());

@@ -71,6 +71,7 @@ public final class DeliveryApi implements BindableService {
     private final LifeCycle cycle;
     private final EndpointKeys endpointKeys;
     private final Stalls stalls;
+    private final ReportedTables tables;
     private final UndeliveredRecords undelivered;
     private final RandomSource random;
 
@@ -93,6 +94,7 @@ public final class DeliveryApi implements BindableService {
         this.cycle = new LifeCycle(Deliveries.KIND, backend, groups, env.time());
         this.endpointKeys = new EndpointKeys(sealing, env.random("endpoint-keys"));
         this.stalls = stalls;
+        this.tables = new ReportedTables(env.time());
         this.undelivered = undelivered;
         this.random = env.random("delivery-ids");
     }
@@ -110,8 +112,9 @@ public final class DeliveryApi implements BindableService {
                         this::changed)
                 .read(
                         DeliveryServiceGrpc.getDescribeDeliveryMethod(),
-                        request ->
-                                request.getOnlyTags() ? tags(find(request.getName())) : shown(find(request.getName())))
+                        request -> request.getOnlyTags()
+                                ? tags(find(request.getName()))
+                                : withTable(shown(find(request.getName()))))
                 .read(DeliveryServiceGrpc.getListDeliveriesMethod(), this::list)
                 .write(
                         DeliveryServiceGrpc.getPauseDeliveryMethod(),
@@ -280,9 +283,20 @@ public final class DeliveryApi implements BindableService {
                 ? List.of(new StalledSource(
                         "", progress.getStalledSinceMillis(), progress.getReason(), progress.getServer()))
                 : List.of();
-        found.filter(it -> it.getId().equals(request.getId()))
-                .ifPresent(it -> stalls.report(it.getId(), progress.getServer(), sources));
+        found.filter(it -> it.getId().equals(request.getId())).ifPresent(it -> {
+            if (request.hasTableReport()) {
+                tables.report(it.getId(), progress.getServer(), request.getTableReport());
+            } else {
+                stalls.report(it.getId(), progress.getServer(), sources);
+            }
+        });
         return found.map(this::shown).orElseGet(Delivery::getDefaultInstance);
+    }
+
+    private Delivery withTable(Delivery delivery) {
+        return tables.of(delivery.getId())
+                .map(report -> delivery.toBuilder().setTableReport(report).build())
+                .orElse(delivery);
     }
 
     private static Delivery tags(DefinitionState definition) {

@@ -240,6 +240,9 @@ final class DeliveryRequests {
 
     private static DeliverySpec checked(String name, DeliverySpec given, ClusterInfo cluster) {
         DeliverySpec spec = given;
+        if (given.getHttp().getIceberg().getKeyColumnsCount() > 0) {
+            cluster.require(FeatureLevels.ICEBERG_DELETES, "a primary key for an Iceberg table");
+        }
         if (given.getDeliveryStream().getDirectPut()) {
             String own = Deliveries.ownStream(name);
             if (!given.getStreamName().isEmpty() && !given.getStreamName().equals(own)) {

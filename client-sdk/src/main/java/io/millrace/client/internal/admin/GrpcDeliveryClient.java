@@ -9,6 +9,7 @@ import io.millrace.client.RecordEnvelope;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.RetriedErrors;
 import io.millrace.client.SearchDestination;
+import io.millrace.client.TableDescription;
 import io.millrace.client.internal.net.BlockingCalls;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -76,6 +77,17 @@ public final class GrpcDeliveryClient extends ServiceCalls<DeliveryServiceStub> 
     public DeliveryDescription describe(String name) {
         return DeliveryMessages.description(call(
                 DescribeDeliveryRequest.newBuilder().setName(name).build(), DeliveryServiceStub::describeDelivery));
+    }
+
+    @Override
+    public Optional<TableDescription> describeTable(String name) {
+        return Optional.of(call(
+                        DescribeDeliveryRequest.newBuilder().setName(name).build(),
+                        DeliveryServiceStub::describeDelivery))
+                .filter(Delivery::hasTableReport)
+                .map(Delivery::getTableReport)
+                .map(it -> new TableDescription(
+                        it.getDataFiles(), it.getDeleteFiles(), it.getCompactionFailure(), it.getWarning()));
     }
 
     @Override

@@ -41,6 +41,9 @@ final class RemoteMessages {
                     .setOauthUrl(iceberg.catalog().oauthUrl())
                     .setOauthScope(iceberg.catalog().oauthScope())
                     .setLocation(iceberg.location())
+                    .setKeyFormat(keyFormat(iceberg.keyFormat()))
+                    .clearKeyColumns()
+                    .addAllKeyColumns(iceberg.keyColumns())
                     .clearPartitionBy()
                     .addAllPartitionBy(iceberg.partitionBy());
         } else if (remote instanceof RedshiftDestination redshift) {
@@ -54,8 +57,7 @@ final class RemoteMessages {
             http.getPostgresBuilder()
                     .setName(postgres.table())
                     .setUser(postgres.user())
-                    .setKeyFormat(RecordKeyFormat.valueOf(
-                            KEY_FORMAT + postgres.keyFormat().name()))
+                    .setKeyFormat(keyFormat(postgres.keyFormat()))
                     .clearKeyColumns()
                     .addAllKeyColumns(postgres.keyColumns());
         }
@@ -72,8 +74,13 @@ final class RemoteMessages {
                     table.getWarehouse(),
                     table.getOauthUrl(),
                     table.getOauthScope());
-            return Optional.of(
-                    new IcebergDestination(catalog, table.getName(), table.getPartitionByList(), table.getLocation()));
+            return Optional.of(new IcebergDestination(
+                    catalog,
+                    table.getName(),
+                    table.getPartitionByList(),
+                    table.getLocation(),
+                    table.getKeyColumnsList(),
+                    keyFormat(table.getKeyFormatValue())));
         }
         if (http.hasPostgres()) {
             PostgresTable table = http.getPostgres();
@@ -83,7 +90,7 @@ final class RemoteMessages {
                     table.getUser(),
                     http.getAccessKey(),
                     table.getKeyColumnsList(),
-                    keyFormat(table)));
+                    keyFormat(table.getKeyFormatValue())));
         }
         if (http.hasRedshift()) {
             RedshiftTable table = http.getRedshift();
@@ -110,10 +117,15 @@ final class RemoteMessages {
                 : Optional.of(new EndpointDestination(http.getUrl(), http.getAccessKey()));
     }
 
-    private static KeyFormat keyFormat(PostgresTable table) {
-        if (table.getKeyFormat() == RecordKeyFormat.UNRECOGNIZED) {
-            throw NewerCluster.delivery("key format " + table.getKeyFormatValue());
+    private static RecordKeyFormat keyFormat(KeyFormat format) {
+        return RecordKeyFormat.valueOf(KEY_FORMAT + format.name());
+    }
+
+    private static KeyFormat keyFormat(int number) {
+        RecordKeyFormat format = RecordKeyFormat.forNumber(number);
+        if (format == null) {
+            throw NewerCluster.delivery("key format " + number);
         }
-        return KeyFormat.valueOf(table.getKeyFormat().name().substring(KEY_FORMAT.length()));
+        return KeyFormat.valueOf(format.name().substring(KEY_FORMAT.length()));
     }
 }

@@ -9,6 +9,7 @@ import io.millrace.delivery.format.RecordContents;
 import io.millrace.delivery.format.RetryCommit;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.sink.Stores;
+import io.millrace.proto.api.v1.TableReport;
 import io.millrace.workers.http.EndpointCalls;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
  * records at any time, and each is still stored once (ADR 0091).
  *
  * <p>Calls block, and throw {@link TableException} or an exception of the object store. One thread at a time may use a
- * sink, except for {@link #positions}, {@link #deleteOrphans} and {@link #steps}.
+ * sink, except for {@link #positions}, {@link #deleteOrphans}, {@link #compact}, {@link #report} and {@link #steps}.
  */
 public interface TableSink {
 
@@ -49,9 +50,21 @@ public interface TableSink {
             Consumer<RetryCommit> noteRetry,
             Predicate<Mark> endsLater) {}
 
-    /** A row, or a line for the error output, with the position of its record. */
+    /**
+     * A row, or a line for the error output, with the position of its record.
+     *
+     * @param fallback the line for the error output, if the table may still reject the row; otherwise it is empty
+     */
     @SuppressWarnings("ArrayRecordComponent") // Entries are never compared.
-    record Entry(SequenceNumber sequence, int subSequence, long arrivalMillis, boolean isRejected, byte[] bytes) {
+    record Entry(
+            SequenceNumber sequence,
+            int subSequence,
+            long arrivalMillis,
+            boolean isRejected,
+            byte[] bytes,
+            byte[] fallback) {
+
+        private static final byte[] NO_FALLBACK = {};
 
         /** Returns the entries of a record. */
         public static List<Entry> of(ConsumerRecord record, RecordContents contents) {
@@ -62,9 +75,26 @@ public interface TableSink {
                         record.subSequenceNumber(),
                         record.arrivalMillis(),
                         contents.isDeadLetter(),
-                        piece));
+                        piece,
+                        NO_FALLBACK));
             }
             return entries;
+        }
+
+        /** Returns another entry of the same record. */
+        public Entry with(boolean isRejected, byte[] bytes, byte[] fallback) {
+            return new Entry(sequence, subSequence, arrivalMillis, isRejected, bytes, fallback);
+        }
+
+        /** Returns the bytes that the entries of one record hold. They share their fallback. */
+        public static int size(List<Entry> entries) {
+            int rows = 0;
+            int fallback = 0;
+            for (Entry entry : entries) {
+                rows += entry.bytes.length;
+                fallback = Math.max(fallback, entry.fallback.length);
+            }
+            return rows + fallback;
         }
 
         /** Returns whether another entry comes from the same record. */
@@ -108,6 +138,18 @@ public interface TableSink {
      */
     record StoredReceipt(String key, ObjectBytes contents) {}
 
+    /** The memory of a server, as far as merges may use it. */
+    interface MergeMemory {
+        /** Returns the bytes for all deliveries. */
+        long limit();
+
+        /** Runs a task with some of them, or returns false if other merges have too many. */
+        boolean lend(long bytes, Runnable task);
+    }
+
+    /** Returns whether records change rows by their key. Errors must not be redelivered then. */
+    boolean isKeyed();
+
     /** Creates the table if it is missing, and checks that rows can be written to it. */
     void create();
 
@@ -146,6 +188,16 @@ public interface TableSink {
 
     /** Deletes files of this delivery that the table does not use and never will. */
     void deleteOrphans();
+
+    /**
+     * Merges some small files, if the table wants that. It does not throw. One call may run at a time, beside all others.
+     *
+     * @return whether it should be called again at once
+     */
+    boolean compact(MergeMemory memory);
+
+    /** Returns what this sink has last seen of the table. It does not block. */
+    Optional<TableReport> report();
 
     /** Returns a number that grows as long as writing makes progress. */
     long steps();

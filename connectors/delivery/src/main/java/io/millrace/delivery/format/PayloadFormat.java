@@ -3,6 +3,7 @@ package io.millrace.delivery.format;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.ConsumerRecord;
 import java.util.List;
+import java.util.Optional;
 
 /** How payloads become parts of an object. Thread-safe. */
 public interface PayloadFormat {
@@ -29,6 +30,11 @@ public interface PayloadFormat {
     /** Whether payloads go to an endpoint, and only those that it does not take become an object. */
     default boolean isForRequests() {
         return false;
+    }
+
+    /** Returns the reason for which the destination may still reject a piece, depending on what it has. */
+    default Optional<String> lateRejection(byte[] piece) {
+        return Optional.empty();
     }
 
     /** A format that can take a decoded record without its JSON text. */

@@ -3,6 +3,7 @@ package io.millrace.delivery.metrics;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /** What the deliveries of a server have done, by delivery and stream. Thread-safe. */
@@ -21,6 +22,9 @@ public final class DeliveryMetrics {
     private final Gauge freshness;
     private final Gauge stalled;
     private final Gauge memory;
+    private final Gauge dataFiles;
+    private final Gauge deleteFiles;
+    private final Gauge compactionFailing;
 
     public DeliveryMetrics(CollectorRegistry registry) {
         records = counter("millrace_delivery_records_total", "Records that are in delivered objects.", registry);
@@ -51,10 +55,23 @@ public final class DeliveryMetrics {
                         "millrace_delivery_freshness_seconds", "Age of the oldest record that is not delivered yet.")
                 .labelNames(LABELS)
                 .register(registry);
+        dataFiles = gauge(
+                "millrace_delivery_table_data_files",
+                "Data files of the Iceberg table, when this server last loaded it.",
+                registry);
+        deleteFiles = gauge("millrace_delivery_table_delete_files", "Its delete files and deletion vectors.", registry);
+        compactionFailing = gauge(
+                "millrace_delivery_compaction_failing",
+                "1 while this server cannot merge files of the Iceberg table.",
+                registry);
         memory = Gauge.build(
                         "millrace_delivery_memory_bytes",
                         "Memory of the objects that are being buffered and written; delivery.memory is its limit.")
                 .register(registry);
+    }
+
+    private static Gauge gauge(String name, String help, CollectorRegistry registry) {
+        return Gauge.build(name, help).labelNames(LABELS).register(registry);
     }
 
     private static Counter counter(String name, String help, CollectorRegistry registry) {
@@ -137,6 +154,17 @@ public final class DeliveryMetrics {
 
         public void inexact(long count) {
             inexactValues.labels(labels).inc(count);
+        }
+
+        /** Shows the state of an Iceberg table, until {@link #noTable}. */
+        public void table(long data, long deletes, boolean isFailing) {
+            dataFiles.labels(labels).set((double) data);
+            deleteFiles.labels(labels).set((double) deletes);
+            compactionFailing.labels(labels).set(isFailing ? 1 : 0);
+        }
+
+        public void noTable() {
+            List.of(dataFiles, deleteFiles, compactionFailing).forEach(gauge -> gauge.remove(labels));
         }
 
         public void retried() {

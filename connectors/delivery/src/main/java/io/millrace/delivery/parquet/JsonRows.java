@@ -10,6 +10,8 @@ import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RowOptions;
 import io.millrace.delivery.format.UnprocessableException;
 import io.millrace.delivery.row.ChangeRule;
+import io.millrace.delivery.row.KeyColumns;
+import io.millrace.delivery.row.KeyedChanges;
 import io.millrace.delivery.row.RowMapper;
 import io.millrace.formats.value.Change;
 import io.millrace.formats.value.Conversions;
@@ -17,8 +19,10 @@ import io.millrace.formats.value.Envelopes;
 import io.millrace.formats.value.JsonTrees;
 import io.millrace.formats.value.MisfitException;
 import io.millrace.formats.value.RowConversion;
+import io.millrace.formats.value.TombstoneKeys;
 import io.millrace.formats.value.ValueBudget;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,26 +48,33 @@ public final class JsonRows implements PayloadFormat.OfTrees {
     private final RowConversion conversion;
     private final ColumnType.@Nullable Group orcType;
     private final ChangeRule rule;
+    private final Optional<Key> key;
+    private final Optional<KeyedChanges> changes;
     private final List<ColumnDefault> defaults;
     /** The default or a missing node for each column. */
     private final JsonNode[] fallbacks;
 
+    /** With a key, each row ends with a {@link ChangedRow}, which its length does not count. */
+    public record Key(KeyColumns columns, TombstoneKeys tombstones) {}
+
     public JsonRows(Schema schema) {
-        this(schema, ChangeRule.NONE, Conversions.FINITE, List.of());
+        this(schema, ChangeRule.NONE, Optional.empty(), Conversions.FINITE, List.of());
     }
 
-    JsonRows(Schema schema, ChangeRule rule, Conversions conversions, List<ColumnDefault> defaults) {
-        this(schema, rule, conversions, defaults, false, RowOptions.DEFAULT);
+    JsonRows(Schema schema, ChangeRule rule, Optional<Key> key, Conversions conversions, List<ColumnDefault> defaults) {
+        this(schema, rule, key, conversions, defaults, false, RowOptions.DEFAULT);
     }
 
     /** Returns a format that also rejects the values which ORC files cannot hold. */
     public static JsonRows forOrc(Schema schema) {
-        return new JsonRows(schema, ChangeRule.NONE, Conversions.FINITE, List.of(), true, RowOptions.DEFAULT);
+        return new JsonRows(
+                schema, ChangeRule.NONE, Optional.empty(), Conversions.FINITE, List.of(), true, RowOptions.DEFAULT);
     }
 
     private JsonRows(
             Schema schema,
             ChangeRule rule,
+            Optional<Key> key,
             Conversions conversions,
             List<ColumnDefault> defaults,
             boolean isForOrc,
@@ -86,6 +97,8 @@ public final class JsonRows implements PayloadFormat.OfTrees {
         columns = new ObjectCell(all);
         envelopes = new Envelopes(schema, options.envelope());
         mapper = new RowMapper(schema);
+        this.key = key;
+        changes = key.map(it -> new KeyedChanges(it.columns(), it.tombstones(), options.envelope(), this::convert));
     }
 
     /** Returns the columns of a row: those of the schema, and then the other ones that have a default. */
@@ -98,7 +111,7 @@ public final class JsonRows implements PayloadFormat.OfTrees {
 
     @Override
     public JsonRows with(RowOptions other) {
-        return new JsonRows(schema, rule, conversions, defaults, orcType != null, other);
+        return new JsonRows(schema, rule, key, conversions, defaults, orcType != null, other);
     }
 
     @Override
@@ -137,17 +150,37 @@ public final class JsonRows implements PayloadFormat.OfTrees {
 
     private void add(Change change, ConsumerRecord record, RowBuffer buffer, List<byte[]> rows) throws MisfitException {
         ValueBudget budget = options.newBudget();
+        if (changes.isPresent()) {
+            rows.add(changed(changes.get().of(rule.apply(change, record), record, budget), buffer));
+            options.report(budget);
+            return;
+        }
         Optional<JsonNode[]> values = mapper.appended(rule.apply(change, record), record, budget);
         if (values.isEmpty()) {
             return;
         }
-        List<?> row = conversion.convert(defaults.isEmpty() ? values.get() : withDefaults(values.get()), budget);
+        List<?> row = convert(values.get(), budget);
         if (orcType != null) {
             OrcFile.check(row, orcType);
         }
         columns.take(row, buffer);
         rows.add(buffer.finishRow());
         options.report(budget);
+    }
+
+    private byte[] changed(KeyedChanges.RowChange change, RowBuffer buffer) throws MisfitException {
+        byte[] former = {};
+        if (change.former().isPresent()) {
+            columns.take(change.former().get(), buffer);
+            byte[] row = buffer.finishRow();
+            former = Arrays.copyOfRange(row, Integer.BYTES, row.length);
+        }
+        columns.take(change.values(), buffer);
+        return new ChangedRow(change.isDelete(), former, change.unchanged()).appendedTo(buffer.finishRow());
+    }
+
+    private List<@Nullable Object> convert(JsonNode[] values, ValueBudget budget) throws MisfitException {
+        return conversion.convert(defaults.isEmpty() ? values : withDefaults(values), budget);
     }
 
     /** An explicit null is a value, and stays. */

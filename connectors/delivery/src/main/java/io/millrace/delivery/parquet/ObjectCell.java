@@ -47,12 +47,32 @@ final class ObjectCell implements Cell {
     /** Gives only the first {@code count} members. */
     void giveMembers(ByteBuffer row, RecordConsumer file, int count) {
         for (int i = 0; i < count; i++) {
-            if (Cell.isNextThere(row)) {
-                file.startField(columns.get(i).name(), i);
-                cells.get(i).give(row, file);
-                file.endField(columns.get(i).name(), i);
-            }
+            giveMember(row, file, i);
         }
+    }
+
+    private void giveMember(ByteBuffer row, RecordConsumer file, int i) {
+        if (Cell.isNextThere(row)) {
+            file.startField(columns.get(i).name(), i);
+            cells.get(i).give(row, file);
+            file.endField(columns.get(i).name(), i);
+        }
+    }
+
+    /** Returns where each member begins in a whole row, and where the last one ends. */
+    int[] offsets(byte[] row, RecordConsumer ignoring) {
+        int[] offsets = new int[cells.size() + 1];
+        ByteBuffer rest = ByteBuffer.wrap(row);
+        ignoring.startMessage();
+        for (int i = 0; i < cells.size(); i++) {
+            giveMember(rest, ignoring, i);
+            offsets[i + 1] = rest.position();
+        }
+        return offsets;
+    }
+
+    List<Column> columns() {
+        return columns;
     }
 
     @Override

@@ -8,9 +8,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.parquet.conf.ParquetConfiguration;
 import org.apache.parquet.conf.PlainParquetConfiguration;
+import org.apache.parquet.example.data.Group;
 import org.apache.parquet.hadoop.ParquetWriter;
 import org.apache.parquet.hadoop.api.WriteSupport;
 import org.apache.parquet.hadoop.metadata.CompressionCodecName;
@@ -19,6 +21,7 @@ import org.apache.parquet.io.OutputFile;
 import org.apache.parquet.io.PositionOutputStream;
 import org.apache.parquet.io.api.RecordConsumer;
 import org.apache.parquet.schema.MessageType;
+import org.apache.parquet.schema.Type;
 
 /**
  * Makes a file of rows; the same rows give the same file. Parquet's library writes without Hadoop's classes if it gets its settings and codecs from
@@ -41,15 +44,14 @@ public final class ParquetFile {
      * @param compression of the file's pages
      */
     public static ObjectBytes of(ObjectBytes rows, Schema schema, Compression compression) {
-        ObjectBytes file = new ObjectBytes();
         ObjectCell columns = new ObjectCell(schema.columns());
-        try (ParquetWriter<ByteBuffer> writer = writer(file, new Rows(columns, columns.message()), compression);
-                RowSplitter splitter = new RowSplitter(writer::write)) {
+        Builder file = new Builder(columns.message(), compression, ROW_GROUP);
+        try (RowSplitter splitter = new RowSplitter(row -> file.add(fields -> columns.giveMembers(row, fields)))) {
             rows.moveTo(splitter);
         } catch (IOException e) {
             throw new UncheckedIOException("memory cannot be written", e);
         }
-        return file;
+        return file.finish().bytes();
     }
 
     /** A file and its footer, which has the statistics of its columns. */
@@ -57,28 +59,68 @@ public final class ParquetFile {
 
     /** Returns a file of rows without their lengths, in a type that may have field IDs and required fields. */
     static Written of(List<byte[]> rows, ObjectCell columns, MessageType type, Compression compression) {
-        ObjectBytes file = new ObjectBytes();
-        try {
-            ParquetWriter<ByteBuffer> writer = writer(file, new Rows(columns, type), compression);
-            try (writer) {
-                for (byte[] row : rows) {
-                    writer.write(ByteBuffer.wrap(row));
+        Builder file = new Builder(type, compression, ROW_GROUP);
+        rows.forEach(row -> file.add(fields -> columns.giveMembers(ByteBuffer.wrap(row), fields)));
+        return file.finish();
+    }
+
+    /** Gives the first fields of a row that has been read to a file with the same ones. */
+    public static void give(Group group, int fields, RecordConsumer out) {
+        for (int field = 0; field < fields; field++) {
+            Type type = group.getType().getType(field);
+            int count = group.getFieldRepetitionCount(field);
+            if (count == 0) {
+                continue;
+            }
+            out.startField(type.getName(), field);
+            for (int i = 0; i < count; i++) {
+                if (type.isPrimitive()) {
+                    group.writeValue(field, i, out);
+                } else {
+                    out.startGroup();
+                    give(group.getGroup(field, i), type.asGroupType().getFieldCount(), out);
+                    out.endGroup();
                 }
             }
-            return new Written(file, writer.getFooter());
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot be written", e);
+            out.endField(type.getName(), field);
         }
     }
 
-    private static ParquetWriter<ByteBuffer> writer(ObjectBytes file, Rows rows, Compression compression)
-            throws IOException {
-        return new FileBuilder(new MemoryFile(file), rows)
-                .withConf(new PlainParquetConfiguration())
-                .withCodecFactory(new PageCodecs())
-                .withCompressionCodec(codec(compression))
-                .withRowGroupSize(ROW_GROUP)
-                .build();
+    /** Makes a file in memory, row by row. Not thread-safe. */
+    public static final class Builder {
+        private final ObjectBytes bytes = new ObjectBytes();
+        private final ParquetWriter<Consumer<RecordConsumer>> writer;
+
+        public Builder(MessageType type, Compression compression, long rowGroupBytes) {
+            try {
+                writer = new FileBuilder(new MemoryFile(bytes), new Rows(type))
+                        .withConf(new PlainParquetConfiguration())
+                        .withCodecFactory(new PageCodecs())
+                        .withCompressionCodec(codec(compression))
+                        .withRowGroupSize(rowGroupBytes)
+                        .build();
+            } catch (IOException e) {
+                throw new UncheckedIOException("memory cannot be written", e);
+            }
+        }
+
+        /** @param row gives its fields to the file */
+        public void add(Consumer<RecordConsumer> row) {
+            try {
+                writer.write(row);
+            } catch (IOException e) {
+                throw new UncheckedIOException("memory cannot be written", e);
+            }
+        }
+
+        public Written finish() {
+            try {
+                writer.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException("memory cannot be written", e);
+            }
+            return new Written(bytes, writer.getFooter());
+        }
     }
 
     private static CompressionCodecName codec(Compression compression) {
@@ -92,7 +134,7 @@ public final class ParquetFile {
         };
     }
 
-    private static final class FileBuilder extends ParquetWriter.Builder<ByteBuffer, FileBuilder> {
+    private static final class FileBuilder extends ParquetWriter.Builder<Consumer<RecordConsumer>, FileBuilder> {
 
         private final Rows rows;
 
@@ -107,28 +149,26 @@ public final class ParquetFile {
         }
 
         @Override
-        protected WriteSupport<ByteBuffer> getWriteSupport(ParquetConfiguration settings) {
+        protected WriteSupport<Consumer<RecordConsumer>> getWriteSupport(ParquetConfiguration settings) {
             return rows;
         }
 
         @Override
         @SuppressWarnings("deprecation") // and abstract
-        protected WriteSupport<ByteBuffer> getWriteSupport(Configuration settings) {
+        protected WriteSupport<Consumer<RecordConsumer>> getWriteSupport(Configuration settings) {
             throw new UnsupportedOperationException("Hadoop is not available");
         }
     }
 
-    private static final class Rows extends WriteSupport<ByteBuffer> {
+    private static final class Rows extends WriteSupport<Consumer<RecordConsumer>> {
 
-        private final ObjectCell columns;
         private final MessageType type;
 
         @SuppressWarnings("NullAway.Init") // by prepareForWrite
         private RecordConsumer file;
 
-        Rows(ObjectCell columns, MessageType type) {
+        Rows(MessageType type) {
             this.type = type;
-            this.columns = columns;
         }
 
         @Override
@@ -148,9 +188,9 @@ public final class ParquetFile {
         }
 
         @Override
-        public void write(ByteBuffer row) {
+        public void write(Consumer<RecordConsumer> row) {
             file.startMessage();
-            columns.giveMembers(row, file);
+            row.accept(file);
             file.endMessage();
         }
     }

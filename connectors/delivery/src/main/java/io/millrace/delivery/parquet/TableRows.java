@@ -1,6 +1,7 @@
 package io.millrace.delivery.parquet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.primitives.Bytes;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.client.Header;
 import io.millrace.common.schema.Column;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -59,6 +61,7 @@ public final class TableRows implements PayloadFormat.OfTrees {
     private static final int FIXED_METADATA_BYTES = 48;
 
     private final JsonRows data;
+    private final boolean isKeyed;
     private final boolean hasMetadata;
     private final boolean omitsColumns;
     private final ObjectCell columns;
@@ -79,9 +82,11 @@ public final class TableRows implements PayloadFormat.OfTrees {
             boolean hasMetadata,
             boolean omitsColumns,
             ChangeRule rule,
+            Optional<JsonRows.Key> key,
             Conversions conversions,
             UnaryOperator<MessageType> typeInTable) {
-        data = new JsonRows(schema, rule, conversions, defaults);
+        data = new JsonRows(schema, rule, key, conversions, defaults);
+        isKeyed = key.isPresent();
         this.hasMetadata = hasMetadata;
         this.omitsColumns = omitsColumns;
         columns = new ObjectCell(Stream.concat(
@@ -94,6 +99,7 @@ public final class TableRows implements PayloadFormat.OfTrees {
 
     private TableRows(TableRows rows, JsonRows data) {
         this.data = data;
+        isKeyed = rows.isKeyed;
         hasMetadata = rows.hasMetadata;
         omitsColumns = rows.omitsColumns;
         columns = rows.columns;
@@ -196,7 +202,15 @@ public final class TableRows implements PayloadFormat.OfTrees {
     }
 
     private void checkRequiredValues(byte[] row) throws UnprocessableException {
-        RecordConsumer check = new ValidatingRecordConsumer(new FieldValues(type, new int[0]), type);
+        MessageType required = type;
+        if (isKeyed) {
+            ChangedRow change = ChangedRow.of(row);
+            if (change.isDelete()) {
+                return;
+            }
+            required = keptValues().typeWithout(change.unchanged());
+        }
+        RecordConsumer check = new ValidatingRecordConsumer(new FieldValues(type, new int[0]), required);
         try {
             check.startMessage();
             columns.giveMembers(ByteBuffer.wrap(row), check);
@@ -231,6 +245,25 @@ public final class TableRows implements PayloadFormat.OfTrees {
         return field.isPrimitive()
                 ? IntStream.of(fieldIds).anyMatch(id -> id == field.getId().intValue())
                 : field.asGroupType().getFields().stream().anyMatch(member -> hasAny(member, fieldIds));
+    }
+
+    /** Returns the row with the key that a change replaces, if it has one. */
+    public Optional<byte[]> former(ChangedRow change) {
+        return change.former().length == 0
+                ? Optional.empty()
+                : Optional.of(hasMetadata ? Bytes.concat(new byte[] {ABSENT}, change.former()) : change.former());
+    }
+
+    public KeptValues keptValues() {
+        return new KeptValues(columns, type, hasMetadata ? 1 : 0);
+    }
+
+    @Override
+    public Optional<String> lateRejection(byte[] row) {
+        return isKeyed && !ChangedRow.of(row).unchanged().isEmpty()
+                ? Optional.of(
+                        "the update leaves out an unchanged value, but the table has no row to take it from; set REPLICA IDENTITY FULL at the source, and change the row again")
+                : Optional.empty();
     }
 
     /** Returns a file of rows that {@link #pieces} has returned. */

@@ -3,6 +3,7 @@ package io.millrace.delivery.retry;
 import io.millrace.common.env.RandomSource;
 import io.millrace.delivery.destination.Output;
 import io.millrace.delivery.destination.Positions;
+import io.millrace.delivery.destination.PrimaryKey;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.format.Compression;
@@ -30,7 +31,7 @@ import java.util.function.Supplier;
  * <p>A server does this, because the user who runs the command has neither the bucket's address nor its credentials. It reads each object
  * into memory whole. The records are not written back to the stream, because all of its readers would receive them again, after newer
  * records. A separate stream for errors would let them expire, whereas an object stays in the bucket until none of its records remain.
- * Rejected changes of a PostgreSQL table with a key are not retried (ADR 0080).
+ * Rejected changes of a table with a key are not retried (ADR 0080).
  */
 public final class ErrorRetry {
 
@@ -120,7 +121,8 @@ public final class ErrorRetry {
         long open = file.countOpen(lease.read().orElseGet(RetryReceipt::none));
         Optional<Outcome> outcome = Optional.empty();
         if (open > 0) {
-            outcome = Optional.of(table.isPresent() ? append(table.get(), file, lease) : publish(file, lease, open));
+            outcome = Optional.of(
+                    table.isPresent() ? append(table.get(), file, lease, open) : publish(file, lease, open));
         }
         lease.tidy();
         if (outcome.filter(it -> it.left() > 0).isEmpty()) {
@@ -171,7 +173,10 @@ public final class ErrorRetry {
     }
 
     /** A table stages and publishes in one commit, which also stores the receipt. */
-    private Outcome append(TableSink into, ErrorFile listed, RetryLease lease) {
+    private Outcome append(TableSink into, ErrorFile listed, RetryLease lease, long count) {
+        if (into.isKeyed()) {
+            return new Outcome(listed.name(), 0, count, PrimaryKey.NO_RETRIES);
+        }
         Target target = parts.target();
         PayloadFormat format = into.open().with(target.rows());
         requireEarlierRetries(listed, () -> into.positions(Set.of()));

@@ -57,7 +57,7 @@ public final class RowMapper {
             throw new MisfitException(
                     (change.kind() == Change.Kind.DELETE ? "the record is a delete" : "the record has a null value")
                             + ", but this delivery only adds rows; add the column 'op text' to the schema to keep a log"
-                            + " of Debezium's changes, or use --primary-key to delete rows in PostgreSQL");
+                            + " of Debezium's changes, or use --primary-key to delete rows in PostgreSQL or Iceberg");
         }
         return change.kind() == Change.Kind.TOMBSTONE ? Optional.empty() : Optional.of(row(change, record, budget));
     }

@@ -1,5 +1,6 @@
 package io.millrace.delivery.shard;
 
+import io.millrace.delivery.destination.TableSink;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,7 +14,7 @@ import java.util.function.Supplier;
  * Memory of all objects that a server gathers and writes (INV-12). When those that still grow have half of it, the largest is written early; when all
  * is taken, shards wait. Thread-safe.
  */
-public final class DeliveryMemory {
+public final class DeliveryMemory implements TableSink.MergeMemory {
 
     /** Somebody whose object grows. */
     interface Holder {
@@ -39,6 +40,7 @@ public final class DeliveryMemory {
     private final Executor executor;
     private final AtomicLong held = new AtomicLong();
     private final AtomicLong growing = new AtomicLong();
+    private final AtomicLong merging = new AtomicLong();
     private final AtomicBoolean relieving = new AtomicBoolean();
     private final Set<Holder> holders = ConcurrentHashMap.newKeySet();
 
@@ -110,8 +112,27 @@ public final class DeliveryMemory {
         held.addAndGet(to - from);
     }
 
+    /** Merges get half of the memory together. Each counts as at least an eighth, so that they hold few threads. */
+    @Override
+    public boolean lend(long bytes, Runnable task) {
+        long share = Math.min(limit / 2, Math.max(bytes, limit / 8));
+        if (merging.getAndUpdate(lent -> lent + share > limit / 2 ? lent : lent + share) + share > limit / 2) {
+            return false;
+        }
+        long charged = Math.min(bytes, share);
+        held.addAndGet(charged);
+        try {
+            task.run();
+            return true;
+        } finally {
+            held.addAndGet(-charged);
+            merging.addAndGet(-share);
+        }
+    }
+
     /** Bytes that may be in use. */
-    long limit() {
+    @Override
+    public long limit() {
         return limit;
     }
 

@@ -25,6 +25,7 @@ import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.delivery.sink.Places;
 import io.millrace.objectstore.ObjectStore;
+import io.millrace.proto.api.v1.TableReport;
 import io.millrace.workers.Stall;
 import io.millrace.workers.WorkInProgress;
 import io.millrace.workers.Worker;
@@ -152,6 +153,7 @@ public final class DeliveryWorker implements Worker {
      * @param start where a group that never read the stream begins
      * @param overlap the records that may have been delivered before a restore
      * @param allowsPositionRows whether the cluster's feature level lets a database keep positions
+     * @param allowsCompaction whether that level lets the files of a table be merged
      * @param hasNewColumns whether the column list has changed, so that records must wait for the next worker
      */
     public record Source(
@@ -160,6 +162,7 @@ public final class DeliveryWorker implements Worker {
             StartPosition start,
             Overlap overlap,
             BooleanSupplier allowsPositionRows,
+            BooleanSupplier allowsCompaction,
             BooleanSupplier hasNewColumns) {}
 
     /**
@@ -198,7 +201,7 @@ public final class DeliveryWorker implements Worker {
                         parts.environment().timers(),
                         LoadQueue.LINGER),
                 erasures.safeguards());
-        table = sink.map(it -> new TableWriter(it, shardParts, parts.writers()));
+        table = sink.map(it -> new TableWriter(it, shardParts, parts.writers(), source.allowsCompaction()));
         guard = PositionGuard.of(
                 shardParts,
                 new LostRecords.Source(
@@ -275,6 +278,11 @@ public final class DeliveryWorker implements Worker {
                 .or(() -> guard.flatMap(PositionGuard::stall))
                 .or(() -> Stall.first(
                         Stream.concat(unread.stream(), shards.stream().flatMap(shard -> shard.stall().stream()))));
+    }
+
+    /** Returns what this server has last seen of the delivery's table. */
+    public Optional<TableReport> tableReport() {
+        return table.flatMap(TableWriter::report);
     }
 
     private long ageMillis() {

@@ -1,10 +1,12 @@
 package io.millrace.delivery.shard;
 
 import io.millrace.client.ConsumerRecord;
+import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RecordContents;
 import io.millrace.delivery.format.RecordStep;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Applies a delivery's first steps and its format to records, within the limits of memory. Thread-safe. */
@@ -19,6 +21,25 @@ record RecordConverter(DeliveryParts parts, List<RecordStep> steps, PayloadForma
                 parts.target().decoder());
         int compressed = compressedBytes(record);
         return fitting(record, compressed > 0 ? parts.memory().decompressing(compressed, apply) : apply.get());
+    }
+
+    /** Returns what a record adds to a table. */
+    List<TableSink.Entry> entries(ConsumerRecord record) {
+        List<TableSink.Entry> entries = TableSink.Entry.of(record, contents(record));
+        byte[] line = null;
+        for (int i = 0; i < entries.size(); i++) {
+            TableSink.Entry entry = entries.get(i);
+            Optional<String> reason = entry.isRejected() ? Optional.empty() : format.lateRejection(entry.bytes());
+            if (reason.isPresent()) {
+                line = line != null
+                        ? line
+                        : RecordContents.deadLetter(record, parts.target().deadLetters(), reason.get())
+                                .pieces()
+                                .get(0);
+                entries.set(i, entry.with(false, entry.bytes(), line));
+            }
+        }
+        return entries;
     }
 
     private int compressedBytes(ConsumerRecord record) {

@@ -5,7 +5,6 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.delivery.destination.Mark;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
-import io.millrace.delivery.format.RecordContents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,9 +60,9 @@ final class Resender implements BiConsumer<List<Mark>, List<ConsumerRecord>> {
         long bytes = 0;
         for (int i = 0; i < records.size(); i++) {
             ConsumerRecord record = records.get(i);
-            RecordContents contents = converter.contents(record);
-            entries.addAll(TableSink.Entry.of(record, contents));
-            bytes += contents.bytes();
+            List<TableSink.Entry> added = converter.entries(record);
+            entries.addAll(added);
+            bytes += TableSink.Entry.size(added);
             if (bytes >= target.route().size() || i == records.size() - 1) {
                 sink.append(List.of(
                         new TableSink.Segment(entries, record, parts.overlap().arrivedBefore(), required)));

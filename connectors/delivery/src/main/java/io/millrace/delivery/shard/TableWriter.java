@@ -11,7 +11,7 @@ import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.destination.TableSink.Entry;
 import io.millrace.delivery.destination.TableSink.Segment;
-import io.millrace.delivery.format.RecordContents;
+import io.millrace.proto.api.v1.TableReport;
 import io.millrace.workers.Stall;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,15 +43,20 @@ final class TableWriter implements DeliveryMemory.Holder {
     /** What the JVM needs for an entry apart from its bytes. */
     private static final int ENTRY_OVERHEAD = 96;
 
+    /** What it needs for the entry's key during the commit. */
+    private static final int KEY_OVERHEAD = 160;
+
     private static final byte[] NO_DATA = {};
 
     /** The records of one commit. */
     private record Batch(Map<Shard, Segment> segments, long memory, long firstArrival) {}
 
     private final TableSink sink;
+    private final long entryOverhead;
     private final DeliveryParts parts;
     private final Executor checkpoints;
     private final RandomSource random;
+    private final Compactor compactor;
     private final Object lock = new Object();
     /** Null until the table is open. */
     private volatile @Nullable RecordConverter converter;
@@ -79,9 +85,12 @@ final class TableWriter implements DeliveryMemory.Holder {
      *
      * @param parts its writers wait for the table
      * @param checkpoints waits for the consumer group, with at most one task for each shard
+     * @param allowsCompaction whether the cluster's feature level lets files be merged
      */
-    TableWriter(TableSink sink, DeliveryParts parts, Executor checkpoints) {
+    TableWriter(TableSink sink, DeliveryParts parts, Executor checkpoints, BooleanSupplier allowsCompaction) {
+        compactor = new Compactor(sink, parts, allowsCompaction);
         this.sink = sink;
+        entryOverhead = ENTRY_OVERHEAD + (sink.isKeyed() ? KEY_OVERHEAD : 0);
         this.parts = parts;
         this.checkpoints = checkpoints;
         random = parts.environment().random("delivery");
@@ -206,6 +215,7 @@ final class TableWriter implements DeliveryMemory.Holder {
                 cut();
             }
         }
+        compactor.wake();
     }
 
     private void succeeded() {
@@ -266,6 +276,7 @@ final class TableWriter implements DeliveryMemory.Holder {
     }
 
     private void cleanUp() {
+        compactor.wake();
         try {
             sink.deleteOrphans();
         } catch (RuntimeException e) {
@@ -277,8 +288,13 @@ final class TableWriter implements DeliveryMemory.Holder {
         }
     }
 
+    Optional<TableReport> report() {
+        return sink.report();
+    }
+
     /** Stops writing, and frees the memory. A commit that has begun may still succeed. */
     void close() {
+        compactor.close();
         synchronized (lock) {
             closed = true;
             List.copyOf(shards).forEach(Shard::abandon);
@@ -332,10 +348,9 @@ final class TableWriter implements DeliveryMemory.Holder {
                     return false;
                 }
             }
-            RecordContents contents = convert.contents(record);
-            List<Entry> added = Entry.of(record, contents);
-            int size = contents.bytes();
-            long memory = size + (long) ENTRY_OVERHEAD * added.size();
+            List<Entry> added = convert.entries(record);
+            int size = Entry.size(added);
+            long memory = size + entryOverhead * added.size();
             synchronized (lock) {
                 if (over || !makeRoom(size, memory)) {
                     refusedArrival = OptionalLong.of(record.arrivalMillis());
@@ -492,7 +507,7 @@ final class TableWriter implements DeliveryMemory.Holder {
         @Override
         public void abandon() {
             synchronized (lock) {
-                long memory = bytes + (long) ENTRY_OVERHEAD * entries.size();
+                long memory = bytes + entryOverhead * entries.size();
                 parts.memory().cut(memory);
                 parts.memory().resize(memory, 0);
                 growingBytes -= bytes;

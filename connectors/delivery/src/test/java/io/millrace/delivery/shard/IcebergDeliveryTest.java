@@ -96,7 +96,7 @@ class IcebergDeliveryTest {
     private void start() {
         server().sink().create();
         TestLake.Server server = server();
-        writer = new TableWriter(server.sink(), server.parts(), this::later);
+        writer = new TableWriter(server.sink(), server.parts(), this::later, () -> true);
         shard = addShard();
     }
 
@@ -515,6 +515,7 @@ class IcebergDeliveryTest {
     @Test
     void onlyOwnSnapshotsWithoutATagExpire() {
         start();
+        lake.table().updateProperties().remove("millrace.compaction").commit();
         lake.table()
                 .updateProperties()
                 .set("millrace.max-snapshots", "2")
@@ -819,7 +820,7 @@ class IcebergDeliveryTest {
     private static TableSink.Entry row(TestLake.Server server, ConsumerRecord record) {
         try {
             byte[] row = server.sink().open().pieces(record.data(), record, 0).get(0);
-            return new TableSink.Entry(record.sequenceNumber(), 0, record.arrivalMillis(), false, row);
+            return new TableSink.Entry(record.sequenceNumber(), 0, record.arrivalMillis(), false, row, new byte[0]);
         } catch (UnprocessableException e) {
             throw new AssertionError(e);
         }

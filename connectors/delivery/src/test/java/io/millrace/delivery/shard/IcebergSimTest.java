@@ -110,7 +110,8 @@ class IcebergSimTest {
 
         boolean isClosed;
 
-        @Nullable Holder holder;
+        @Nullable
+        Holder holder;
 
         /** Each restore has continued in another of the sections into which the offsets are divided. */
         final Set<Long> sections = new HashSet<>();
@@ -192,11 +193,12 @@ class IcebergSimTest {
             final long skewMillis =
                     chance(4) ? Duration.ofHours(random.nextInt(7) - 3).toMillis() : 0;
             final TestLake.Server parts = lake.server(this, this::call, this::fault, tasks::add, 4096);
-            final TableWriter writer = new TableWriter(parts.sink(), parts.parts(), tasks::add);
+            final TableWriter writer = new TableWriter(parts.sink(), parts.parts(), tasks::add, () -> true);
             boolean isFrozen;
             boolean isDead;
 
-            @Nullable JsonNode oldProperties;
+            @Nullable
+            JsonNode oldProperties;
 
             boolean hasConflict;
 

@@ -46,7 +46,8 @@ final class ModelHolder {
                 .toList();
         boolean isClosed = world.cluster.isClosed(number);
         Lease lease = world.cluster.acquire(number);
-        Optional<TableWriter> table = world.table(parts).map(sink -> new TableWriter(sink, parts, this::execute));
+        Optional<TableWriter> table =
+                world.table(parts).map(sink -> new TableWriter(sink, parts, this::execute, () -> true));
         ShardOutput shard = table.isPresent()
                 ? table.get().add("s/" + number, lease)
                 : new ShardDelivery("s/" + number, parts, lease, world.cluster.prepared(number), world.steps::finish);

@@ -17,7 +17,6 @@ import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.destination.iceberg.IcebergDestination;
 import io.millrace.delivery.function.FunctionCalls;
 import io.millrace.delivery.metrics.DeliveryMetrics;
-import io.millrace.delivery.parquet.ParquetContents;
 import io.millrace.delivery.retry.ErrorEraser;
 import io.millrace.delivery.retry.ErrorRetry;
 import io.millrace.delivery.sink.Stores;
@@ -50,6 +49,7 @@ import java.util.stream.Collectors;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.ManifestFiles;
 import org.apache.iceberg.Snapshot;
@@ -58,7 +58,6 @@ import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.expressions.Expression;
-import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.inmemory.InMemoryFileIO;
 import org.apache.iceberg.inmemory.InMemoryInputFile;
 import org.apache.iceberg.inmemory.InMemoryOutputFile;
@@ -95,6 +94,8 @@ final class TestLake {
     /** Without columns, the delivery has no schema. */
     Consumer<String> beforeLookup = key -> {};
 
+    Consumer<String> beforeRead = key -> {};
+
     TestLake(String columns, String... partitionBy) {
         delivery.getSpecBuilder()
                 .setStreamName("s")
@@ -117,6 +118,11 @@ final class TestLake {
             serversCatalog = vendor.settings("https://catalog.example/api/", serversCatalog.isManaged());
             delivery.getSpecBuilder().getHttpBuilder().clearUrl();
         }
+        return this;
+    }
+
+    TestLake keyedBy(String... columns) {
+        delivery.getSpecBuilder().getHttpBuilder().getIcebergBuilder().addAllKeyColumns(List.of(columns));
         return this;
     }
 
@@ -227,15 +233,8 @@ final class TestLake {
     }
 
     List<Group> rows() {
-        List<Group> rows = new ArrayList<>();
-        for (DataFile file : files(Expressions.alwaysTrue())) {
-            try {
-                rows.addAll(ParquetContents.rows(bytes(file.location())));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-        return rows;
+        return new OtherEngine(this)
+                .rows().stream().map(OtherEngine.Row::values).toList();
     }
 
     List<String> values(String column) {
@@ -254,7 +253,12 @@ final class TestLake {
             used.add(snapshot.manifestListLocation());
             for (ManifestFile manifest : snapshot.allManifests(table.io())) {
                 used.add(manifest.path());
-                ManifestFiles.readPaths(manifest, table.io(), table.specs()).forEach(used::add);
+                if (manifest.content() == ManifestContent.DATA) {
+                    ManifestFiles.readPaths(manifest, table.io(), table.specs()).forEach(used::add);
+                } else {
+                    ManifestFiles.readDeleteManifest(manifest, table.io(), table.specs())
+                            .forEach(file -> used.add(file.location()));
+                }
             }
         }
         return used.stream()
@@ -361,7 +365,9 @@ final class TestLake {
 
         @Override
         public Optional<InputStream> read(String key, long offset, long length) {
-            return Optional.ofNullable(objects.get(key)).map(ByteArrayInputStream::new);
+            beforeRead.accept(key);
+            return Optional.ofNullable(objects.get(key))
+                    .map(bytes -> new ByteArrayInputStream(bytes, (int) offset, (int) Math.min(length, bytes.length)));
         }
 
         @Override

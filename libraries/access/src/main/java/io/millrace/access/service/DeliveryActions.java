@@ -71,7 +71,7 @@ final class DeliveryActions {
                     .logsIn("SplunkCollector", "events ack_timeout_seconds acks_optional")
                     .logsIn("PostgresTable", "name user key_columns !key_format")
                     .logsIn("IcebergTable", "name user warehouse partition_by compression catalog_arn append_only")
-                    .logsIn("IcebergTable", "schema_arn !location !oauth_url !oauth_scope")
+                    .logsIn("IcebergTable", "schema_arn key_columns !key_format !location !oauth_url !oauth_scope")
                     .logsIn("RedshiftTable", "name user !columns !copy_options")
                     .logsIn("Decoding", "!registry_url !user !password !message")
                     .logsIn("OrcOptions", "!stripe_size_bytes !row_index_stride !bloom_filter_columns")
@@ -108,6 +108,7 @@ final class DeliveryActions {
                     .needs("millrace:ReportDelivery", (it, names) -> names.delivery(it.getName()))
                     .logs("name id version status !reason !message !from_check")
                     .logsIn("DeliveryProgress", "!server !stalled_since_millis !reason")
+                    .logsIn("TableReport", "!data_files !delete_files !sequence_number !compaction_failure !warning")
                     .routine(),
             call(DeliveryServiceGrpc.getTagDeliveryMethod(), Effect.QUOTES)
                     .needsSome(TAGS, DeliveryActions::tagging, (it, names) -> names.delivery(it.getName()))

@@ -159,6 +159,9 @@ public final class FeatureLevels {
     /** A new delivery keeps the times that its subject declares in nanoseconds. */
     public static final int NANOSECOND_COLUMNS = 11;
 
+    /** Deliveries write Iceberg's delete files, for keys and during compaction. The cleanup of earlier servers would delete them. */
+    public static final int ICEBERG_DELETES = 11;
+
     /** A stream has a placement of keys, which all routed writes follow. */
     public static final int KEY_PLACEMENT = 11;
 

@@ -151,6 +151,9 @@ final class ColumnTypes {
                                 ? new BigInteger(bytes.getBytes())
                                 : BigInteger.valueOf(((Number) stored).longValue()),
                         ((Types.DecimalType) type).scale());
+            // The column may have been widened since the file was written.
+            case LONG -> stored instanceof Integer narrow ? Long.valueOf(narrow) : stored;
+            case DOUBLE -> stored instanceof Float narrow ? Double.valueOf(narrow) : stored;
             default -> stored;
         };
     }

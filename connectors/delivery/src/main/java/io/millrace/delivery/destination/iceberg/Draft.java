@@ -1,6 +1,8 @@
 package io.millrace.delivery.destination.iceberg;
 
+import java.util.Map;
 import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.LocationProviders;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
@@ -53,9 +55,9 @@ final class Draft implements TableOperations {
         return TableFiles.metadataFolder(metadata) + files.manifests().marked(fileName, millis);
     }
 
-    /** Iceberg's providers load classes that table properties name. */
+    /** Iceberg's providers load classes that table properties name, so this one gets none. No file is written through it. */
     @Override
     public LocationProvider locationProvider() {
-        throw new UnsupportedOperationException("a draft writes no data files");
+        return LocationProviders.locationsFor(metadata.location(), Map.of());
     }
 }

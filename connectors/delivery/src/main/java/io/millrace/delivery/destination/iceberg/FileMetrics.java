@@ -1,13 +1,19 @@
 package io.millrace.delivery.destination.iceberg;
 
+import io.millrace.delivery.parquet.ParquetFile;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.Metrics;
 import org.apache.iceberg.MetricsConfig;
 import org.apache.iceberg.MetricsModes;
+import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
+import org.apache.iceberg.StructLike;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.types.Conversions;
 import org.apache.iceberg.types.Type;
@@ -30,8 +36,22 @@ final class FileMetrics {
 
     private FileMetrics() {}
 
+    /** Returns the entry of a manifest for a new file. */
+    static DataFile describe(
+            ParquetFile.Written file, String location, TableMetadata table, PartitionSpec spec, StructLike partition) {
+        DataFiles.Builder described = DataFiles.builder(spec)
+                .withPath(location)
+                .withFormat(FileFormat.PARQUET)
+                .withFileSizeInBytes(file.bytes().length())
+                .withMetrics(of(file.footer(), table))
+                .withSplitOffsets(file.footer().getBlocks().stream()
+                        .map(BlockMetaData::getStartingPos)
+                        .toList());
+        return (spec.fields().isEmpty() ? described : described.withPartition(partition)).build();
+    }
+
     /** Returns as much as the table's {@code write.metadata.metrics} properties ask for. */
-    static Metrics of(ParquetMetadata footer, TableMetadata table) {
+    private static Metrics of(ParquetMetadata footer, TableMetadata table) {
         Schema schema = table.schema();
         MetricsConfig config = MetricsConfig.from(table.properties(), schema, table.sortOrder());
         FileMetrics metrics = new FileMetrics();
@@ -39,6 +59,10 @@ final class FileMetrics {
         for (int i = 0; i < columns.size(); i++) {
             int index = i;
             int id = columns.get(i).getPrimitiveType().getId().intValue();
+            // A merged file can have row IDs and dropped columns.
+            if (schema.findField(id) == null || footer.getBlocks().isEmpty()) {
+                continue;
+            }
             List<ColumnChunkMetaData> chunks = footer.getBlocks().stream()
                     .map(it -> it.getColumns().get(index))
                     .toList();

@@ -10,10 +10,12 @@ import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.CatalogSettings;
 import io.millrace.delivery.destination.Destination;
 import io.millrace.delivery.destination.Output;
+import io.millrace.delivery.destination.PrimaryKey;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.Routes;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.destination.postgres.DatabaseUrl;
+import io.millrace.delivery.row.KeyColumns;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.HttpDestination;
@@ -26,7 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** An Apache Iceberg table, to which each record is appended exactly once. */
+/** An Apache Iceberg table, in which each record inserts, updates or deletes a row exactly once. */
 public final class IcebergDestination implements Destination {
 
     private static final int DEFAULT_SIZE_MIB = 64;
@@ -35,6 +37,7 @@ public final class IcebergDestination implements Destination {
     private static final String PART = "[\\p{L}\\p{N}_$-]{1,255}";
 
     private static final Pattern NAME = Pattern.compile("(?:" + PART + "\\.){1,8}" + PART);
+    private static final Pattern KEY_COLUMN = Pattern.compile("\\P{Cntrl}{1,255}");
     private static final Pattern LOCATION = Pattern.compile("|(?:s3[an]?://|file:/|/)[^\\p{Cntrl}?#]{1,512}");
     private static final Pattern OAUTH_URL =
             Pattern.compile("|https?://[A-Za-z0-9.:\\[\\]-]{1,300}(?:/[\\w./~-]{0,700})?");
@@ -90,6 +93,8 @@ public final class IcebergDestination implements Destination {
         }
         checkCatalog(http);
         checkTable(http.getIceberg());
+        PrimaryKey.of(spec)
+                .check("http.iceberg", KEY_COLUMN.asMatchPredicate(), "1 to 255 characters and no control characters");
         HttpDestination sized = http.getSizeMib() == 0
                 ? http.toBuilder().setSizeMib(DEFAULT_SIZE_MIB).build()
                 : http;
@@ -156,6 +161,7 @@ public final class IcebergDestination implements Destination {
         IcebergTable table = http.getIceberg();
         Optional<Schema> columns =
                 needsSchema(delivery.getSpec()) ? Optional.of(Routes.schema(delivery)) : Optional.empty();
+        columns.ifPresent(schema -> KeyColumns.of(schema, table.getKeyColumnsList()));
         CatalogSettings own = new CatalogSettings(
                 http.getUrl(),
                 table.getUser(),

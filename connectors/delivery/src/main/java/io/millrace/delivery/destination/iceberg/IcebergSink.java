@@ -1,7 +1,6 @@
 package io.millrace.delivery.destination.iceberg;
 
 import com.google.common.collect.RangeSet;
-import com.google.common.util.concurrent.MoreExecutors;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.ShardId;
@@ -11,33 +10,29 @@ import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.destination.TableSink.Entry;
+import io.millrace.delivery.destination.TableSink.MergeMemory;
 import io.millrace.delivery.destination.TableSink.Segment;
-import io.millrace.delivery.format.Compression;
 import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.format.PayloadFormat;
 import io.millrace.delivery.format.RetryCommit;
 import io.millrace.delivery.parquet.ParquetFile;
 import io.millrace.delivery.sink.Stores;
 import io.millrace.objectstore.ObjectStoreException;
+import io.millrace.proto.api.v1.TableReport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.apache.iceberg.AppendFiles;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.TableMetadata;
-import org.apache.iceberg.TableProperties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,12 +46,6 @@ import org.slf4j.LoggerFactory;
 final class IcebergSink implements TableSink {
 
     private static final Logger LOG = LoggerFactory.getLogger(IcebergSink.class);
-    /** A batch with more partitions takes several commits. */
-    private static final int MAX_FILES = 500;
-
-    private static final int MAX_CONFLICTS = 20;
-    private static final int CONFLICT_PAUSE_MILLIS = 20;
-    private static final Duration MAX_UPLOAD_AGE = Duration.ofHours(1);
     /** A younger position may belong to a new shard that this server does not know yet. */
     private static final Duration MIN_POSITION_AGE = Duration.ofDays(7);
 
@@ -65,6 +54,7 @@ final class IcebergSink implements TableSink {
      *
      * @param base the version whose positions decided which rows they have
      * @param millis the time in their names
+     * @param upsert present if they replace rows
      * @param snapshots the IDs of the snapshots in which they have been offered to the catalog
      */
     private record Upload(
@@ -72,6 +62,7 @@ final class IcebergSink implements TableSink {
             long millis,
             List<DataFile> files,
             Map<String, ShardProgress> ends,
+            Optional<Upsert> upsert,
             Optional<String> errors,
             long acceptedRecords,
             long rejectedRecords,
@@ -85,10 +76,16 @@ final class IcebergSink implements TableSink {
     private final PendingErrors errors;
     private final OrphanFiles orphans;
     private final RandomSource random;
+    private final Commits commits;
+    private final TableHealth health;
+    private final Compaction compaction;
     private final AtomicLong steps = new AtomicLong();
     private @Nullable TableLayout layout;
     private @Nullable Upload waiting;
     private long nextShardListMillis;
+
+    /** The most records of the current batch whose unchanged values may fit into one commit. */
+    private int maxRecords;
 
     IcebergSink(TableDefinition definition, TableCatalog catalog, boolean isManaged, Route route, Context context) {
         this.definition = definition;
@@ -99,6 +96,14 @@ final class IcebergSink implements TableSink {
         errors = new PendingErrors(files, route, context.places(), definition.deliveryId(), context.withoutErased());
         orphans = new OrphanFiles(files);
         random = context.environment().random("iceberg");
+        commits = new Commits(definition, files, context, random);
+        health = new TableHealth(toString(), isKeyed(), route.freshness());
+        compaction = new Compaction(catalog, files, commits, health);
+    }
+
+    @Override
+    public boolean isKeyed() {
+        return definition.key().isPresent();
     }
 
     @Override
@@ -108,8 +113,7 @@ final class IcebergSink implements TableSink {
         TableMetadata table = setup.load();
         String manifest = files.manifests().marked(new UUID(random.nextLong(), random.nextLong()) + "-m0.avro", now());
         for (String location : List.of(
-                files.ownDataFolder(table) + newName(now()) + ParquetFile.EXTENSION,
-                TableFiles.metadataFolder(table) + manifest)) {
+                commits.newPrefix(table, now()) + ParquetFile.EXTENSION, TableFiles.metadataFolder(table) + manifest)) {
             files.write(location, new ObjectBytes());
             files.discard(location);
         }
@@ -125,6 +129,7 @@ final class IcebergSink implements TableSink {
     public void append(List<Segment> segments) {
         int conflicts = 0;
         boolean isRetry = waiting != null;
+        maxRecords = Integer.MAX_VALUE;
         while (true) {
             TableMetadata base = load();
             Progress progress = progress(base);
@@ -139,7 +144,7 @@ final class IcebergSink implements TableSink {
             if (upload == null || (isRetry && !isSafeFromCleaners(upload))) {
                 waiting = upload(base, segments); // That takes time, so the table is loaded again.
             } else if (!commit(base, upload, Optional.empty())) {
-                pauseAfterConflict(++conflicts);
+                commits.pauseAfterConflict(++conflicts);
             }
             isRetry = false;
         }
@@ -174,7 +179,7 @@ final class IcebergSink implements TableSink {
      * An old file that exists is not safe either, because a cleaner may have chosen it already.
      */
     private boolean isSafeFromCleaners(Upload upload) {
-        return now() - upload.millis() < MAX_UPLOAD_AGE.toMillis()
+        return now() - upload.millis() < Commits.MAX_UPLOAD_AGE.toMillis()
                 && upload.files().stream().allMatch(file -> files.exists(file.location()))
                 && upload.errors().stream().allMatch(name -> errors.isStaged(upload.base(), name));
     }
@@ -182,6 +187,7 @@ final class IcebergSink implements TableSink {
     /** Loads the table, and completes the last commit to it. */
     private TableMetadata load() {
         TableMetadata table = setup.load();
+        health.saw(table);
         Progress progress = progress(table);
         Runnable noteRetry = () -> progress.lastRetry(table.uuid()).ifPresent(context.noteRetry());
         progress.pendingErrors().ifPresent(name -> errors.publish(table, name, noteRetry));
@@ -189,7 +195,7 @@ final class IcebergSink implements TableSink {
     }
 
     private Progress progress(TableMetadata table) {
-        return new Progress(table.properties(), definition.deliveryId());
+        return commits.progress(table);
     }
 
     private TableLayout layout() {
@@ -198,8 +204,7 @@ final class IcebergSink implements TableSink {
 
     private void requireLayout(TableMetadata table) {
         SchemaEvolution evolution = TableLayout.evolution(definition, table);
-        if (!evolution.changes().isEmpty()
-                || !layout().matches(new TableLayout(evolution, table, definition.conversions()))) {
+        if (!evolution.changes().isEmpty() || !layout().matches(new TableLayout(evolution, table, definition))) {
             throw new TableException.Changed("its columns have changed, so the uncommitted records are read again");
         }
     }
@@ -236,40 +241,26 @@ final class IcebergSink implements TableSink {
 
     /** Uploads the records that a version does not have, as far as they fit into one commit. */
     private Upload upload(TableMetadata base, List<Segment> segments) {
-        PartitionedRows rows = new PartitionedRows(base, layout().rows());
-        Progress progress = progress(base);
-        Map<String, ShardProgress> ends = new HashMap<>();
-        for (Segment segment : segments) {
-            // A server that has lost and regained a shard can have two segments of it.
-            String shardId = segment.last().shardId();
-            ShardProgress shard = Objects.requireNonNullElseGet(ends.get(shardId), () -> progress.of(shardId));
-            Predicate<Position> delivered = progress.delivered(segment.last()).or(shard::contains);
-            if (rows.partitionCount() < MAX_FILES && !delivered.test(Position.of(segment.last()))) {
-                add(segment, delivered, shard, rows);
-                ends.put(shardId, shard);
+        while (true) {
+            Selection selection = new Selection(base, progress(base), layout().rows(), segments, maxRecords);
+            long accepted = selection.rows().acceptedRecords();
+            Optional<TableKey> key = layout().key();
+            if (key.isEmpty() || selection.accepted().isEmpty()) {
+                return write(base, selection.rows(), accepted, selection.ends(), Optional.empty(), Optional.empty());
             }
-        }
-        return write(base, rows, ends, Optional.empty());
-    }
-
-    /** Adds whole records to the rows, and to the progress of their shard. */
-    private static void add(Segment segment, Predicate<Position> delivered, ShardProgress shard, PartitionedRows rows) {
-        Entry previous = null;
-        for (Entry entry : segment.entries()) {
-            if (previous == null || !entry.sharesRecordWith(previous)) {
-                if (delivered.test(Position.of(entry))) {
-                    continue;
-                }
-                if (rows.partitionCount() >= MAX_FILES) {
-                    return;
-                }
-                shard.add(Position.of(entry), segment.restoredMillis());
+            long start = context.environment().time().monotonicNanos();
+            Upsert upsert = new Upsert(key.get(), layout().rows(), selection.accepted(), files, steps::incrementAndGet);
+            Optional<List<Entry>> last =
+                    upsert.rows(base, selection.records() == 1 ? Long.MAX_VALUE : Upsert.MAX_KEPT_BYTES);
+            health.lookedUp(Duration.ofNanos(context.environment().time().monotonicNanos() - start));
+            if (last.isPresent()) {
+                PartitionedRows rows = new PartitionedRows(base, layout().rows());
+                last.get().forEach(rows::add);
+                accepted -= rows.rejected().size();
+                selection.rows().rejected().forEach(rows::add);
+                return write(base, rows, accepted, selection.ends(), Optional.of(upsert), Optional.empty());
             }
-            rows.add(entry);
-            previous = entry;
-        }
-        if (!shard.contains(Position.of(segment.last()))) {
-            shard.add(Position.of(segment.last()), segment.restoredMillis());
+            maxRecords = selection.records() / 2;
         }
     }
 
@@ -277,13 +268,15 @@ final class IcebergSink implements TableSink {
     private Upload write(
             TableMetadata base,
             PartitionedRows rows,
+            long acceptedRecords,
             Map<String, ShardProgress> ends,
+            Optional<Upsert> upsert,
             Optional<StoredReceipt> receipt) {
         orphans.register(base);
-        long millis = fileTime(base);
-        String name = newName(millis);
+        long millis = commits.fileTime(base);
+        String name = commits.newName(millis);
         List<DataFile> written =
-                rows.write(files.ownDataFolder(base) + name, compression(base), (location, contents) -> {
+                rows.write(files.ownDataFolder(base) + name, commits.compression(base), (location, contents) -> {
                     files.write(location, contents);
                     steps.incrementAndGet();
                 });
@@ -298,60 +291,32 @@ final class IcebergSink implements TableSink {
                         .map(first -> errors.stage(
                                 base, fileName, errors.newKey(definition.stream(), first, name), rejected)));
         long newlyRejected = receipt.isPresent() ? 0 : rejected.size();
-        return new Upload(base, millis, written, ends, staged, rows.acceptedRecords(), newlyRejected, new HashSet<>());
+        return new Upload(base, millis, written, ends, upsert, staged, acceptedRecords, newlyRejected, new HashSet<>());
     }
 
-    /** Another server's clock may be ahead, and files that appear older than its limit could never be committed. */
-    private long fileTime(TableMetadata base) {
-        return Math.max(now(), progress(base).oldestUpload());
-    }
-
-    private String newName(long millis) {
-        return TableFiles.timePrefix(millis) + new UUID(random.nextLong(), random.nextLong());
-    }
-
-    private Compression compression(TableMetadata table) {
-        String codec = definition.options().hasCompression()
-                ? definition.options().getCompression().name().replace("COMPRESSION_", "")
-                : table.property(TableProperties.PARQUET_COMPRESSION, "");
-        return switch (codec.toUpperCase(Locale.ROOT)) {
-            case "NONE", "UNCOMPRESSED" -> Compression.NONE;
-            case "GZIP" -> Compression.GZIP;
-            case "SNAPPY" -> Compression.SNAPPY;
-            default -> Compression.ZSTD;
-        };
-    }
-
-    /** Always adds a snapshot, even without rows, because that makes the commit fail if the table has advanced. */
+    /** Returns false after a conflict. */
     private boolean commit(TableMetadata base, Upload upload, Optional<RetryCommit> retry) {
-        Draft draft = new Draft(base, files, fileTime(base));
-        // Iceberg's shared threads would let one slow store hold up the commits of all deliveries.
-        ExecutorService thisThread = MoreExecutors.newDirectExecutorService();
-        AppendFiles append =
-                draft.table().newAppend().scanManifestsWith(thisThread).writeManifestsWith(thisThread, 1);
-        upload.files().forEach(append::appendFile);
-        append.set(SnapshotExpiry.WRITER, definition.deliveryId()).commit();
-        upload.snapshots().add(draft.current().currentSnapshot().snapshotId());
-
-        TableMetadata.Builder next = TableMetadata.buildFrom(draft.current());
-        List<Long> expired = files.isManaged()
-                ? SnapshotExpiry.excess(draft.current(), definition.deliveryId())
-                : SnapshotExpiry.expired(draft.current(), definition.deliveryId(), now());
-        if (!expired.isEmpty() && (!files.isManaged() || definition.catalog().isAmazon())) {
-            next.removeSnapshots(expired);
+        Optional<FileChanges> changes = upload.upsert()
+                .map(it -> it.changes(base, upload.files(), commits.newPrefix(base, commits.fileTime(base))))
+                .orElseGet(() -> Optional.of(FileChanges.appending(upload.files())));
+        if (changes.isEmpty()) {
+            waiting = null;
+            return false;
         }
+        Commits.Next next = commits.draft(base, changes.get()::asChange);
+        upload.snapshots().add(next.snapshotId());
         Progress progress = progress(base);
-        progress.advance(next, upload.ends(), now() - MAX_UPLOAD_AGE.toMillis(), upload.errors());
-        retry.ifPresent(it -> progress.retried(next, it));
-        forgetExpiredShards(progress, upload, next);
-        return catalog.commit(base, next.build());
+        progress.advance(next.table(), upload.ends(), upload.errors());
+        retry.ifPresent(it -> progress.retried(next.table(), it));
+        forgetExpiredShards(progress, upload, next.table());
+        return catalog.commit(base, next.table().build());
     }
 
     private void forgetExpiredShards(Progress progress, Upload upload, TableMetadata.Builder next) {
         if (now() < nextShardListMillis) {
             return;
         }
-        nextShardListMillis = now() + MAX_UPLOAD_AGE.toMillis();
+        nextShardListMillis = now() + Commits.MAX_UPLOAD_AGE.toMillis();
         long until = now() - MIN_POSITION_AGE.toMillis();
         Map<String, Position> expired = progress.positionsBefore(until);
         expired.keySet().removeAll(upload.ends().keySet());
@@ -363,19 +328,6 @@ final class IcebergSink implements TableSink {
             }
         } catch (MillraceException | ObjectStoreException e) {
             LOG.warn("The positions of expired shards stay in {} for now: {}", this, e.getMessage());
-        }
-    }
-
-    private void pauseAfterConflict(int conflicts) {
-        if (conflicts >= MAX_CONFLICTS) {
-            throw new TableException("the catalog rejected " + conflicts + " commits as conflicting; if other writers"
-                    + " commit that often, lengthen their interval");
-        }
-        try {
-            context.calls().pause(Duration.ofMillis(random.nextInt(CONFLICT_PAUSE_MILLIS * conflicts)));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new TableException("the server is stopping", e);
         }
     }
 
@@ -394,8 +346,13 @@ final class IcebergSink implements TableSink {
             if (rows.rejected().size() == retry.entries().size()) {
                 return left;
             }
-            Upload upload =
-                    write(base, rows, Map.of(), Optional.of(retry.receipt().apply(left)));
+            Upload upload = write(
+                    base,
+                    rows,
+                    rows.acceptedRecords(),
+                    Map.of(),
+                    Optional.empty(),
+                    Optional.of(retry.receipt().apply(left)));
             RetryCommit commit = new RetryCommit(
                     base.uuid(), retries(base) + 1, RetryCommit.describe(upload.acceptedRecords(), object, now()));
             if (commit(base, upload, Optional.of(commit))) {
@@ -408,7 +365,7 @@ final class IcebergSink implements TableSink {
                 count(upload);
                 return left;
             }
-            pauseAfterConflict(conflicts);
+            commits.pauseAfterConflict(conflicts);
         }
     }
 
@@ -440,12 +397,22 @@ final class IcebergSink implements TableSink {
     }
 
     @Override
+    public boolean compact(MergeMemory memory) {
+        return compaction.run(memory);
+    }
+
+    @Override
+    public Optional<TableReport> report() {
+        return health.report();
+    }
+
+    @Override
     public long steps() {
         return steps.get();
     }
 
     private long now() {
-        return context.environment().time().wallMillis();
+        return commits.now();
     }
 
     @Override

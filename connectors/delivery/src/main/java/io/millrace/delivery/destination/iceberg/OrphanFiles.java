@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.ManifestFiles;
@@ -38,8 +37,6 @@ final class OrphanFiles {
 
     /** The limit for each folder and run. The next run continues after these. */
     private static final int MAX_CANDIDATES = 50_000;
-
-    private static final Pattern OWN_NAME = Pattern.compile("\\d{13}-[^/]+");
 
     private final TableFiles files;
     private final Map<String, String> continuations = new HashMap<>();
@@ -80,7 +77,11 @@ final class OrphanFiles {
         Map<String, String> unused = new HashMap<>();
         String limit = TableFiles.timePrefix(progress.oldestUpload());
         for (String folder : List.of(files.ownDataFolder(table), files.ownMetadataFolder(table))) {
-            addCandidates(folder, "", name -> OWN_NAME.matcher(name).matches() && name.compareTo(limit) < 0, unused);
+            addCandidates(
+                    folder,
+                    "",
+                    name -> TableFiles.TIMED_NAME.matcher(name).matches() && name.compareTo(limit) < 0,
+                    unused);
         }
         for (String prefix : files.manifests().prefixes()) {
             addCandidates(
@@ -100,8 +101,8 @@ final class OrphanFiles {
             for (ManifestFile manifest :
                     SnapshotParser.fromJson(SnapshotParser.toJson(snapshot)).allManifests(files)) {
                 unused.remove(name(manifest.path()));
-                if (manifest.content() == ManifestContent.DATA && seenManifests.add(manifest.path())) {
-                    removeDataFiles(manifest, table, unused);
+                if (seenManifests.add(manifest.path())) {
+                    removeLiveFiles(manifest, table, unused);
                 }
             }
         }
@@ -120,8 +121,12 @@ final class OrphanFiles {
                 .forEach(name -> candidates.put(name, folder + name));
     }
 
-    private void removeDataFiles(ManifestFile manifest, TableMetadata table, Map<String, String> unused) {
-        try (CloseableIterable<String> locations = ManifestFiles.readPaths(manifest, files, table.specsById())) {
+    private void removeLiveFiles(ManifestFile manifest, TableMetadata table, Map<String, String> unused) {
+        try (CloseableIterable<String> locations = manifest.content() == ManifestContent.DATA
+                ? ManifestFiles.readPaths(manifest, files, table.specsById())
+                : CloseableIterable.transform(
+                        ManifestFiles.readDeleteManifest(manifest, files, table.specsById()),
+                        file -> file.location())) {
             locations.forEach(location -> unused.remove(name(location)));
         } catch (IOException e) {
             throw new TableException("the manifest " + manifest.path() + " cannot be read: " + e.getMessage(), e);

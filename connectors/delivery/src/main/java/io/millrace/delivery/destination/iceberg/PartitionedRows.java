@@ -14,14 +14,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.iceberg.DataFile;
-import org.apache.iceberg.DataFiles;
-import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.PartitionData;
 import org.apache.iceberg.PartitionField;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.transforms.Transform;
 import org.apache.iceberg.types.Type;
-import org.apache.parquet.hadoop.metadata.BlockMetaData;
 import org.jspecify.annotations.Nullable;
 
 /** Sorts rows into a table's partitions, and writes one file for each. Only one file is open at a time. Not thread-safe. */
@@ -92,22 +89,11 @@ final class PartitionedRows {
             ParquetFile.Written file = format.file(rows, compression);
             String location = prefix + "-" + files.size() + ParquetFile.EXTENSION;
             upload.accept(location, file.bytes());
-            DataFiles.Builder described = DataFiles.builder(table.spec())
-                    .withPath(location)
-                    .withFormat(FileFormat.PARQUET)
-                    .withFileSizeInBytes(file.bytes().length())
-                    .withMetrics(FileMetrics.of(file.footer(), table))
-                    .withSplitOffsets(file.footer().getBlocks().stream()
-                            .map(BlockMetaData::getStartingPos)
-                            .toList());
-            if (table.spec().isPartitioned()) {
-                PartitionData partition = new PartitionData(table.spec().partitionType());
-                for (int i = 0; i < values.size(); i++) {
-                    partition.set(i, values.get(i));
-                }
-                described.withPartition(partition);
+            PartitionData partition = new PartitionData(table.spec().partitionType());
+            for (int i = 0; i < values.size(); i++) {
+                partition.set(i, values.get(i));
             }
-            files.add(described.build());
+            files.add(FileMetrics.describe(file, location, table, table.spec(), partition));
         });
         return files;
     }

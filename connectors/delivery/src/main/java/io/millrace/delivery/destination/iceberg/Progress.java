@@ -124,9 +124,13 @@ final class Progress {
         return positions;
     }
 
+    /** Records that files from before a time may no longer be committed. */
+    void limitUploads(TableMetadata.Builder next, long oldestUpload) {
+        next.setProperties(Map.of(prefix + OLDEST_UPLOAD, Long.toString(Math.max(oldestUpload(), oldestUpload))));
+    }
+
     /** Records a commit. The previous commit's errors must have been published. */
-    void advance(
-            TableMetadata.Builder next, Map<String, ShardProgress> ends, long oldestUpload, Optional<String> errors) {
+    void advance(TableMetadata.Builder next, Map<String, ShardProgress> ends, Optional<String> errors) {
         Map<String, String> changed = new HashMap<>();
         ends.forEach((shardId, shard) -> {
             changed.put(prefix + shardId, shard.last().toString());
@@ -134,7 +138,7 @@ final class Progress {
                 changed.put(prefix + GAPS + shardId, shard.gaps());
             }
         });
-        changed.put(prefix + OLDEST_UPLOAD, Long.toString(Math.max(oldestUpload(), oldestUpload)));
+
         changed.put(prefix + PENDING_ERRORS, errors.orElse(""));
         next.setProperties(changed);
     }

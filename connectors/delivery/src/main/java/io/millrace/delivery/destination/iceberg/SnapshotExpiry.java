@@ -53,6 +53,7 @@ final class SnapshotExpiry {
         int min = Objects.requireNonNullElse(
                 main.minSnapshotsToKeep(), table.propertyAsInt(TableProperties.MIN_SNAPSHOTS_TO_KEEP, 1));
         int max = table.propertyAsInt(MAX_SNAPSHOTS, defaultMax);
+        ManifestNames names = new ManifestNames(deliveryId);
         Set<Long> named =
                 table.refs().values().stream().map(SnapshotRef::snapshotId).collect(Collectors.toSet());
         List<Snapshot> newestFirst = table.snapshots().stream()
@@ -61,9 +62,15 @@ final class SnapshotExpiry {
                 .sorted(Comparator.comparingLong(Snapshot::sequenceNumber).reversed())
                 .toList();
         return IntStream.range(Math.max(1, min), newestFirst.size())
-                .filter(rank -> rank >= max || nowMillis - newestFirst.get(rank).timestampMillis() > maxAge)
+                .filter(rank -> rank >= max || nowMillis - millis(newestFirst.get(rank), names) > maxAge)
                 .mapToObj(rank -> newestFirst.get(rank).snapshotId())
                 .filter(id -> !named.contains(id))
                 .toList();
+    }
+
+    /** Returns the time of a snapshot by the delivery's clock. Iceberg's library stamps it with a clock of its own. */
+    private static long millis(Snapshot snapshot, ManifestNames names) {
+        String list = snapshot.manifestListLocation();
+        return names.millis(list.substring(list.lastIndexOf('/') + 1)).orElse(snapshot.timestampMillis());
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Keeps changes from vanishing on their way into a table. A value for a column that cannot be written is an error. A tombstone
+ * Keeps changes from vanishing on their way into a table. A value for a column that cannot be written is an error. Without a primary key, a tombstone
  * becomes a delete, unless it directly follows the delete of its key, as Debezium's do. If the writer restarts between the two, the
  * table has that delete twice, which leaves the last row of the key the same.
  */
@@ -30,10 +30,12 @@ final class TableChanges implements ChangeRule {
     private final List<Unwritable> unwritable;
     private final Members members;
     private final boolean storesKeys;
+    private final boolean isKeyed;
     /** The key of each shard whose last record, apart from tombstones, was a delete. */
     private final Map<String, byte[]> deleted = new ConcurrentHashMap<>();
 
-    TableChanges(List<Column> columns, List<List<String>> unwritablePaths) {
+    TableChanges(List<Column> columns, List<List<String>> unwritablePaths, boolean isKeyed) {
+        this.isKeyed = isKeyed;
         unwritable = unwritablePaths.stream()
                 .map(path -> new Unwritable(
                         String.join(".", path),
@@ -47,6 +49,9 @@ final class TableChanges implements ChangeRule {
 
     @Override
     public Change apply(Change change, ConsumerRecord record) throws MisfitException {
+        if (isKeyed && change.kind() != Change.Kind.WRITE) {
+            return change;
+        }
         byte[] key = change.kind() == Change.Kind.WRITE ? null : record.key();
         if (change.kind() == Change.Kind.TOMBSTONE) {
             return key == null || Arrays.equals(key, deleted.get(record.shardId())) ? change : delete(key);

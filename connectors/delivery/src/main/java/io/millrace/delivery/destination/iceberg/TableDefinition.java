@@ -3,6 +3,7 @@ package io.millrace.delivery.destination.iceberg;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.CatalogKind;
+import io.millrace.delivery.destination.PrimaryKey;
 import io.millrace.delivery.sink.Stores;
 import io.millrace.formats.value.Conversions;
 import io.millrace.proto.api.v1.Delivery;
@@ -23,6 +24,10 @@ record TableDefinition(Delivery delivery, Optional<Schema> columns, CatalogKind 
 
     String stream() {
         return delivery.getSpec().getStreamName();
+    }
+
+    PrimaryKey key() {
+        return PrimaryKey.of(delivery.getSpec());
     }
 
     IcebergTable options() {

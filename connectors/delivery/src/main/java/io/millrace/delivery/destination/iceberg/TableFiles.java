@@ -1,7 +1,9 @@
 package io.millrace.delivery.destination.iceberg;
 
+import com.google.common.io.ByteStreams;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.format.ObjectBytes;
+import io.millrace.delivery.parquet.ParquetColumns;
 import io.millrace.delivery.sink.Stores;
 import io.millrace.objectstore.Content;
 import io.millrace.objectstore.ObjectStore;
@@ -10,6 +12,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.iceberg.ContentFile;
+import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.inmemory.InMemoryInputFile;
@@ -28,8 +36,14 @@ final class TableFiles implements FileIO {
 
     private static final long serialVersionUID = 1;
     private static final Logger LOG = LoggerFactory.getLogger(TableFiles.class);
-    /** Only metadata is read, and each file of it is held in memory. */
+    /** A smaller Parquet file is fetched with one request. */
+    private static final int SMALL_FILE_BYTES = 1 << 20;
+
+    /** Each file of metadata is held in memory. */
     private static final int MAX_READ_BYTES = 256 << 20;
+
+    /** The names that begin with a {@link #timePrefix}. */
+    static final Pattern TIMED_NAME = Pattern.compile("(\\d{13})-[^/]+");
 
     private final transient Stores places;
     private final String ownFolder;
@@ -76,6 +90,13 @@ final class TableFiles implements FileIO {
         return String.format(Locale.ROOT, "%013d-", millis);
     }
 
+    /** Returns the time in the name of a data file of the delivery, or empty for another writer's. */
+    OptionalLong ownFileTime(TableMetadata table, String location) {
+        String folder = ownDataFolder(table);
+        Matcher name = TIMED_NAME.matcher(location.startsWith(folder) ? location.substring(folder.length()) : "");
+        return name.matches() ? OptionalLong.of(Long.parseLong(name.group(1))) : OptionalLong.empty();
+    }
+
     Stores.Located locate(String location) {
         return places.locate(location);
     }
@@ -112,6 +133,45 @@ final class TableFiles implements FileIO {
         }
     }
 
+    /** Returns exactly these bytes of a file. */
+    byte[] read(String location, long offset, int length) {
+        Stores.Located file = locate(location);
+        try (InputStream in = file.store().read(file.key(), offset, length).orElseThrow(() -> missing(location))) {
+            byte[] bytes = new byte[length];
+            ByteStreams.readFully(in, bytes);
+            return bytes;
+        } catch (IOException e) {
+            throw new ObjectStoreException(
+                    "cannot read " + length + " bytes of " + file.key() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static TableException missing(String location) {
+        return new TableException("the table's file " + location + " does not exist");
+    }
+
+    /** Opens a data or delete file of any writer. Whatever goes wrong while it is read is reported with its location. */
+    void readParquet(ContentFile<?> file, Consumer<ParquetColumns> reader) {
+        String location = file.location();
+        long length = file.fileSizeInBytes();
+        try {
+            if (file.format() != FileFormat.PARQUET) {
+                throw new IOException("it has the format " + file.format());
+            }
+            reader.accept(
+                    length <= SMALL_FILE_BYTES
+                            ? ParquetColumns.of(read(location, 0, (int) length))
+                            : new ParquetColumns((offset, count) -> read(location, offset, count), length));
+        } catch (TableException | ObjectStoreException e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            throw new TableException(
+                    "the table's file " + location + " cannot be read (" + e.getMessage()
+                            + "); rewrite it with a query engine, as Parquet with zstd, snappy or gzip",
+                    e);
+        }
+    }
+
     /** Deletes a file that only takes up space, so a failure is logged and not thrown. */
     void discard(String location) {
         if (isManaged) {
@@ -135,10 +195,7 @@ final class TableFiles implements FileIO {
 
     @Override
     public InputFile newInputFile(String location) {
-        return new InMemoryInputFile(
-                location,
-                read(location)
-                        .orElseThrow(() -> new TableException("the table's file " + location + " does not exist")));
+        return new InMemoryInputFile(location, read(location).orElseThrow(() -> missing(location)));
     }
 
     @Override

@@ -4,12 +4,15 @@ import io.millrace.common.schema.Column;
 import io.millrace.common.schema.Schema;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.parquet.ColumnDefault;
+import io.millrace.delivery.parquet.JsonRows;
 import io.millrace.delivery.parquet.TableRows;
+import io.millrace.delivery.row.KeyColumns;
 import io.millrace.formats.value.Conversions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,9 +37,11 @@ final class TableLayout {
     private final List<List<String>> unwritable;
     private final List<ColumnDefault> defaults;
     private final TableRows rows;
+    private final Optional<TableKey> key;
 
     /** The table must need none of the evolution's changes. */
-    TableLayout(SchemaEvolution evolution, TableMetadata table, Conversions conversions) {
+    TableLayout(SchemaEvolution evolution, TableMetadata table, TableDefinition definition) {
+        Conversions conversions = definition.conversions();
         columns = evolution.columns();
         renamed = evolution.renamed();
         unwritable = evolution.unwritable();
@@ -47,14 +52,23 @@ final class TableLayout {
                     + "' of the table does not have the type of record metadata; rename or drop it");
         }
         List<NestedField> fields = table.schema().columns();
+        List<Integer> keyColumns = TableKey.positions(definition.key().columns(), data);
         rows = new TableRows(
                 new Schema(data),
                 defaults,
                 data.size() < columns.size(),
                 !evolution.dropped().isEmpty(),
-                new TableChanges(columns, unwritable),
+                new TableChanges(columns, unwritable, !keyColumns.isEmpty()),
+                keyColumns.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new JsonRows.Key(
+                                new KeyColumns(new Schema(data), keyColumns),
+                                definition.key().newTombstoneKeys())),
                 conversions,
                 plain -> new MessageType(plain.getName(), withFields(plain, fields)));
+        key = keyColumns.isEmpty()
+                ? Optional.empty()
+                : Optional.of(TableKey.of(table.schema(), keyColumns.stream().mapToInt(rows.keptValues()::fieldId)));
     }
 
     /** Returns what a table needs for a delivery's rows. */
@@ -95,6 +109,11 @@ final class TableLayout {
 
     private static boolean isMetadata(Column column) {
         return column.name().equalsIgnoreCase(TableRows.METADATA.name());
+    }
+
+    /** Returns empty if rows are only appended. */
+    Optional<TableKey> key() {
+        return key;
     }
 
     TableRows rows() {

@@ -4,6 +4,7 @@ import io.millrace.common.error.SafeText;
 import io.millrace.common.schema.Column;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.delivery.destination.CatalogKind;
+import io.millrace.delivery.destination.PrimaryKey;
 import io.millrace.delivery.destination.TableException;
 import io.millrace.delivery.parquet.TableRows;
 import java.time.Duration;
@@ -61,14 +62,19 @@ final class TableSetup {
                 ColumnTypes.toIceberg(new ColumnType.Group(columns), new AtomicInteger(), definition.catalog())
                         .asStructType()
                         .fields());
-        PartitionSpec partitions =
-                PartitionTerms.spec(definition.options().getPartitionByList(), schema, definition.catalog());
+        List<String> terms = definition.options().getPartitionByList();
+        PrimaryKey key = definition.key();
+        schema = TableKey.declared(schema, key.columns());
+        // The row of a key would move with the time of its last change.
+        PartitionSpec partitions = key.isPresent() && terms.isEmpty()
+                ? PartitionSpec.unpartitioned()
+                : PartitionTerms.spec(terms, schema, definition.catalog());
         if (!definition.options().getLocation().isEmpty()) {
             var unused = files.locate(definition.options().getLocation() + "/");
         }
         Map<String, String> properties = new HashMap<>(NEW_TABLE_PROPERTIES);
         if (!files.isManaged()) {
-            properties.put(TableProperties.MAX_SNAPSHOT_AGE_MS, SNAPSHOT_AGE);
+            properties.putAll(Compaction.NEW_TABLE_PROPERTIES);
         }
         try {
             catalog.create(schema, partitions, properties);
@@ -102,7 +108,7 @@ final class TableSetup {
                             SafeText.of(definition.delivery().getName()),
                             evolution.dropped());
                 }
-                return new TableLayout(evolution, base, definition.conversions());
+                return new TableLayout(evolution, base, definition);
             }
             Draft draft = new Draft(base, files, 0);
             UpdateSchema update = draft.table().updateSchema();

@@ -2,33 +2,24 @@ package io.millrace.delivery.destination.postgres;
 
 import static io.millrace.common.delivery.FieldChecks.invalid;
 
-import io.millrace.client.KeyFormat;
 import io.millrace.common.delivery.EndpointChecks;
 import io.millrace.common.delivery.EndpointUrls;
 import io.millrace.common.delivery.FirehosePrefix;
 import io.millrace.delivery.destination.Destination;
+import io.millrace.delivery.destination.PrimaryKey;
 import io.millrace.delivery.destination.Route;
 import io.millrace.delivery.destination.Routes;
-import io.millrace.formats.record.KeyDecoder;
 import io.millrace.formats.value.TombstoneKeys;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.HttpDestination;
 import io.millrace.proto.api.v1.PostgresTable;
 import io.millrace.proto.api.v1.RecordFormat;
-import io.millrace.proto.api.v1.RecordKeyFormat;
-import java.util.List;
-import java.util.Set;
 
 /** A table of PostgreSQL, in which each record inserts, updates or deletes a row exactly once. */
 public final class PostgresDestination implements Destination {
 
-    static final String KEY_FORMAT_OPTION = "--key-format";
-
     private static final int MAX_SIZE_MIB = 64;
-
-    /** An index of PostgreSQL has no more. */
-    private static final int MAX_KEY_COLUMNS = 32;
 
     @Override
     public String description() {
@@ -79,44 +70,10 @@ public final class PostgresDestination implements Destination {
             throw invalid(
                     "http.postgres.user", http.getPostgres().getUser(), "have 1 to 63 bytes and no control characters");
         }
-        checkKey(http.getPostgres().getKeyColumnsList());
-        checkKeyFormat(spec);
+        PrimaryKey.of(spec).check("http.postgres", Table::isIdentifier, "1 to 63 bytes and no control characters");
         return spec.toBuilder()
                 .setHttp(EndpointChecks.checked(name, http, MAX_SIZE_MIB))
                 .build();
-    }
-
-    private static void checkKeyFormat(DeliverySpec spec) {
-        PostgresTable table = spec.getHttp().getPostgres();
-        RecordKeyFormat format = table.getKeyFormat();
-        if (format == RecordKeyFormat.KEY_FORMAT_AUTO) {
-            return;
-        }
-        if (format == RecordKeyFormat.UNRECOGNIZED) {
-            throw invalid(
-                    "http.postgres.key_format", table.getKeyFormatValue(), "be a value that this version supports");
-        }
-        if (table.getKeyColumnsCount() == 0) {
-            throw invalid("http.postgres.key_format", format, "be set only together with a primary key");
-        }
-        if (format == RecordKeyFormat.KEY_FORMAT_SCHEMA && !spec.hasDecoding()) {
-            throw invalid("http.postgres.key_format", format, "be used only by a delivery that decodes its records");
-        }
-    }
-
-    private static void checkKey(List<String> columns) {
-        if (columns.isEmpty()) {
-            return;
-        }
-        if (columns.size() > MAX_KEY_COLUMNS
-                || Set.copyOf(columns).size() < columns.size()
-                || !columns.stream().allMatch(Table::isIdentifier)) {
-            throw invalid(
-                    "http.postgres.key_columns",
-                    String.join(",", columns),
-                    "be at most " + MAX_KEY_COLUMNS
-                            + " different names, each with 1 to 63 bytes and no control characters");
-        }
     }
 
     @Override
@@ -126,8 +83,7 @@ public final class PostgresDestination implements Destination {
                 DatabaseUrl.parse(http.getUrl()).orElseThrow(),
                 http.getPostgres().getUser(),
                 accessKey);
-        TombstoneKeys tombstones =
-                new TombstoneKeys(keyFormat(delivery), !delivery.getSpec().getTypedTables(), KEY_FORMAT_OPTION);
+        TombstoneKeys tombstones = PrimaryKey.of(delivery.getSpec()).newTombstoneKeys();
         return Routes.remote(
                 delivery,
                 new PostgresRecipient(delivery.getName(), database, layout(delivery), changes(delivery), tombstones),
@@ -138,28 +94,6 @@ public final class PostgresDestination implements Destination {
         PostgresTable table = delivery.getSpec().getHttp().getPostgres();
         return Layout.of(
                 Table.parse(table.getName()).orElseThrow(), Routes.schema(delivery), table.getKeyColumnsList());
-    }
-
-    /** Returns how the keys of any delivery are decoded. It must have its columns. */
-    public static KeyDecoder.Settings keys(Delivery delivery) {
-        return delivery.getSpec().getHttp().getPostgres().getKeyColumnsCount() == 0
-                ? KeyDecoder.Settings.NONE
-                : new KeyDecoder.Settings(
-                        keyFormat(delivery),
-                        delivery.getSpec().getStreamName(),
-                        layout(delivery).integerKey().isPresent());
-    }
-
-    private static KeyFormat keyFormat(Delivery delivery) {
-        return switch (delivery.getSpec().getHttp().getPostgres().getKeyFormat()) {
-            case KEY_FORMAT_AUTO -> KeyFormat.AUTO;
-            case KEY_FORMAT_TEXT -> KeyFormat.TEXT;
-            case KEY_FORMAT_INTEGER -> KeyFormat.INTEGER;
-            case KEY_FORMAT_SCHEMA -> KeyFormat.SCHEMA;
-            case UNRECOGNIZED ->
-                throw new IllegalArgumentException(
-                        "this server's version does not support the key format; upgrade the server");
-        };
     }
 
     private static PostgresRecipient.Changes changes(Delivery delivery) {

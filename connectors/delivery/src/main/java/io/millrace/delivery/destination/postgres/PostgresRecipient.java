@@ -3,6 +3,7 @@ package io.millrace.delivery.destination.postgres;
 import io.millrace.client.KeyFormat;
 import io.millrace.common.schema.ColumnType;
 import io.millrace.delivery.destination.Positions;
+import io.millrace.delivery.destination.PrimaryKey;
 import io.millrace.delivery.destination.Recipient;
 import io.millrace.delivery.format.DocumentLines;
 import io.millrace.delivery.format.Failure;
@@ -78,12 +79,7 @@ final class PostgresRecipient implements Recipient {
     }
 
     PostgresRecipient(String delivery, Database database, Layout layout, Changes changes) {
-        this(
-                delivery,
-                database,
-                layout,
-                changes,
-                new TombstoneKeys(KeyFormat.AUTO, false, PostgresDestination.KEY_FORMAT_OPTION));
+        this(delivery, database, layout, changes, new TombstoneKeys(KeyFormat.AUTO, false, PrimaryKey.FORMAT_OPTION));
     }
 
     PostgresRecipient(String delivery, Database database, Layout layout, Changes changes, TombstoneKeys tombstones) {
@@ -105,11 +101,7 @@ final class PostgresRecipient implements Recipient {
 
     @Override
     public Optional<String> reasonAgainstRetries() {
-        return layout.isKeyed()
-                ? Optional.of(
-                        "a delivery with --primary-key does not retry changes, because they could overwrite newer ones;"
-                                + " change the rows again at their source, or replay the stream with a new delivery")
-                : Optional.empty();
+        return layout.isKeyed() ? Optional.of(PrimaryKey.NO_RETRIES) : Optional.empty();
     }
 
     @Override

@@ -59,9 +59,8 @@ final class IcebergDestinations {
         }
         Input table = tables.get(0);
         if (!table.texts("UniqueKeys").isEmpty()) {
-            throw Failures.invalid(
-                    "UniqueKeys is not supported: rows are only appended. Use a view that keeps the last row"
-                            + " of each key.");
+            throw Failures.invalid("UniqueKeys is not supported: Firehose's operations cannot be routed. Use"
+                    + " `millrace delivery create --iceberg` with --primary-key.");
         }
         if (table.has("PartitionSpec")) {
             throw Failures.invalid(

@@ -1,4 +1,4 @@
-package io.millrace.delivery.destination.postgres;
+package io.millrace.delivery.row;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BinaryNode;
