@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.cli.ClientCommands;
 import io.millrace.cli.MillraceCommand;
 import io.millrace.common.file.NativeLibraries;
+import io.millrace.common.net.NameCache;
 
 /** Entry point of the command line. Its name stands in scripts and images, so it stays. */
 public final class MillraceMain {

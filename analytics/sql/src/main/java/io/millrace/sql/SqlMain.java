@@ -4,6 +4,7 @@ import io.millrace.common.file.NativeLibraries;
 import io.millrace.common.file.TextFile;
 import io.millrace.common.file.UnreadableTextException;
 import io.millrace.common.net.Endpoint;
+import io.millrace.common.net.NameCache;
 import io.millrace.flink.MillraceOptions;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -161,6 +162,7 @@ public final class SqlMain implements Callable<Integer> {
     }
 
     public static void main(String[] args) {
+        NameCache.configure();
         NativeLibraries.configure();
         System.exit(run(
                 new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8),

@@ -1,6 +1,7 @@
 package io.millrace.agent;
 
 import io.millrace.common.file.UserPath;
+import io.millrace.common.net.NameCache;
 import java.nio.file.Path;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -11,6 +12,7 @@ public final class AgentMain {
     private AgentMain() {}
 
     public static void main(String[] args) {
+        NameCache.configure();
         AgentLog.quiet();
         CommandLine command = new CommandLine(new AgentCommand())
                 .setCommandName("millrace-agent")

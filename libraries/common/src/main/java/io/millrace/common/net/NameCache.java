@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.common.net;
 
 import java.security.Security;
 
@@ -7,7 +7,7 @@ import java.security.Security;
  * gRPC reads a system property of the same name. Here the option counts for both. A pod that moves is unknown for a moment and has another
  * address then, so it counts for names that are unknown too.
  */
-final class NameCache {
+public final class NameCache {
 
     private static final String SECONDS = "networkaddress.cache.ttl";
     private static final String SECONDS_WITHOUT_ANSWER = "networkaddress.cache.negative.ttl";
@@ -15,7 +15,7 @@ final class NameCache {
     private NameCache() {}
 
     /** Has no effect after the first look-up. */
-    static void configure() {
+    public static void configure() {
         String seconds = System.getProperty(SECONDS);
         if (seconds != null) {
             Security.setProperty(SECONDS, seconds);
