@@ -13,6 +13,7 @@ import io.millrace.common.limits.Limits;
 import io.millrace.proto.api.v1.CanStopNodeRequest;
 import io.millrace.proto.api.v1.ClusterStatusRequest;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
+import io.millrace.proto.api.v1.DrainNodeRequest;
 import io.millrace.proto.api.v1.FinalizeUpgradeRequest;
 import io.millrace.proto.api.v1.FinalizeUpgradeResponse;
 import io.millrace.proto.api.v1.ListNodesRequest;
@@ -76,6 +77,23 @@ class OperationsTest {
         assertThat(objections("n2")).isEmpty();
         cluster.stops(3);
         assertThat(objections("n2")).anyMatch(reason -> reason.contains("n3 was stopped"));
+    }
+
+    /** It does not come back, so its turn would delay the next node by a minute. */
+    @Test
+    void drainedNodesDoNotTakeTurnsToStop() {
+        cluster.ready();
+        cluster.stops(3); // So that no replica is moved to the new one.
+        cluster.register("n8", "zone-1", 1);
+        cluster.register("n9", "zone-1", 1);
+        var drained = cluster.operations(1)
+                .drainNode(DrainNodeRequest.newBuilder().setNodeId("n9").build());
+        assertThat(drained.getReplicaCount()).isZero();
+
+        assertThat(claim("n9")).isEmpty();
+        assertThat(claim("n8")).isEmpty();
+        assertThat(claim("n9")).isEmpty();
+        assertThat(claim("n2")).anyMatch(reason -> reason.contains("Node n8 was told"));
     }
 
     @Test
@@ -200,6 +218,15 @@ class OperationsTest {
     private List<String> objections(String node) {
         return cluster.operations(1)
                 .canStopNode(CanStopNodeRequest.newBuilder().setNodeId(node).build())
+                .getReasonsList();
+    }
+
+    private List<String> claim(String node) {
+        return cluster.operations(1)
+                .canStopNode(CanStopNodeRequest.newBuilder()
+                        .setNodeId(node)
+                        .setClaim(true)
+                        .build())
                 .getReasonsList();
     }
 

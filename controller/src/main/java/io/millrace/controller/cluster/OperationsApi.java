@@ -210,17 +210,28 @@ public final class OperationsApi implements BindableService {
         return MetadataCommands.assignNode(node, NodeDuty.DRAINING);
     }
 
-    /** Also counts replicas that were on their way to the node: they arrive, and are moved away again. */
     private DrainNodeResponse assigned(String node) {
-        NodeId id = id(node);
-        MetadataImage image = backend.image();
-        long held = image.groups().values().stream()
-                .filter(group -> group.replicas().contains(id))
-                .count();
-        long arriving = image.relocations().filter(move -> move.to().equals(id)).count();
         return DrainNodeResponse.newBuilder()
-                .setReplicaCount((int) (held + arriving))
+                .setReplicaCount(replicas(backend.image(), id(node)))
                 .build();
+    }
+
+    /** Also counts replicas that were on their way to the node: they arrive, and are moved away again. */
+    private static int replicas(MetadataImage image, NodeId node) {
+        long held = image.groups().values().stream()
+                .filter(group -> group.replicas().contains(node))
+                .count();
+        long arriving =
+                image.relocations().filter(move -> move.to().equals(node)).count();
+        return (int) (held + arriving);
+    }
+
+    private static boolean isDrained(MetadataImage image, NodeId node) {
+        NodeInfo info = image.nodes().get(node);
+        return info != null
+                && !info.serves()
+                && replicas(image, node) == 0
+                && image.relocations().noneMatch(move -> move.from().equals(node));
     }
 
     private MetadataEntry remove(RemoveNodeRequest request) {
@@ -256,6 +267,10 @@ public final class OperationsApi implements BindableService {
                     ErrorCode.RESOURCE_NOT_FOUND,
                     "There is no node " + node + "; the nodes are "
                             + image.nodes().keySet() + ".");
+        }
+        // Nothing depends on such a node, and it does not come back to end its turn.
+        if (!controllers.contains(node) && isDrained(image, node)) {
+            return CompletableFuture.completedFuture(CanStopNodeResponse.getDefaultInstance());
         }
         HeardHealth health = new HeardHealth(backend.liveness(), time.monotonicNanos(), HEARD_JUST_NOW);
         List<String> objections = new ArrayList<>(StopCheck.objections(image, health, node));
