@@ -25,6 +25,23 @@ spec:
       port: 9092
       targetPort: kafka
 ---
+# For the pods' stop hook. The name resolves only while a server is ready and is not being deleted.
+apiVersion: v1
+kind: Service
+metadata:
+  name: millrace-ready
+  labels:
+    app.kubernetes.io/name: millrace
+spec:
+  clusterIP: None
+  selector:
+    app.kubernetes.io/name: millrace
+    app.kubernetes.io/component: server
+  ports:
+    - name: admin
+      port: 7402
+      targetPort: admin
+---
 # The Kinesis endpoint, which leads to any ready server.
 apiVersion: v1
 kind: Service

@@ -12,6 +12,9 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    # Without this, a broken pod that is deleted during an update can come back with the old template.
+    rollingUpdate:
+      partition: 0
   selector:
     matchLabels:
       app.kubernetes.io/name: millrace
@@ -25,8 +28,8 @@ spec:
       serviceAccountName: millrace
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # preStop waits up to two minutes, and the server then takes up to 35 s to shut down.
-      terminationGracePeriodSeconds: 180
+      # A week. After it, a pod is killed even if the other servers cannot do without it.
+      terminationGracePeriodSeconds: 604800
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -97,11 +100,14 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 60
+            terminationGracePeriodSeconds: 180
           livenessProbe:
             httpGet: {path: /health/live, port: admin}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            # A server that hangs must not wait a week for its restart.
+            terminationGracePeriodSeconds: 180
           readinessProbe:
             httpGet: {path: /health/ready, port: admin}
             periodSeconds: 5
@@ -110,11 +116,23 @@ spec:
           lifecycle:
             preStop:
               exec:
-                # Makes pods that are deleted at the same time stop one after the other. The server itself transfers leadership
-                # when it receives SIGTERM.
-                command: [java, -Xmx32m, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -XX:-UsePerfData, --enable-native-access=ALL-UNNAMED, -cp,
-                  "/opt/millrace/app/*:/opt/millrace/lib/*", io.millrace.server.MillraceMain,
-                  cluster, can-stop, --claim, --wait, --wait-timeout, 120s, --endpoint, "localhost:7400"]
+                # Kubernetes replaces a pod even while another one is down, and rolls both StatefulSets at once. The server itself
+                # transfers leadership when it receives SIGTERM.
+                command:
+                  - sh
+                  - -c
+                  - |
+                    # Waits while the cluster objects to the stop and a server stays in service. Three rounds in a row
+                    # without either mean that this server or the cluster is broken, or that the cluster is being deleted.
+                    rounds=0
+                    until answer=`millrace cluster can-stop --claim --wait --wait-timeout 40s --timeout 20s \
+                        --endpoint localhost:7400 --server-settings /dev/null 2>&1`; do
+                      rounds=$((rounds + 1))
+                      case $answer in
+                        *"not finished after"*) millrace health --live --admin millrace-ready:7402 >/dev/null 2>&1 && rounds=0 ;;
+                      esac
+                      [ $rounds -lt 3 ] || { echo "$answer"; exit 1; }
+                    done
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

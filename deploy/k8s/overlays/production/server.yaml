@@ -99,13 +99,6 @@ spec:
               memory: 8Gi
             limits:
               memory: 8Gi
-          lifecycle:
-            preStop:
-              exec:
-                command: [java, -Xmx32m, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -XX:-UsePerfData, --enable-native-access=ALL-UNNAMED, -cp,
-                  "/opt/millrace/app/*:/opt/millrace/lib/*", io.millrace.server.MillraceMain,
-                  cluster, can-stop, --claim, --wait, --wait-timeout, 120s, --endpoint, "localhost:7400",
-                  --tls, --tls-ca, /etc/millrace/tls/ca.crt]
           volumeMounts:
             - name: tls
               mountPath: /etc/millrace/tls

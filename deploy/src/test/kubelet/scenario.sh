@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Tests the chart in the cluster of cluster.sh, which sets WORK. .ci/kubelet builds the images and sets IMAGE.
-#   scenario.sh [STEP...]    The default is all steps but mirror and provision. Later steps use what earlier ones have created.
+#   scenario.sh [STEP...]    The default steps are at the end. Later steps use what earlier ones have created.
 set -eEuo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../../.."
 
-readonly CHART=${CHART:-deploy/k8s/helm/millrace}
+CHART=${CHART:-deploy/k8s/helm/millrace}
 readonly SMALL=(--set "image.repository=$IMAGE,image.tag=old,storage.size=2Gi,envSecrets={jvm}"
     --set resources.requests.cpu=100m,resources.requests.memory=1Gi,resources.limits.memory=1Gi)
 readonly WAIT=(--wait --timeout 15m)
@@ -15,7 +15,7 @@ kube() {
 }
 
 millrace() {
-    kube exec millrace-0 -c millrace -- millrace "$@" --server-settings /dev/null
+    kube exec millrace-1 -c millrace -- millrace "$@" --server-settings /dev/null
 }
 
 expect() {
@@ -55,6 +55,10 @@ spec: {volumeName: $1-$namespace, storageClassName: "", accessModes: [ReadWriteM
 EOF
 }
 
+upgrade() {
+    helm upgrade millrace "$CHART" -n "$namespace" --reuse-values --hide-notes "$@"
+}
+
 # The last servers would wait two minutes for their turn to stop.
 uninstall() {
     helm uninstall millrace -n "$namespace"
@@ -67,6 +71,14 @@ step_install() {
     create_claim backups
     helm install millrace "$CHART" -n "$namespace" "${WAIT[@]}" "${SMALL[@]}" \
         --set backup.schedule=@yearly,backup.to=test,backup.existingClaim=backups
+}
+
+# With step_upgrade_earlier, this replaces step_install and step_grow. It needs the repository's history.
+step_install_earlier() {
+    mkdir -p "$WORK/earlier"
+    git archive cb149ec01 deploy/k8s/helm/millrace | tar -x -C "$WORK/earlier" --strip-components=4
+    CHART=$WORK/earlier step_install
+    CHART=$WORK/earlier step_grow
 }
 
 step_test() {
@@ -236,10 +248,15 @@ EOF
     await_load "every protocol has written"
 }
 
+# The extra node joins the zone of millrace-0, so it shares its replica groups with the server that is replaced first.
 step_grow() {
-    helm upgrade millrace "$CHART" -n "$namespace" "${WAIT[@]}" --reuse-values --set nodes.replicas=1 --hide-notes
+    local zone free
+    zone=$(millrace node list | awk '$1 == "millrace-0" {print $2}')
+    free=$(kubectl get nodes -o name | grep -vF "$(kube get pods -l app.kubernetes.io/name=millrace --no-headers -o custom-columns=:spec.nodeName)")
+    kubectl label "$free" --overwrite "topology.kubernetes.io/zone=$zone"
+    upgrade "${WAIT[@]}" --set nodes.replicas=1
     expect "the zones of the servers and the extra node" \
-        "$(millrace node list | awk '/^millrace-/ {print ($1 ~ /node/ ? "node-" : "") $2}' | sort | xargs)" "a b c node-a"
+        "$(millrace node list | awk '/^millrace-/ {print ($1 ~ /node/ ? "node-" : "") $2}' | sort | xargs)" "a b c node-$zone"
 }
 
 # Kubernetes rolls the servers and the extra node at the same time, so their stop hooks must take turns.
@@ -248,16 +265,86 @@ step_upgrade() {
     for pod in millrace-{0,1,2,node-0}; do
         kube logs --follow "$pod" -c millrace >"$WORK/logs/$pod-old.log" &
     done
-    helm upgrade millrace "$CHART" -n "$namespace" "${WAIT[@]}" --reuse-values --set image.tag=new --hide-notes
+    upgrade "${WAIT[@]}" --set image.tag=new
     expect "the image, readiness and restarts of the pods" "$(kube get pods -l app.kubernetes.io/name=millrace --no-headers \
         -o 'custom-columns=:spec.containers[0].image,:status.containerStatuses[0].ready,:status.containerStatuses[0].restartCount' |
         uniq -c | xargs)" "4 $IMAGE:new true 0"
     expect "failed stop hooks" "$(kube get events --field-selector reason=FailedPreStopHook --no-headers 2>/dev/null)" ""
 }
 
+# Prints the servers and extra nodes that match a condition on their fields: $2 ready, $3 deletion time, $4 image, $5 restarts.
+pods() {
+    kube get pods -l app.kubernetes.io/name=millrace --no-headers -o "custom-columns=:metadata.name,:status.containerStatuses[0].ready,\
+:metadata.deletionTimestamp,:spec.containers[0].image,:status.containerStatuses[0].restartCount" | awk "$1 {print \$1}" | xargs
+}
+
+# The entry point of the tools image rejects the arguments of a server, and exits.
+break_server() {
+    kube set image pod/millrace-0 "millrace=$IMAGE:tools"
+    kube wait --for='jsonpath={.status.containerStatuses[0].state.waiting.reason}=CrashLoopBackOff' pod/millrace-0 --timeout=5m
+}
+
+# Writes to every shard again and again, for longer than a stop hook that gives up and the shutdown after it would take.
+expect_writes() {
+    local end=$((SECONDS + 200))
+    while [ $SECONDS -lt $end ]; do
+        seq 200 | timeout 60 kubectl -n "$namespace" exec -i millrace-1 -c millrace -- millrace put probe --quiet --server-settings /dev/null >/dev/null ||
+            expect "writes, while these pods are not ready: $(pods '$2 != "true"')" failed acknowledged
+        sleep 15
+    done
+}
+
+await_rollout() {
+    kube rollout status statefulset/millrace --timeout=15m
+    kube rollout status statefulset/millrace-node --timeout=15m
+    expect "the pods that are not ready, or are stopping" "$(pods '$2 != "true" || $3 != "<none>"')" ""
+}
+
+# An upgrade waits for a server that is down, and repairs it when its pod is deleted.
+step_down() {
+    local step=down-$RANDOM
+    millrace stream create probe --shards 24 --if-not-exists
+    break_server
+    upgrade --set "podAnnotations.step=$step"
+    kube wait --for='jsonpath={.metadata.deletionTimestamp}' pod/millrace-2
+    expect_writes
+    expect "the servers that wait to stop" "$(pods '$1 !~ /node/ && $2 == "true" && $3 != "<none>"')" millrace-2
+    kube delete pod millrace-0
+    kube wait --for=create pod/millrace-0
+    expect "the template of the repaired pod" "$(kube get pod millrace-0 -o 'jsonpath={.metadata.annotations.step}')" "$step"
+    await_rollout
+}
+
+# Both StatefulSets delete a pod, but only one stops. A rollback repairs it.
+step_broken() {
+    millrace stream create probe --shards 24 --if-not-exists
+    upgrade --set image.tag=tools
+    expect_writes
+    expect "the pods that cannot start" "$(pods '$4 ~ /tools/ && $5 > 0' | wc -w)" 1
+    expect "the pods that wait to stop" "$(pods '$2 == "true" && $3 != "<none>"' | wc -w)" 1
+    helm rollback millrace -n "$namespace" "${WAIT[@]}"
+    await_rollout
+}
+
+# The pods of 0.2.0 give up waiting, so the chart must reject these upgrades before it deletes one.
+step_upgrade_earlier() {
+    local before
+    before=$(kube get statefulsets -o 'jsonpath={.items[*].metadata.generation}')
+    expect "a broken image" "$(upgrade --set image.tag=tools 2>&1 | grep -o -m1 'pre-upgrade hooks failed')" "pre-upgrade hooks failed"
+    expect "a bad setting" "$(upgrade --set 'settings.limits\.profile=huge' 2>&1 | grep -o -m1 huge)" huge
+    break_server
+    expect "a server that is down" "$(upgrade 2>&1 | grep -o -m1 'not ready: [^.]*')" "not ready: millrace-0"
+    expect "the StatefulSets" "$(kube get statefulsets -o 'jsonpath={.items[*].metadata.generation}')" "$before"
+    kube delete pod millrace-0
+    kube wait --for=create pod/millrace-0
+    kube wait --for=condition=Ready pod/millrace-0 --timeout=5m
+    upgrade "${WAIT[@]}"
+    await_rollout
+}
+
 step_shrink() {
     deploy/k8s/drain-nodes.sh "$namespace" 0 | tee "$WORK/logs/drain-nodes.log"
-    helm upgrade millrace "$CHART" -n "$namespace" "${WAIT[@]}" --reuse-values --set nodes.replicas=0 --hide-notes
+    upgrade "${WAIT[@]}" --set nodes.replicas=0
     kube wait --for=delete pod/millrace-node-0 --timeout=5m
     bash -ec "$(grep '^  kubectl' "$WORK/logs/drain-nodes.log")"
     expect "the nodes" "$(millrace node list | awk '/^millrace-/ {print $1}' | xargs)" "millrace-0 millrace-1 millrace-2"
@@ -274,13 +361,15 @@ step_restore() {
     before=$(millrace get grpc --output raw --quiet | sort | cksum)
     kube create job backup --from=cronjob/millrace-backup
     kube wait --for=condition=Complete job/backup --timeout=5m
-    uninstall
+    helm uninstall millrace -n "$namespace"
 
     create_namespace restored
     create_claim backups
     helm install millrace "$CHART" -n "$namespace" "${WAIT[@]}" "${SMALL[@]}" --set restore.from=test,restore.existingClaim=backups --hide-notes
     expect "the restored records" "$(millrace get grpc --output raw --quiet | sort | cksum)" "$before"
     uninstall
+    # The stop hooks of the first cluster have given up by themselves.
+    kubectl -n millrace wait --for=delete pods -l app.kubernetes.io/name=millrace --timeout=5m
 }
 
 # The first commands of the manual.
@@ -291,7 +380,7 @@ step_dev() {
 }
 
 trap '[ $BASH_SUBSHELL -ne 0 ] || kubectl get events,pods -A -o wide >"$WORK/logs/objects.log"' ERR
-[ $# -ne 0 ] || set -- install test load grow upgrade shrink verify restore dev
+[ $# -ne 0 ] || set -- install test load grow upgrade down broken shrink verify restore dev
 for step; do
     echo "== $step (after $SECONDS s)"
     "step_$step"

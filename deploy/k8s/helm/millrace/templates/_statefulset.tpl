@@ -22,6 +22,8 @@ spec:
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    rollingUpdate:
+      partition: 0
   selector:
     matchLabels:
       app.kubernetes.io/name: millrace
@@ -39,7 +41,7 @@ spec:
       {{- end }}
     spec:
       {{- include "millrace.pod" . | nindent 6 }}
-      terminationGracePeriodSeconds: 180
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default 604800 | int64 }}
       {{- if $zoned }}
       topologySpreadConstraints:
         - topologyKey: {{ .Values.zones.label }}
@@ -164,11 +166,13 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 60
+            terminationGracePeriodSeconds: 180
           livenessProbe:
             httpGet: {path: /health/live, port: admin}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 180
           readinessProbe:
             httpGet: {path: /health/ready, port: admin}
             periodSeconds: 5
@@ -177,10 +181,21 @@ spec:
           lifecycle:
             preStop:
               exec:
-                command: [java, -Xmx32m, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -XX:-UsePerfData, --enable-native-access=ALL-UNNAMED, -cp,
-                  "/opt/millrace/app/*:/opt/millrace/lib/*", io.millrace.server.MillraceMain,
-                  cluster, can-stop, --claim, --wait, --wait-timeout, 120s, --endpoint, "localhost:7400"
-                  {{- if .Values.tls.required }}, --tls, --tls-ca, /etc/millrace/tls/ca.crt{{ end }}]
+                command:
+                  - sh
+                  - -c
+                  - |
+                    # Waits while the cluster objects to the stop and a server stays in service. Three rounds in a row
+                    # without either mean that this server or the cluster is broken, or that the cluster is being deleted.
+                    rounds=0
+                    until answer=`millrace cluster can-stop --claim --wait --wait-timeout 40s --timeout 20s \
+                        --endpoint localhost:7400 --server-settings /dev/null 2>&1`; do
+                      rounds=$((rounds + 1))
+                      case $answer in
+                        *"not finished after"*) millrace health --live --admin millrace-ready:7402 >/dev/null 2>&1 && rounds=0 ;;
+                      esac
+                      [ $rounds -lt 3 ] || { echo "$answer"; exit 1; }
+                    done
           volumeMounts:
             {{- include "millrace.mounts" . | nindent 12 }}
             {{- if $zoned }}

@@ -28,6 +28,10 @@ spec:
   {{- with $kafka.sourceRanges }}
   loadBalancerSourceRanges: {{ toJson . }}
   {{- end }}
+  {{- if ne $host "bootstrap" }}
+  # A pod that waits to stop still leads partitions.
+  publishNotReadyAddresses: true
+  {{- end }}
   selector:
     {{- if eq $host "bootstrap" }}
     app.kubernetes.io/name: millrace

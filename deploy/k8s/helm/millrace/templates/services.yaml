@@ -20,6 +20,19 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
+  name: millrace-ready
+  {{- include "millrace.metadata" . | nindent 2 }}
+spec:
+  clusterIP: None
+  selector:
+    app.kubernetes.io/name: millrace
+    app.kubernetes.io/component: server
+  ports:
+    - {name: admin, port: 7402, targetPort: admin}
+---
+apiVersion: v1
+kind: Service
+metadata:
   name: millrace-kinesis
   {{- include "millrace.metadata" . | nindent 2 }}
 spec:

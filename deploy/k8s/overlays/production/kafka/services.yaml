@@ -8,6 +8,8 @@ metadata:
 spec:
   type: LoadBalancer
   externalTrafficPolicy: Local
+  # A pod that waits to stop still leads partitions.
+  publishNotReadyAddresses: true
   selector:
     statefulset.kubernetes.io/pod-name: millrace-0
   ports:
@@ -24,6 +26,7 @@ metadata:
 spec:
   type: LoadBalancer
   externalTrafficPolicy: Local
+  publishNotReadyAddresses: true
   selector:
     statefulset.kubernetes.io/pod-name: millrace-1
   ports:
@@ -40,6 +43,7 @@ metadata:
 spec:
   type: LoadBalancer
   externalTrafficPolicy: Local
+  publishNotReadyAddresses: true
   selector:
     statefulset.kubernetes.io/pod-name: millrace-2
   ports:

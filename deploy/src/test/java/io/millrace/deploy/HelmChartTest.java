@@ -106,6 +106,7 @@ class HelmChartTest {
             Manifest service = Manifest.find(chart, "Service", name + "-kafka");
             assertThat(ConfigLoader.load(pod.environment()).kafka().externalAddress())
                     .isEqualTo(name + ".k.test:9094");
+            assertThat(service.at("spec", "publishNotReadyAddresses")).isEqualTo(true);
             assertThat(service.at("metadata", "annotations", "dns")).isEqualTo(name + ".k.test");
             assertThat(service.at("spec", "selector", "statefulset.kubernetes.io/pod-name"))
                     .isEqualTo(name);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.CommandLineHarness;
 import io.millrace.cli.terminal.ExitCode;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,15 @@ class NodeCommandsTest {
         assertThat(cli.cluster.operations.calls).containsOnly("claim n1");
         assertThat(cli.err).contains("Not yet.");
         assertThat(cli.out).isEqualTo("node n1 can be stopped\n");
+    }
+
+    /** The stop hook of the Kubernetes pods keeps waiting only if it finds these words. */
+    @Test
+    void aWaitThatEndsWithObjectionsIsRecognizable() {
+        cli.cluster.operations.objections.addAll(Collections.nCopies(100, List.of("Not yet.")));
+        assertThat(cli.run("cluster", "can-stop", "n1", "--claim", "--wait", "--wait-timeout", "1ms"))
+                .isEqualTo(ExitCode.REFUSED);
+        assertThat(cli.err).contains("not finished after");
     }
 
     @Test
