@@ -42,13 +42,21 @@ public final class Imports {
      * @param streamUid the UID that the stream must have, or 0
      */
     public SortedMap<Integer, ImportState> describe(String stream, long streamUid) {
+        return describe(
+                DescribeImportsRequest.newBuilder().setStreamName(stream).setStreamUid(streamUid));
+    }
+
+    /** The same for a deleted stream that is still kept. */
+    public SortedMap<Integer, ImportState> describeDeleted(String stream, long streamUid) {
+        return describe(DescribeImportsRequest.newBuilder()
+                .setStreamName(stream)
+                .setStreamUid(streamUid)
+                .setDeleted(true));
+    }
+
+    private SortedMap<Integer, ImportState> describe(DescribeImportsRequest.Builder request) {
         SortedMap<Integer, ImportState> states = new TreeMap<>();
-        calls.call(
-                        ImportServiceGrpc.getDescribeImportsMethod(),
-                        DescribeImportsRequest.newBuilder()
-                                .setStreamName(stream)
-                                .setStreamUid(streamUid)
-                                .build())
+        calls.call(ImportServiceGrpc.getDescribeImportsMethod(), request.build())
                 .getShardsList()
                 .forEach(state -> states.put(state.getShardNumber(), state));
         return states;

@@ -5,6 +5,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.PartitionInfo;
@@ -25,6 +26,7 @@ import io.millrace.controller.mirror.command.MirrorSettings;
 import io.millrace.controller.origin.MirroredOrigins;
 import io.millrace.controller.origin.OriginApi;
 import io.millrace.controller.origin.command.OriginCommands;
+import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.FollowSourceRequest;
 import io.millrace.proto.api.v1.LayoutShard;
 import io.millrace.proto.api.v1.ListMirrorsResponse;
@@ -72,7 +74,9 @@ public final class MirrorStreamApi implements BindableService {
         return calls.bind(MirrorStreamServiceGrpc.getServiceDescriptor())
                 .read(
                         MirrorStreamServiceGrpc.getDescribeLayoutMethod(),
-                        request -> describe(backend.image(), request.getStreamName()))
+                        request -> request.getDeletedUid() == 0
+                                ? describe(backend.image(), request.getStreamName())
+                                : deletedLayout(backend.image(), request))
                 .readLater(MirrorStreamServiceGrpc.getFollowSourceMethod(), this::follow)
                 .later(MirrorStreamServiceGrpc.getPromoteStreamMethod(), this::promote)
                 .later(
@@ -89,6 +93,18 @@ public final class MirrorStreamApi implements BindableService {
     private StreamLayout describe(MetadataImage image, String name) {
         return layout(image, name).toBuilder()
                 .setOriginsDigest(origins.digest(image, image.stream(name).orElseThrow()))
+                .build();
+    }
+
+    /** Describes the deleted stream that a request names. */
+    public static StreamLayout deletedLayout(MetadataImage image, DescribeLayoutRequest request) {
+        StreamInfo stream = DeletedStreams.find(image, request.getStreamName(), request.getDeletedUid())
+                .orElseThrow(() ->
+                        CommandRefusals.streamNotFound(request.getStreamName()).exception());
+        return layout(image, stream).toBuilder()
+                .setStreamName(request.getStreamName())
+                .clearOriginsDigest()
+                .setDeletionPending(DeletedStreams.beingFenced(image).stream().anyMatch(it -> it.uid() == stream.uid()))
                 .build();
     }
 
@@ -185,6 +201,7 @@ public final class MirrorStreamApi implements BindableService {
                 .setSettings(MirrorSettings.of(stream))
                 .setNextShardNumber(stream.nextShardNumber())
                 .setNextUid(image.cluster().nextUid())
+                .addAllPurgedRestores(stream.mirror().getPurgedRestoresList())
                 .setOriginsDigest("")
                 .setMirroredOriginsDigest(stream.options().origins().getDigest())
                 .setClusterId(image.cluster().clusterId());

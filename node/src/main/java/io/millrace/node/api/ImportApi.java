@@ -5,6 +5,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
@@ -88,7 +89,10 @@ public final class ImportApi extends ImportServiceGrpc.ImportServiceImplBase {
     }
 
     private CompletableFuture<DescribeImportsResponse> describe(DescribeImportsRequest request, Origin origin) {
-        StreamInfo stream = stream(request.getStreamName(), request.getStreamUid());
+        StreamInfo stream = request.getDeleted()
+                ? DeletedStreams.find(context.view().image(), request.getStreamName(), request.getStreamUid())
+                        .orElseThrow(() -> Refusals.streamNotFound(request.getStreamName()))
+                : stream(request.getStreamName(), request.getStreamUid());
         Stream<ShardInfo> shards = request.getShardNumbersCount() == 0
                 ? stream.allShards().stream()
                 : request.getShardNumbersList().stream().distinct().map(number -> shard(stream, number));
@@ -116,8 +120,10 @@ public final class ImportApi extends ImportServiceGrpc.ImportServiceImplBase {
                     .thenApply(confirmed ->
                             shards.stream().map(shard -> state(replica, shard)).toList());
         }
-        DescribeImportsRequest.Builder request =
-                DescribeImportsRequest.newBuilder().setStreamName(stream.name()).setStreamUid(stream.uid());
+        DescribeImportsRequest.Builder request = DescribeImportsRequest.newBuilder()
+                .setStreamName(DeletedStreams.publicName(stream))
+                .setStreamUid(stream.uid())
+                .setDeleted(stream.isDeleted());
         shards.forEach(shard -> request.addShardNumbers(shard.id().number()));
         return context.peers()
                 .describeImports(otherLeader(group, origin), request.build())

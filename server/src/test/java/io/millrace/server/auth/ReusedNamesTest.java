@@ -10,6 +10,8 @@ import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.api.v1.DescribeImportsRequest;
+import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.EraseKeysRequest;
 import io.millrace.proto.api.v1.PurgeStreamRequest;
 import io.millrace.proto.api.v1.UndeleteStreamRequest;
@@ -36,7 +38,7 @@ class ReusedNamesTest {
             {"Version": "2012-10-17", "Statement": [
               {"Effect": "Allow", "NotAction": "kinesis:CreateStream", "Resource": "*", "Condition": {"StringEquals": {"aws:ResourceTag/team": "a"}}},
               {"Effect": "Allow", "Action": "kinesis:CreateStream", "Resource": "*", "Condition": {"StringEquals": {"aws:RequestTag/team": "a"}}}]}""";
-    private static final List<String> ALL = List.of("undelete", "undelete as", "purge", "erase");
+    private static final List<String> ALL = List.of("undelete", "undelete as", "purge", "erase", "layout", "ends");
 
     private final List<MetadataRecord> records = new ArrayList<>(List.of(
             MetadataRecords.policy("team-a", POLICY),
@@ -49,7 +51,8 @@ class ReusedNamesTest {
     void aTeamManagesItsOwnDeletedStream() {
         deleted(1, Map.of("team", "a"));
 
-        assertThat(allowed(0)).isEqualTo(ALL);
+        assertThat(allowed(0)).isEqualTo(ALL.subList(0, 4));
+        assertThat(allowed(1)).isEqualTo(ALL);
     }
 
     @ParameterizedTest
@@ -71,7 +74,7 @@ class ReusedNamesTest {
         deleted(2, Map.of("team", "a"));
 
         assertThat(allowed(0)).isEmpty();
-        assertThat(allowed(2)).containsExactly("undelete", "undelete as", "purge");
+        assertThat(allowed(2)).containsExactly("undelete", "undelete as", "purge", "layout", "ends");
     }
 
     /** The controller may already have deleted the other team's stream. */
@@ -107,7 +110,9 @@ class ReusedNamesTest {
                 "OperationsService/UndeleteStream",
                 "OperationsService/UndeleteStream",
                 "OperationsService/PurgeStream",
-                "ErasureService/EraseKeys");
+                "ErasureService/EraseKeys",
+                "MirrorStreamService/DescribeLayout",
+                "ImportService/DescribeImports");
         List<Message> requests = List.of(
                 undelete,
                 undelete.toBuilder().setNewName("found").build(),
@@ -115,14 +120,24 @@ class ReusedNamesTest {
                         .setStreamName("orders")
                         .setStreamUid(uid)
                         .build(),
-                EraseKeysRequest.newBuilder().setStreamName("orders").build());
+                EraseKeysRequest.newBuilder().setStreamName("orders").build(),
+                DescribeLayoutRequest.newBuilder()
+                        .setStreamName("orders")
+                        .setDeletedUid(uid)
+                        .build(),
+                DescribeImportsRequest.newBuilder()
+                        .setStreamName("orders")
+                        .setStreamUid(uid)
+                        .setDeleted(true)
+                        .build());
         try (CallerAuthorization authorization = new CallerAuthorization(
                 ConfigLoader.of(Map.of()).gateway(),
                 () -> image,
                 () -> ResourcePolicyRule.ENFORCE,
                 new SimulatedEnvironment(1),
                 new CollectorRegistry())) {
-            return IntStream.range(0, ALL.size())
+            // The last two calls concern a deleted stream only with its UID.
+            return IntStream.range(0, ALL.size() - (uid == 0 ? 2 : 0))
                     .filter(i -> authorization.allows(ALICE, "millrace.api.v1." + methods.get(i), requests.get(i)))
                     .mapToObj(ALL::get)
                     .toList();

@@ -6,6 +6,7 @@ import io.millrace.common.metadata.CopyOrigins.Kind;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.DivergedStreams;
 import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.queue.Queues;
 import io.millrace.proto.api.v1.FailureDestination;
@@ -19,7 +20,6 @@ import java.util.regex.Pattern;
 final class ImpliedOrigins {
 
     private static final Pattern SAVED = Pattern.compile("saved/[^/]+/([0-9]{1,18})");
-    private static final Pattern RESTORED = Pattern.compile("backup/[0-9a-f]{64}/([0-9]{1,18})/.*");
 
     private final MetadataImage image;
     private final OriginEdits edits;
@@ -75,7 +75,7 @@ final class ImpliedOrigins {
 
     /** The lineage does not name the backup's cluster, but a restored shard keeps the time of its creation. */
     private void ofRestore(StreamInfo restored) {
-        uidIn(RESTORED, restored)
+        MirrorStreams.restoredFrom(restored)
                 .flatMap(image::stream)
                 .filter(original -> restored.allShards().stream()
                         .anyMatch(shard -> original.shard(shard.id())

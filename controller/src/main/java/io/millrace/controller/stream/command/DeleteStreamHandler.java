@@ -88,6 +88,7 @@ public final class DeleteStreamHandler {
             records.add(
                     MetadataRecords.process(new ProcessInfo.Deleting(uids.next(), stream.uid(), stamp.nowMillis())));
         }
+        records.addAll(RestoredCopies.rememberPurged(image, streams));
         records.add(0, uids.record());
         return Outcome.done(records);
     }

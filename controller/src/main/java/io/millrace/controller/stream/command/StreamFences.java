@@ -42,7 +42,10 @@ public final class StreamFences {
         long id = uids.next();
         return new ArrayList<>(List.of(
                 uids.record(),
-                MirrorStreams.record(state.setStreamUid(stream.uid()).setFenceEpoch(id)),
+                MirrorStreams.record(state.setStreamUid(stream.uid())
+                        .setFenceEpoch(id)
+                        .clearPurgedRestores()
+                        .addAllPurgedRestores(stream.mirror().getPurgedRestoresList())),
                 StreamHeads.updating(stream, nextShardNumber, stream.capacity().shardCountUpdates()),
                 MetadataRecords.process(new ProcessInfo.Resharding(
                         id, stream.uid(), stamp.nowMillis(), 0, 0, ProcessInfo.ReshardPhase.SEALING, List.of()))));

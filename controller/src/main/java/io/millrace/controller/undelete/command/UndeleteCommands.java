@@ -13,6 +13,7 @@ import io.millrace.controller.command.Outcome;
 import io.millrace.controller.command.Rules;
 import io.millrace.controller.command.Stamp;
 import io.millrace.controller.stream.command.DeleteStreamHandler;
+import io.millrace.controller.stream.command.RestoredCopies;
 import io.millrace.controller.stream.command.StreamHeads;
 import io.millrace.controller.topic.command.TopicHandlers;
 import io.millrace.proto.storage.v1.DeletedStreamCommand;
@@ -91,6 +92,7 @@ public final class UndeleteCommands {
         Optional<Outcome.Refused> refusal = (name.equals(command.getName())
                         ? Optional.<Outcome.Refused>empty()
                         : checkRename(stream, name))
+                .or(() -> RestoredCopies.continuation(image, stream, name).map(later -> continued(name, later)))
                 .or(() -> stream.capacity().mode() == StreamMode.ON_DEMAND
                         ? Rules.onDemandStreams(image, stamp.quotas())
                         : Optional.empty())
@@ -100,6 +102,13 @@ public final class UndeleteCommands {
                         stamp.quotas(),
                         new Rules.ShardCountChange(0, stream.openShards().size())));
         return refusal.isPresent() ? refusal.get() : Outcome.done(StreamHeads.withName(stream, name));
+    }
+
+    private static Outcome.Refused continued(String name, StreamInfo later) {
+        return CommandRefusals.inUse("A restore has continued this stream's offsets under the name " + name
+                + ", so readers could take new records for ones that they already have. Choose another name with --as. Or reset the"
+                + " readers that keep their own positions, and first purge that restore, or undelete it under another name. Its UID is "
+                + later.uid() + ".");
     }
 
     private static Optional<Outcome.Refused> checkRename(StreamInfo stream, String name) {

@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -122,6 +123,20 @@ final class Call<M extends Message> {
 
     Call<M> needsOnStream(String action, Function<M, String> name) {
         return needs(action, (request, names) -> names.stream(name.apply(request)));
+    }
+
+    /** @param deletedUid returns the UID if the request concerns a deleted stream, whose own tags then count */
+    Call<M> needsOnKeptStream(String action, Function<M, String> name, Function<M, Optional<Long>> deletedUid) {
+        return needsComputed(List.of(action), (request, names) -> {
+            List<Permission> needed = List.of(new Permission(action, names.stream(name.apply(request))));
+            return deletedUid
+                    .apply(request)
+                    .map(uid -> IndirectPermissions.onDeleted(
+                            needed,
+                            names.lookup().namesakes(name.apply(request)).stream()
+                                    .filter(it -> it.uid() == uid)))
+                    .orElse(needed);
+        });
     }
 
     Call<M> needsOnGroup(String action, Function<M, String> name) {

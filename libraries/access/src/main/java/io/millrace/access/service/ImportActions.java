@@ -5,6 +5,7 @@ import static io.millrace.access.service.Call.harmless;
 
 import io.millrace.access.service.PublicService.Handler;
 import io.millrace.proto.api.v1.ImportServiceGrpc;
+import java.util.Optional;
 
 /** Declares ImportService. The permission to put records does not allow imports. */
 final class ImportActions {
@@ -18,9 +19,12 @@ final class ImportActions {
                     .logs("!source_position !gap_arrival_millis !producers_from")
                     .logsIn("ImportedBlock", "!base_offset !arrival_millis"),
             harmless(ImportServiceGrpc.getDescribeImportsMethod())
-                    .needsOnStream("kinesis:GetShardIterator", it -> it.getStreamName())
+                    .needsOnKeptStream(
+                            "kinesis:GetShardIterator",
+                            it -> it.getStreamName(),
+                            it -> it.getDeleted() ? Optional.of(it.getStreamUid()) : Optional.empty())
                     .carriesData()
-                    .logs("stream_name !stream_uid !shard_numbers"));
+                    .logs("stream_name deleted !stream_uid !shard_numbers"));
 
     private ImportActions() {}
 }

@@ -5,8 +5,10 @@ import static io.millrace.access.service.Call.harmless;
 import static io.millrace.access.service.IndirectPermissions.UPDATE_DESTINATION;
 
 import io.millrace.access.service.PublicService.Handler;
+import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import java.util.List;
+import java.util.Optional;
 
 /** Declares MirrorStreamService. Demoting has an action of its own, because it stops the producers of any stream. */
 final class MirrorStreamActions {
@@ -15,10 +17,11 @@ final class MirrorStreamActions {
 
     private static final List<Call<?>> CALLS = List.of(
             harmless(MirrorStreamServiceGrpc.getDescribeLayoutMethod())
-                    .needsOnStream("kinesis:ListShards", it -> it.getStreamName())
-                    .needsOnStream("kinesis:ListTagsForStream", it -> it.getStreamName())
+                    .needsOnKeptStream("kinesis:ListShards", it -> it.getStreamName(), MirrorStreamActions::deletedUid)
+                    .needsOnKeptStream(
+                            "kinesis:ListTagsForStream", it -> it.getStreamName(), MirrorStreamActions::deletedUid)
                     .carriesData()
-                    .logs("stream_name"),
+                    .logs("stream_name deleted_uid"),
             // A demoted stream takes the tags and retention of its source, and a rejoin saves its records under another
             // name.
             call(MirrorStreamServiceGrpc.getFollowSourceMethod(), Effect.READS, Effect.DESTROYS)
@@ -72,4 +75,8 @@ final class MirrorStreamActions {
             new PublicService(MirrorStreamServiceGrpc.getServiceDescriptor(), Handler.CONTROLLER, CALLS);
 
     private MirrorStreamActions() {}
+
+    private static Optional<Long> deletedUid(DescribeLayoutRequest request) {
+        return Optional.of(request.getDeletedUid()).filter(uid -> uid != 0);
+    }
 }

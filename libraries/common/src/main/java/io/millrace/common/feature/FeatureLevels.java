@@ -186,5 +186,8 @@ public final class FeatureLevels {
     /** Controllers know the version IDs of Glue's serializers, and set a new subject's level together with its first version. */
     public static final int GLUE_API = 11;
 
+    /** A deleted stream can be measured for a restore, and a stream remembers the names of its purged restores. */
+    public static final int MEASURED_DELETIONS = 11;
+
     private FeatureLevels() {}
 }

@@ -72,6 +72,14 @@ public final class DeletedStreams {
                 .toList();
     }
 
+    /** Returns the kept one with a former name and a UID. */
+    public static Optional<StreamInfo> find(MetadataImage image, String name, long uid) {
+        return image.stream(uid)
+                .filter(stream -> stream.isDeleted()
+                        && stream.status() != StreamStatus.DELETING
+                        && publicName(stream).equals(name));
+    }
+
     /** Returns the kept ones that had a name. */
     public static List<StreamInfo> named(MetadataImage image, String name) {
         return kept(image).stream()

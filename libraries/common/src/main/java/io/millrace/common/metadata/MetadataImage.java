@@ -236,7 +236,7 @@ public record MetadataImage(
         if (!stream.topic().equals(TopicInfo.NONE)) {
             records.add(TopicRecords.topic(stream.uid(), stream.topic()));
         }
-        if (MirrorStreams.isFenced(stream)) {
+        if (MirrorStreams.isFenced(stream) || stream.mirror().getPurgedRestoresCount() > 0) {
             records.add(MirrorStreams.record(stream.mirror().toBuilder()));
         }
         stream.storedPartitions()

@@ -6,6 +6,8 @@ import io.millrace.proto.storage.v1.MirrorStreamState;
 import io.millrace.proto.storage.v1.ShardFence;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads and writes the state of streams that are or were mirror streams. Pure. */
 public final class MirrorStreams {
@@ -23,7 +25,16 @@ public final class MirrorStreams {
     /** The owner of a stream while it is being restored from a backup. It is stored. */
     public static final String RESTORE_OWNER = "an unfinished restore from a backup";
 
+    private static final Pattern RESTORED = Pattern.compile("backup/[0-9a-f]{64}/([0-9]{1,18})/.*");
+
     private MirrorStreams() {}
+
+    /** Returns the UID that a restored stream's original has in its backup, which may be another cluster's. */
+    public static Optional<Long> restoredFrom(StreamInfo stream) {
+        return Optional.of(RESTORED.matcher(stream.mirror().getLineage().getOrigin()))
+                .filter(Matcher::matches)
+                .map(origin -> Long.valueOf(origin.group(1)));
+    }
 
     /** Returns a sentence about a stream whose restore has not finished, or empty for any other stream. */
     public static Optional<String> unfinishedRestore(String name, String owner) {

@@ -27,11 +27,13 @@ final class NeededGap {
         return gap;
     }
 
-    /** Returns whether the later stream still tells where the open shards of the backup have ended. */
+    /** Returns whether the later stream still tells where the open shards of the backup have ended, unless it never had them. */
     static boolean isKnown(State restored, State later) {
         return later.layout().getOwner().isEmpty()
                 && restored.layout().getShardsList().stream()
-                        .allMatch(shard -> shard.getClosed() || later.shards().containsKey(shard.getNumber()));
+                        .allMatch(shard -> shard.getClosed()
+                                || shard.getNumber() >= later.layout().getNextShardNumber()
+                                || later.shards().containsKey(shard.getNumber()));
     }
 
     private static Map<Integer, Long> partitionEnds(State state) {

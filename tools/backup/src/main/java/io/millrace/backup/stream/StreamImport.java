@@ -166,12 +166,22 @@ final class StreamImport {
         if (begun > 0 || chosenGap > 0) {
             return Math.max(begun, chosenGap);
         }
-        List<State> later =
-                filled.layout().getClusterId().equals(stream.backup().manifest().clusterId())
-                        ? target.successors(stream.info().uid(), filled)
-                        : List.of();
+        long safeGap = mark.safeGap(stream.backup(), nowMillis);
+        List<State> later;
+        try {
+            later = filled.layout()
+                            .getClusterId()
+                            .equals(stream.backup().manifest().clusterId())
+                    ? target.successors(stream.info().uid(), filled)
+                    : List.of();
+        } catch (CommandFailure e) {
+            throw CommandFailure.refused(
+                    "The end of the original or of an earlier restore cannot be measured. " + e.getMessage()
+                            + " To go on without it, add --gap " + safeGap + ".",
+                    e);
+        }
         if (later.isEmpty() || !later.stream().allMatch(other -> NeededGap.isKnown(filled, other))) {
-            return mark.safeGap(stream.backup(), nowMillis);
+            return safeGap;
         }
         return Math.min(
                 MirrorStreams.MAX_GAP,

@@ -26,22 +26,16 @@ import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportCheckpointsRequest;
 import io.millrace.proto.api.v1.ImportErasureRequest;
 import io.millrace.proto.api.v1.ImportState;
-import io.millrace.proto.api.v1.ListDeletedStreamsRequest;
 import io.millrace.proto.api.v1.ListErasuresResponse;
-import io.millrace.proto.api.v1.ListStreamsRequest;
-import io.millrace.proto.api.v1.ListStreamsResponse;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
-import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.api.v1.PromoteStreamRequest;
 import io.millrace.proto.api.v1.RegisteredSchema;
 import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.StreamLayout;
-import io.millrace.proto.api.v1.StreamSummary;
 import io.millrace.proto.api.v1.TopicServiceGrpc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,13 +92,9 @@ public final class TargetStream {
     }
 
     Optional<StreamLayout> find() {
-        return find(name);
-    }
-
-    private Optional<StreamLayout> find(String stream) {
         return calls.find(
                 MirrorStreamServiceGrpc.getDescribeLayoutMethod(),
-                DescribeLayoutRequest.newBuilder().setStreamName(stream).build());
+                DescribeLayoutRequest.newBuilder().setStreamName(name).build());
     }
 
     String clusterId() {
@@ -115,10 +105,14 @@ public final class TargetStream {
 
     /** Returns whether a restored stream keeps the Denies on its original. */
     boolean keepsDenies() {
+        return allows(FeatureLevels.COPY_ORIGINS);
+    }
+
+    private boolean allows(int level) {
         return patiently(() -> Optional.of(calls.call(
                                 AdminServiceGrpc.getClusterStatusMethod(), ClusterStatusRequest.getDefaultInstance())))
                         .getFeatureLevel()
-                >= FeatureLevels.COPY_ORIGINS;
+                >= level;
     }
 
     /** Returns the GUID, which depends only on the content, of the cluster's schema with an ID. */
@@ -193,31 +187,16 @@ public final class TargetStream {
         });
     }
 
-    /**
-     * Returns the streams that have continued the offsets of a backup: the original under its present name, and its earlier restores.
-     * The list is empty if the cluster no longer has the original, if a deleted stream may be one of them, or if the caller may not look
-     * at them all.
-     */
+    /** Returns the {@link Successors} of a backup's stream, or none if they are unknown or the caller may not look at them all. */
     List<State> successors(long originalUid, State restored) {
+        Successors successors = new Successors(
+                calls,
+                name,
+                originalUid,
+                restored.layout().getStreamUid(),
+                () -> allows(FeatureLevels.MEASURED_DELETIONS));
         try {
-            List<State> found = new ArrayList<>();
-            // UIDs only grow, so older streams are neither.
-            for (StreamSummary other : streams()) {
-                if (other.getStreamUid() >= originalUid
-                        && other.getStreamUid() != restored.layout().getStreamUid()) {
-                    find(other.getStreamName())
-                            .filter(layout -> layout.getStreamUid() == originalUid
-                                    || RestoreMark.of(layout)
-                                            .filter(mark -> mark.streamUid() == originalUid
-                                                    && !RestoreMark.isUnfinished(layout))
-                                            .isPresent())
-                            .ifPresent(layout -> found.add(new State(
-                                    layout, imports.describe(layout.getStreamName(), layout.getStreamUid()))));
-                }
-            }
-            boolean hasOriginal =
-                    found.stream().anyMatch(state -> state.layout().getStreamUid() == originalUid);
-            return hasOriginal && !hasDeletedNamesake(originalUid) ? found : List.of();
+            return patiently(() -> Optional.of(successors.measure()));
         } catch (MillraceException e) {
             if (e.code() != ErrorCode.ACCESS_DENIED) {
                 throw e;
@@ -225,30 +204,6 @@ public final class TargetStream {
             notices.accept("The gap gets its safe size, because the original cannot be measured: " + e.getMessage());
             return List.of();
         }
-    }
-
-    /** The readers of this name may have positions from an earlier restore, which cannot be measured once it is deleted. */
-    private boolean hasDeletedNamesake(long originalUid) {
-        return patiently(() -> Optional.of(calls.call(
-                        OperationsServiceGrpc.getListDeletedStreamsMethod(),
-                        ListDeletedStreamsRequest.getDefaultInstance())))
-                .getStreamsList()
-                .stream()
-                .anyMatch(deleted -> deleted.getStreamName().equals(name) && deleted.getStreamUid() > originalUid);
-    }
-
-    private List<StreamSummary> streams() {
-        List<StreamSummary> all = new ArrayList<>();
-        ListStreamsResponse page;
-        do {
-            ListStreamsRequest request = ListStreamsRequest.newBuilder()
-                    .setExclusiveStartStreamName(
-                            all.isEmpty() ? "" : all.get(all.size() - 1).getStreamName())
-                    .build();
-            page = patiently(() -> Optional.of(calls.call(AdminServiceGrpc.getListStreamsMethod(), request)));
-            all.addAll(page.getStreamsList());
-        } while (page.getHasMoreStreams());
-        return all;
     }
 
     /** Returns the lease tables that are ahead of the reshards of a backup's stream. */

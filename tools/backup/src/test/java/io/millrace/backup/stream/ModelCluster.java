@@ -27,6 +27,8 @@ import io.millrace.controller.process.DataGroupCommand;
 import io.millrace.controller.process.PhaseWork;
 import io.millrace.controller.process.ProcessSteps;
 import io.millrace.controller.topic.command.TopicCommands;
+import io.millrace.proto.api.v1.ClusterStatusRequest;
+import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.DescribeImportsRequest;
 import io.millrace.proto.api.v1.DescribeImportsResponse;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
@@ -139,7 +141,13 @@ final class ModelCluster {
 
     Object serve(Object request) {
         if (request instanceof DescribeLayoutRequest it) {
-            return MirrorStreamApi.layout(image, it.getStreamName());
+            return it.getDeletedUid() == 0
+                    ? MirrorStreamApi.layout(image, it.getStreamName())
+                    : MirrorStreamApi.deletedLayout(image, it);
+        } else if (request instanceof ClusterStatusRequest) {
+            return ClusterStatusResponse.newBuilder()
+                    .setFeatureLevel(image.cluster().featureLevel())
+                    .build();
         } else if (request instanceof FollowSourceRequest it) {
             if (it.hasStreamUid()) {
                 var unused = stream(it.getStreamName(), it.getStreamUid());
@@ -153,8 +161,12 @@ final class ModelCluster {
             decide(MetadataEntry.newBuilder().setPromoteStream(it).build());
             return MirrorStreamApi.layout(image, it.getStreamName());
         } else if (request instanceof DescribeImportsRequest it) {
+            StreamInfo stream = it.getDeleted()
+                    ? DeletedStreams.find(image, it.getStreamName(), it.getStreamUid())
+                            .orElseThrow(() -> new MillraceException(ErrorCode.RESOURCE_NOT_FOUND, "It is not kept."))
+                    : stream(it.getStreamName(), it.getStreamUid());
             return DescribeImportsResponse.newBuilder()
-                    .addAllShards(stream(it.getStreamName(), it.getStreamUid()).allShards().stream()
+                    .addAllShards(stream.allShards().stream()
                             .map(shard -> shard(shard).state().build())
                             .toList())
                     .build();

@@ -29,6 +29,7 @@ class NeededGapTest {
         return new State(
                 StreamLayout.newBuilder()
                         .setOwner(owner)
+                        .setNextShardNumber(shard + 1)
                         .addShards(LayoutShard.newBuilder().setNumber(shard))
                         .build(),
                 Map.of(shard, ImportState.newBuilder().setEndOffset(end).build()));

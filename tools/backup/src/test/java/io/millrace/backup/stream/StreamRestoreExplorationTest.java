@@ -9,12 +9,12 @@ import io.millrace.testkit.explore.PlantedBug;
 class StreamRestoreExplorationTest extends ExplorationTest {
     @Override
     protected Exploration exploration() {
-        return new Exploration(StreamRestore.class, StreamImport.class, TargetStream.class)
+        return new Exploration(StreamRestore.class, StreamImport.class, TargetStream.class, Successors.class)
                 .world(StreamRestoreWorlds.BESIDE_THE_ORIGINAL, 1, 150)
                 .world(StreamRestoreWorlds.UNDER_ITS_NAME, 1, 150)
                 .replays(
                         StreamRestoreWorlds.UNDER_ITS_NAME,
-                        "restore1: DescribeLayout #7=update:write; idle #1=recreate:unfinished")
+                        "restore1: DescribeLayout #8=update:write; idle #1=recreate:unfinished")
                 .lacks("A restore has no error output.", Event.RETRY_ERRORS)
                 .lacks(
                         "A backup has an unfinished stream only as a mirror stream, whose restore goes on.",
@@ -31,8 +31,7 @@ class StreamRestoreExplorationTest extends ExplorationTest {
                         Event.LEADER_CHANGE)
                 .finds(PlantedBug.in(
                                 StreamRestoreWorlds.BESIDE_THE_ORIGINAL, "a deleted restore does not count for the gap")
-                        .replacing(
-                                TargetStream.class, "hasOriginal && !hasDeletedNamesake(originalUid)", "hasOriginal"))
+                        .replacing(Successors.class, "if (!skipsDeleted)", "if (false)"))
                 .finds(PlantedBug.in(StreamRestoreWorlds.UNDER_ITS_NAME, "a promotion names no UID")
                         .replacing(
                                 TargetStream.class,
