@@ -42,6 +42,7 @@ public final class AclCommand {
     int create(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin AclOptions options)
             throws IOException {
         List<AclBinding> acls = options.bindings();
+        connection.declare(files -> acls.forEach(acl -> DeclaredAcls.add(files, acl)));
         return connection.run(cluster -> {
             cluster.access().createAcls(acls);
             noteUnknownUsers(connection, cluster.access(), acls);

@@ -1,5 +1,6 @@
 package io.millrace.cli.access;
 
+import io.millrace.access.acl.KafkaUsers;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.DocumentFile;
 import io.millrace.cli.option.OutputOption;
@@ -42,6 +43,12 @@ public final class PasswordCommand {
         if (lines.size() != 1) {
             throw CommandFailure.usage(file + " has " + lines.size() + " lines; put only the password into it");
         }
+        connection.declare(files -> DeclaredIdentity.in(
+                        files,
+                        KafkaUsers.user(user(name))
+                                .orElseThrow(() -> CommandFailure.usage(
+                                        "'" + name + "' cannot have a password; " + KafkaUsers.USER_NAMES)))
+                .setPassword(lines.get(0)));
         return connection.run(cluster -> {
             cluster.access().setPassword(user(name), lines.get(0));
             return show(output, name, "set");

@@ -71,6 +71,8 @@ public final class PolicyCommand {
                     String file)
             throws IOException {
         String document = DocumentFile.read(file, connection.terminal().in());
+        connection.declare(files ->
+                files.changed(DeclaredPolicy.class, name, DeclaredPolicy::new).put(document));
         return connection.run(cluster -> {
             cluster.access().putPolicy(name, document);
             return output.print(

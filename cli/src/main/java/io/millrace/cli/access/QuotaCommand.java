@@ -51,21 +51,26 @@ public final class QuotaCommand {
                             paramLabel = "RATE",
                             converter = ByteCountConverter.class,
                             description = "Bytes written per second, such as 5MiB/s.")
-                    @Nullable Double write,
+                    @Nullable
+                    Double write,
             @Option(
                             names = "--read",
                             paramLabel = "RATE",
                             converter = ByteCountConverter.class,
                             description = "Bytes read per second, such as 20MiB/s.")
-                    @Nullable Double read,
+                    @Nullable
+                    Double read,
             @Option(names = "--connections", paramLabel = "N", description = "Open connections to each server.")
-                    @Nullable Long connections,
-            @Option(names = "--streams", paramLabel = "N", description = "Streams that the user has created.") @Nullable Long streams,
+                    @Nullable
+                    Long connections,
+            @Option(names = "--streams", paramLabel = "N", description = "Streams that the user has created.") @Nullable
+                    Long streams,
             @Option(
                             names = "--groups",
                             paramLabel = "N",
                             description = "Groups and lease tables that the user has created.")
-                    @Nullable Long groups)
+                    @Nullable
+                    Long groups)
             throws IOException {
         if (write == null && read == null && connections == null && streams == null && groups == null) {
             throw CommandFailure.usage(
@@ -185,6 +190,7 @@ public final class QuotaCommand {
     }
 
     private static int change(ConnectionOptions connection, OutputOption output, UserQuota change) throws IOException {
+        connection.declare(files -> DeclaredQuota.add(files, change));
         return connection.run(cluster -> {
             cluster.access().alterQuota(change);
             UserQuota now = cluster.access().quotas().stream()
@@ -197,6 +203,7 @@ public final class QuotaCommand {
 
     private static int change(ConnectionOptions connection, OutputOption output, ClientIdQuota change)
             throws IOException {
+        connection.declare(files -> DeclaredQuota.add(files, change));
         return connection.run(cluster -> {
             cluster.access().alterClientIdQuota(change);
             ClientIdQuota now = cluster.access().clientIdQuotas().stream()

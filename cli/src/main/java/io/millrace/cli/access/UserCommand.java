@@ -5,7 +5,6 @@ import io.millrace.access.policy.PolicyDocument;
 import io.millrace.access.policy.PolicyType;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.DocumentFile;
-import io.millrace.cli.option.Differences;
 import io.millrace.cli.option.IfNotExists;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.CommandFailure;
@@ -23,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -80,24 +78,20 @@ public final class UserCommand {
             @Mixin IfNotExists ifNotExists)
             throws IOException {
         Optional<String> trust = trustPolicy(trustFile, connection);
+        String full = full(name);
+        IdentityDescription made = new IdentityDescription(full, orNone(policies), orNone(groups));
+        connection.declare(files -> {
+            files.created(DeclaredIdentity.class, full, DeclaredIdentity::new).create(made, trust);
+            DeclaredAcls.defineAll(files, full);
+        });
         return connection.run(cluster -> {
-            String full = full(name);
-            IdentityDescription made = new IdentityDescription(full, orNone(policies), orNone(groups));
             Optional<IdentityDescription> existing = find(cluster.access(), full);
             if (existing.isPresent()) {
                 if (!ifNotExists.isWanted()) {
                     throw CommandFailure.refused(
                             full + " already exists; use `millrace user attach` to add policies to it");
                 }
-                Differences differences = ifNotExists
-                        .differences()
-                        .of("--policy", made, existing.get(), it -> new TreeSet<>(it.policies()))
-                        .of("--group", made, existing.get(), it -> new TreeSet<>(it.groups()));
-                trust.ifPresent(document -> differences.ofHidden(
-                        "--trust-policy",
-                        document.strip(),
-                        cluster.access().trustPolicies().getOrDefault(full, "").strip()));
-                differences.report(connection, full, "user");
+                ifNotExists.report(connection, cluster, new DeclaredIdentity(full).create(made, trust));
                 return show(output, existing.get());
             }
             trust.ifPresentOrElse(
@@ -164,6 +158,8 @@ public final class UserCommand {
             footer = {"", "Examples:", "  millrace user attach billing ReadOnly"})
     int attach(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin Attachment attachment)
             throws IOException {
+        connection.declare(
+                files -> DeclaredIdentity.in(files, full(attachment.name)).attach(attachment.policy));
         return attachment.change(connection, output, (identity, policies) -> {
             if (!policies.contains(attachment.policy)) {
                 policies.add(attachment.policy);
@@ -217,6 +213,7 @@ public final class UserCommand {
             throw CommandFailure.usage("Either name a file or use --remove.");
         }
         Optional<String> change = remove ? Optional.of("") : trustPolicy(file, connection);
+        connection.declare(files -> change.ifPresent(DeclaredIdentity.in(files, name)::trust));
         return connection.run(cluster -> {
             IdentityDescription role = existing(cluster.access(), name);
             change.ifPresent(document -> cluster.access().putRole(role, document));
@@ -232,7 +229,7 @@ public final class UserCommand {
         });
     }
 
-    private static void warnOfOpenTrust(String document, ConnectionOptions connection) {
+    static void warnOfOpenTrust(String document, ConnectionOptions connection) {
         for (String issuer : PolicyDocument.parse(PolicyType.TRUST, document).unconditionalIssuers()) {
             connection.warn("Every token of " + issuer + " that the servers accept can assume this role. To limit that,"
                     + " add a Condition on " + issuer + ":sub.");

@@ -3,6 +3,7 @@ package io.millrace.cli.connection;
 import io.millrace.cli.input.Confirmation;
 import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.input.EndpointConverter;
+import io.millrace.cli.resource.Declarations;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.cli.terminal.Terminal;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -85,6 +87,7 @@ public final class ConnectionOptions implements Confirmation.Target {
     private @Nullable TlsOptions tls;
 
     private @Nullable ClusterContext loaded;
+    private Optional<Consumer<Declarations>> declaration = Optional.empty();
 
     public ConnectionOptions(CommandContext context) {
         this.context = context;
@@ -192,6 +195,20 @@ public final class ConnectionOptions implements Confirmation.Target {
         terminal().err().println("Warning: " + text);
     }
 
+    /** Says what the command means in a resource file. {@code millrace run} takes this in place of the command's work. */
+    public void declare(Consumer<Declarations> meaning) {
+        declaration = Optional.of(meaning);
+    }
+
+    public Optional<Consumer<Declarations>> declaration() {
+        return declaration;
+    }
+
+    /** Returns whether a failure means that the cluster did not respond. */
+    public static boolean isUnanswered(MillraceException failure) {
+        return NO_ANSWER.contains(failure.code());
+    }
+
     /** Connects, works, disconnects; an answer that never came becomes a sentence with the endpoint. */
     public int run(Work work) throws IOException {
         // An invalid context is reported before anything connects.
@@ -199,7 +216,7 @@ public final class ConnectionOptions implements Confirmation.Target {
         try (Cluster cluster = context.connector().apply(this)) {
             return work.on(cluster);
         } catch (MillraceException e) {
-            if (NO_ANSWER.contains(e.code())) {
+            if (isUnanswered(e)) {
                 throw CommandFailure.unreachable(endpoints(), e.getMessage() + hint(e), e);
             }
             throw e;

@@ -13,7 +13,6 @@ import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.cli.terminal.Table;
 import io.millrace.client.DeliveryDescription;
-import io.millrace.client.DeliveryDescription.Status;
 import io.millrace.client.DeliveryFormat;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectCompression;
@@ -23,8 +22,6 @@ import io.millrace.client.RecordEnvelope;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.RetriedErrors;
 import io.millrace.client.StartPosition;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -218,68 +215,33 @@ public final class DeliveryCommand {
         StartPosition from = wanted.start.from(
                 Instant.ofEpochMilli(connection.context().environment().time().wallMillis()));
         NewDelivery delivery = wanted.delivery(from, connection.terminal().in());
+        boolean isDecided = wanted.decoding.isGiven();
+        connection.declare(files -> files.created(DeclaredDelivery.class, delivery.name(), DeclaredDelivery::new)
+                .create(delivery, isDecided));
         return connection.run(cluster -> {
             IfNotExists.Outcome<DeliveryDescription> outcome = ifNotExists.create(
-                    () -> create(cluster, delivery, wanted.decoding.isGiven()),
+                    () -> DeclaredDelivery.create(cluster, delivery, isDecided),
                     () -> cluster.deliveries().describe(delivery.name()));
             DeliveryDescription made = outcome.resource();
             if (outcome.existed()) {
-                DeliveryDifferences.of(
-                                ifNotExists.differences(),
-                                delivery,
-                                made,
-                                cluster.deliveries().describeRemote(made.name()))
-                        .report(connection, "Delivery '" + made.name() + "'", "delivery update");
+                ifNotExists.report(connection, cluster, new DeclaredDelivery(made.name()).create(delivery, isDecided));
             }
             return settled(connection, output, wait, cluster, made);
         });
     }
 
-    /** A schema that is a subject implies decoding, unless an option says otherwise. */
-    private static DeliveryDescription create(Cluster cluster, NewDelivery delivery, boolean isDecided) {
-        try {
-            return cluster.deliveries().create(delivery);
-        } catch (MillraceException e) {
-            if (isDecided || e.code() != ErrorCode.RESOURCE_NOT_FOUND || !isSubject(cluster, delivery.schema())) {
-                throw e;
-            }
-            return cluster.deliveries().create(delivery.withDecoding(RecordDecoding.BUILT_IN));
-        }
-    }
-
-    private static boolean isSubject(Cluster cluster, String name) {
-        try {
-            return !name.isEmpty() && !cluster.registry().versions(name, false).isEmpty();
-        } catch (MillraceException notVisible) {
-            return false;
-        }
-    }
-
-    /** Waits for the look at the bucket, unless nobody is there to take it. An earlier failure is checked again. */
     private static int settled(
             ConnectionOptions connection,
             OutputOption output,
             WaitOptions wait,
             Cluster cluster,
             DeliveryDescription found) {
-        DeliveryDescription begun =
-                found.status() == Status.FAILED ? cluster.deliveries().resume(found.name()) : found;
-        DeliveryDescription now = wait.isWanted()
-                ? wait.waiting(connection)
-                        .until(
-                                "checking the bucket of '" + begun.name() + "'",
-                                () -> Optional.of(cluster.deliveries().describe(begun.name()))
-                                        .filter(it -> !isWaiting(it)))
-                : begun;
+        DeliveryDescription now = DeclaredDelivery.checked(
+                cluster.deliveries(),
+                found,
+                Optional.of(wait.waiting(connection)).filter(it -> wait.isWanted()));
         output.print(json(now), () -> List.of(line(now)));
-        boolean isAsWanted = now.status() == Status.ACTIVE || now.status() == Status.PAUSED;
-        return isAsWanted || !wait.isWanted() ? ExitCode.OK : ExitCode.REFUSED;
-    }
-
-    /** One that gives a reason waits for somebody who does not come. */
-    private static boolean isWaiting(DeliveryDescription delivery) {
-        boolean begins = delivery.status() == Status.CREATING || delivery.status() == Status.UPDATING;
-        return begins && delivery.reason().isEmpty();
+        return DeclaredDelivery.works(now) || !wait.isWanted() ? ExitCode.OK : ExitCode.REFUSED;
     }
 
     @Command(
@@ -399,17 +361,21 @@ public final class DeliveryCommand {
         changes.check();
         if (changes.envelope.isPresent()) {
             RecordEnvelope envelope = changes.envelope.get();
+            connection.declare(files -> DeclaredDelivery.in(files, named.name).setEnvelope(envelope));
             return connection.run(cluster -> settled(
                     connection, output, wait, cluster, cluster.deliveries().updateEnvelope(named.name, envelope)));
         }
         if (changes.decoding.isGiven()) {
             UnaryOperator<Optional<RecordDecoding>> change =
                     changes.decoding.change(connection.terminal().in());
+            connection.declare(files -> DeclaredDelivery.in(files, named.name).changeDecoding(change));
             return connection.run(cluster -> settled(
                     connection, output, wait, cluster, cluster.deliveries().updateDecoding(named.name, change)));
         }
         UnaryOperator<RemoteDestination> remote =
                 changes.remote.change(connection.terminal().in());
+        connection.declare(files -> DeclaredDelivery.in(files, named.name)
+                .change(changes::of, Optional.of(remote).filter(it -> changes.remote.isGiven())));
         return connection.run(cluster -> settled(
                 connection,
                 output,

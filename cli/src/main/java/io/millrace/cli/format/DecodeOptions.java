@@ -1,6 +1,6 @@
 package io.millrace.cli.format;
 
-import io.millrace.cli.option.Differences;
+import io.millrace.cli.resource.Differences;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.RecordDecoding;
 import java.io.IOException;
@@ -27,11 +27,15 @@ public final class DecodeOptions {
     }
 
     /** Compares the settings that the options ask for with those of a delivery or function that exists. */
-    public static void compare(Differences all, Optional<RecordDecoding> wanted, Optional<RecordDecoding> present) {
+    public static void compare(
+            Differences all, Optional<RecordDecoding> wanted, Optional<RecordDecoding> present, Runnable update) {
+        RecordDecoding a = wanted.orElse(RecordDecoding.BUILT_IN);
+        RecordDecoding b = present.orElse(RecordDecoding.BUILT_IN);
         all.of("--decode", wanted.isPresent(), present.isPresent())
-                .ofHidden(
-                        "--registry", wanted.map(RecordDecoding::registryUrl), present.map(RecordDecoding::registryUrl))
-                .of("--registry-user", wanted.map(RecordDecoding::user), present.map(RecordDecoding::user));
+                .ofUrl("--registry", a.registryUrl(), b.registryUrl(), update)
+                .of("--registry-user", a.user(), b.user())
+                .ofSecret("--registry-password-file", a.password(), b.password(), update)
+                .of("--message", a.message(), b.message());
     }
 
     /** Returns a function that applies the given options to the present settings. */

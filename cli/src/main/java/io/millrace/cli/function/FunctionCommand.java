@@ -6,8 +6,10 @@ import io.millrace.cli.input.Start;
 import io.millrace.cli.option.IfNotExists;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.WaitOptions;
+import io.millrace.cli.option.Waiting;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
+import io.millrace.client.FunctionClient;
 import io.millrace.client.FunctionDescription;
 import io.millrace.client.FunctionDescription.Status;
 import io.millrace.client.FunctionSettings;
@@ -103,6 +105,8 @@ public final class FunctionCommand {
         }
         FunctionSettings settings =
                 options.change(connection.terminal().in()).apply(builder).build();
+        connection.declare(files -> files.created(DeclaredFunction.class, named.name, DeclaredFunction::new)
+                .create(settings));
         return connection.run(cluster -> {
             IfNotExists.Outcome<FunctionDescription> outcome = ifNotExists.create(
                     () -> cluster.functions().create(named.name, settings),
@@ -112,8 +116,7 @@ public final class FunctionCommand {
                 throw CommandFailure.refused("function " + named.name + " is being deleted; create it when it is gone");
             }
             if (outcome.existed()) {
-                FunctionDifferences.of(ifNotExists.differences(), settings, function.settings())
-                        .report(connection, "Function '" + named.name + "'", "function update");
+                ifNotExists.report(connection, cluster, new DeclaredFunction(named.name).create(settings));
             }
             return settled(connection, output, wait, cluster, function);
         });
@@ -163,6 +166,8 @@ public final class FunctionCommand {
         }
         UnaryOperator<FunctionSettings.Builder> change =
                 options.change(connection.terminal().in());
+        connection.declare(files -> files.changed(DeclaredFunction.class, named.name, DeclaredFunction::new)
+                .update(change));
         return connection.run(cluster ->
                 settled(connection, output, wait, cluster, cluster.functions().update(named.name, change)));
     }
@@ -222,7 +227,6 @@ public final class FunctionCommand {
         });
     }
 
-    /** Waits for the check by a server. An earlier failure is checked again, because its cause may be gone. */
     private static int settled(
             ConnectionOptions connection,
             OutputOption output,
@@ -230,18 +234,21 @@ public final class FunctionCommand {
             Cluster cluster,
             FunctionDescription found)
             throws IOException {
-        FunctionDescription changed =
-                found.status() == Status.FAILED ? cluster.functions().resume(found.name()) : found;
-        if (!wait.isWanted()) {
-            return print(output, changed);
-        }
-        FunctionDescription now = wait.waiting(connection)
-                .until(
-                        "checking function '" + changed.name() + "'",
-                        () -> Optional.of(cluster.functions().describe(changed.name()))
-                                .filter(it -> !awaitsCheck(it)));
+        FunctionDescription now = checked(
+                cluster.functions(),
+                found,
+                Optional.of(wait.waiting(connection)).filter(it -> wait.isWanted()));
         int printed = print(output, now);
-        return now.statusReason().isEmpty() ? printed : ExitCode.REFUSED;
+        return !wait.isWanted() || now.statusReason().isEmpty() ? printed : ExitCode.REFUSED;
+    }
+
+    /** Waits for the check by a server. An earlier failure is checked again, because its cause may be gone. */
+    static FunctionDescription checked(FunctionClient functions, FunctionDescription found, Optional<Waiting> waiting) {
+        FunctionDescription changed = found.status() == Status.FAILED ? functions.resume(found.name()) : found;
+        return waiting.map(wait -> wait.until(
+                        "checking function '" + changed.name() + "'",
+                        () -> Optional.of(functions.describe(changed.name())).filter(it -> !awaitsCheck(it))))
+                .orElse(changed);
     }
 
     /** With a reason, it waits for a server that does not exist. */

@@ -31,12 +31,14 @@ public final class ConsumerCommand {
             @Mixin ConsumerArguments consumer,
             @Mixin IfNotExists ifNotExists)
             throws IOException {
+        DeclaredConsumer declared = new DeclaredConsumer(consumer.stream(), consumer.name());
+        connection.declare(files -> files.changed(DeclaredConsumer.class, declared.title(), _ -> declared));
         return connection.runOn(consumer.stream(), cluster -> {
             IfNotExists.Outcome<ConsumerDescription> outcome = ifNotExists.create(
                     () -> cluster.admin().registerConsumer(consumer.stream(), consumer.name()),
                     () -> cluster.admin().describeConsumer(consumer.stream(), consumer.name()));
             if (outcome.existed()) {
-                ifNotExists.differences().report(connection, "Consumer '" + consumer.name() + "'", "consumer");
+                ifNotExists.report(connection, cluster, declared);
             }
             return show(output, outcome.resource());
         });

@@ -1,11 +1,19 @@
 package io.millrace.cli.option;
 
+import io.millrace.cli.connection.Cluster;
+import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.resource.Declarations;
+import io.millrace.cli.resource.Differences;
+import io.millrace.cli.resource.Lookups;
+import io.millrace.cli.resource.Resource;
+import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -74,8 +82,29 @@ public final class IfNotExists {
         }
     }
 
-    /** Starts a comparison of the command's options with a resource that exists. */
-    public Differences differences() {
-        return new Differences(command);
+    /** Says that a resource exists, and how it differs from the options that were given. */
+    public void report(ConnectionOptions connection, Cluster cluster, Resource resource) {
+        connection.remark(resource.title() + " already exists and was not changed.");
+        Differences all = new Differences();
+        try {
+            resource.compare(new Lookups(connection, cluster, new Declarations()), all);
+        } catch (CommandFailure | MillraceException e) {
+            connection.warn(resource.title() + " was not compared: " + e.getMessage());
+            return;
+        }
+        Stream.of(
+                        all.obstacles().stream().map(Differences.Obstacle::differences),
+                        all.steps().stream().map(Differences.Step::differences))
+                .flatMap(lists -> lists.flatMap(List::stream))
+                .filter(this::isGiven)
+                .forEach(it -> connection.warn(resource.title() + " differs: " + it.finding() + "."));
+        all.closingSteps().stream()
+                .flatMap(step -> step.differences().stream())
+                .filter(this::isGiven)
+                .forEach(it -> connection.remark(it.finding() + "."));
+    }
+
+    private boolean isGiven(Differences.Difference difference) {
+        return command.commandLine().getParseResult().hasMatchedOption(difference.option());
     }
 }

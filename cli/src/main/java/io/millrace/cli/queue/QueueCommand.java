@@ -5,7 +5,6 @@ import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.input.Confirmation;
 import io.millrace.cli.input.DurationConverter;
 import io.millrace.cli.input.Start;
-import io.millrace.cli.option.Differences;
 import io.millrace.cli.option.IfNotExists;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.CommandFailure;
@@ -24,7 +23,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -103,45 +101,20 @@ public final class QueueCommand {
                 ? SqsDefaults.settings(queue.name(), kind.ordered, options)
                 : options.settings()
                         .withOrdered(kind.ordered || (kind.stream.isEmpty() && SqsDefaults.isFifo(queue.name())));
+        connection.declare(files -> files.created(DeclaredQueue.class, queue.name(), DeclaredQueue::new)
+                .create(kind.stream, start, settings));
         return connection.run(cluster -> {
             IfNotExists.Outcome<QueueDescription> outcome = ifNotExists.create(
-                    () -> kind.stream.isEmpty()
-                            ? cluster.queues().create(queue.name(), settings)
-                            : cluster.queues().createOverStream(queue.name(), kind.stream, start, settings),
+                    () -> DeclaredQueue.create(cluster.queues(), queue.name(), kind.stream, start, settings),
                     () -> cluster.queues().describe(queue.name()));
             QueueDescription created = outcome.resource();
             if (outcome.existed()) {
-                compare(ifNotExists.differences(), kind, settings, created)
-                        .report(connection, "Queue '" + queue.name() + "'", "queue update");
+                ifNotExists.report(
+                        connection, cluster, new DeclaredQueue(queue.name()).create(kind.stream, start, settings));
                 return output.print(QueueViews.json(created), List::of);
             }
             return output.print(QueueViews.json(created), () -> List.of("queue '" + queue.name() + "' is created"));
         });
-    }
-
-    private static Differences compare(Differences all, Kind kind, QueueSettings wanted, QueueDescription queue) {
-        QueueSettings present = queue.settings();
-        Function<QueueSettings, Object> sqsDefaults = it -> (it.ordered() ? "ordered" : "unordered")
-                + " with --max-receives " + it.maxReceiveCount().orElse(0);
-        return all.ignoring("--from")
-                .of("--stream", kind.stream, queue.stream().orElse(""))
-                .of("--sqs", wanted, present, sqsDefaults)
-                .of("--ordered", wanted.ordered(), present.ordered())
-                .of("--visibility-timeout", wanted.visibilityTimeout(), present.visibilityTimeout())
-                .of("--max-receives", wanted.maxReceiveCount(), present.maxReceiveCount())
-                .of(
-                        "--dead-letter-queue",
-                        wanted,
-                        present,
-                        it -> it.deadLetterQueue().orElse(""))
-                .of("--receive-wait", wanted.receiveWait(), present.receiveWait())
-                .of("--delay", wanted.delay(), present.delay())
-                .of("--retention", wanted.retention(), present.retention())
-                .of(
-                        "--content-deduplication",
-                        wanted,
-                        present,
-                        it -> it.contentBasedDeduplication().orElse(false));
     }
 
     @Command(
@@ -157,6 +130,8 @@ public final class QueueCommand {
         if (options.isEmpty()) {
             throw CommandFailure.usage("there is nothing to change; `millrace queue update --help` lists the settings");
         }
+        connection.declare(files -> files.changed(DeclaredQueue.class, queue.name(), DeclaredQueue::new)
+                .update(options.settings()));
         return connection.run(cluster -> output.print(
                 QueueViews.json(cluster.queues().update(queue.name(), options.settings())),
                 () -> List.of("queue '" + queue.name() + "' is updated")));

@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Reads the files of {@code run} and {@code dev --init}. Their lines are split into words as a shell would, without expansions. */
@@ -25,15 +27,13 @@ public final class CommandFiles {
 
     private CommandFiles() {}
 
-    /** Returns the commands of a directory, in the order of the file names. */
+    /** Returns the commands of a directory, in the order of the file names, and then those of its subdirectories. */
     public static List<Line> read(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw CommandFailure.usage(directory + " is not a directory");
         }
-        List<Path> files;
-        try (Stream<Path> all = Files.list(directory)) {
-            files = all.filter(CommandFiles::hasCommands).sorted().toList();
-        }
+        List<Path> files = new ArrayList<>();
+        collect(directory, directory.toRealPath(), new HashSet<>(), files);
         if (files.isEmpty()) {
             throw CommandFailure.usage(directory + " has no file whose name ends in " + SUFFIX);
         }
@@ -48,9 +48,30 @@ public final class CommandFiles {
         return commands;
     }
 
-    private static boolean hasCommands(Path file) {
-        String name = String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
-        return name.endsWith(SUFFIX) && !name.startsWith(".");
+    /**
+     * Follows links, because every entry of a Kubernetes volume is one, and leaves out hidden entries, such as the directory
+     * {@code ..data} to which those links lead. A link that leads back to the root or above it is a loop.
+     */
+    private static void collect(Path directory, Path root, Set<Path> visited, List<Path> files) throws IOException {
+        if (!visited.add(directory.toRealPath())) {
+            return;
+        }
+        List<Path> entries;
+        try (Stream<Path> all = Files.list(directory)) {
+            entries = all.filter(entry -> !name(entry).startsWith(".")).sorted().toList();
+        }
+        entries.stream()
+                .filter(entry -> name(entry).endsWith(SUFFIX) && !Files.isDirectory(entry))
+                .forEach(files::add);
+        for (Path entry : entries) {
+            if (Files.isDirectory(entry) && !root.startsWith(entry.toRealPath())) {
+                collect(entry, root, visited, files);
+            }
+        }
+    }
+
+    private static String name(Path file) {
+        return String.valueOf(file.getFileName()).toLowerCase(Locale.ROOT);
     }
 
     private static List<Line> parse(Path file, List<String> lines) {

@@ -3,10 +3,12 @@ package io.millrace.cli.run;
 import io.millrace.cli.ClientCommands;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.option.IfNotExists;
+import io.millrace.cli.option.WaitOptions;
 import io.millrace.cli.run.CommandFiles.Line;
 import io.millrace.cli.terminal.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -32,6 +34,14 @@ public final class LineParser {
         /** Returns the name of the command, such as {@code user password set}. */
         String name() {
             return arguments.commandSpec().qualifiedName().replaceFirst("^\\S+ ", "");
+        }
+
+        /** Returns how long the line waits, if its command has such options. */
+        Optional<WaitOptions> waitOptions() {
+            return root.getParseResult().asCommandLineList().getLast().getMixins().values().stream()
+                    .filter(WaitOptions.class::isInstance)
+                    .map(WaitOptions.class::cast)
+                    .findFirst();
         }
 
         /** Runs the command, which reports its own failure, and returns its exit code. */

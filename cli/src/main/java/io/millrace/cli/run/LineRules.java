@@ -1,17 +1,9 @@
 package io.millrace.cli.run;
 
-import io.millrace.access.policy.PolicyDocument;
-import io.millrace.access.policy.PolicyType;
 import io.millrace.cli.connection.ConnectionOptions;
-import io.millrace.cli.input.DocumentFile;
 import io.millrace.cli.run.LineParser.Parsed;
 import io.millrace.cli.terminal.CommandFailure;
-import io.millrace.common.metadata.TopicConfigs;
 import java.io.File;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Model.ArgSpec;
@@ -21,7 +13,7 @@ import picocli.CommandLine.ParseResult;
 /** What {@code millrace run} requires of a line, beyond what its command checks before it connects. */
 final class LineRules {
 
-    /** These commands succeed when they are repeated, remove no resource, and print no secret. */
+    /** These commands declare something, remove no resource, and print no secret. */
     private static final Set<String> REPEATABLE = Set.of(
             "acl create",
             "consumer register",
@@ -52,31 +44,14 @@ final class LineRules {
 
     private static final Set<String> OUTPUT_OPTIONS = Set.of("--quiet", "--verbose");
     private static final Pattern URL_WITH_PASSWORD = Pattern.compile("://[^/@]*:[^@]*@|[?&;](?i:password)=");
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]+");
 
     private LineRules() {}
 
     /** Throws an exception that describes the first broken rule, and quotes no secret. */
-    static void check(Parsed line) throws IOException {
+    static void check(Parsed line) {
         checkCommand(line.name());
         checkConnection(line.arguments());
         checkSecrets(line);
-        checkValues(line.name(), line.arguments());
-    }
-
-    /**
-     * Returns whether a line about a delivery or function should not wait for the servers' check. If the check failed, the run would
-     * never reach the update that repairs it.
-     */
-    static boolean leavesCheckToLaterLine(Parsed line, List<Parsed> later) {
-        String kind = line.words().get(0);
-        String name =
-                Set.of("delivery", "function").contains(kind) ? line.arguments().matchedPositionalValue(0, "") : "";
-        return !name.isEmpty()
-                && !line.arguments().hasMatchedOption("--wait")
-                && later.stream()
-                        .anyMatch(it -> it.name().equals(kind + " update")
-                                && name.equals(it.arguments().matchedPositionalValue(0, "")));
     }
 
     private static void checkCommand(String name) {
@@ -119,24 +94,6 @@ final class LineRules {
                 throw CommandFailure.usage("the file for " + label + " does not exist; name a file, such as"
                         + " ./secrets/NAME/KEY, and never the secret itself");
             }
-        }
-    }
-
-    /** Finds the most common of the mistakes that the commands leave to the servers. */
-    private static void checkValues(String command, ParseResult arguments) throws IOException {
-        if (List.of("stream create", "topic create", "queue create", "delivery create", "function create")
-                .contains(command)) {
-            String name = arguments.matchedPositionalValue(0, "");
-            if (!NAME.matcher(name).matches()) {
-                throw CommandFailure.usage("'" + name + "' is not a name; use letters, digits, '_', '.' and '-'");
-            }
-        }
-        if (command.startsWith("topic ")) {
-            var unused = TopicConfigs.checked(arguments.matchedOptionValue("--config", Map.of()));
-        }
-        if (command.equals("policy put")) {
-            String file = arguments.matchedPositionalValue(1, "");
-            PolicyDocument.checkNew(PolicyType.IDENTITY, DocumentFile.read(file, InputStream.nullInputStream()));
         }
     }
 }

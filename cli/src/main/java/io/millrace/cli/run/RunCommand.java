@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.resource.Declarations;
+import io.millrace.cli.resource.Lookups;
+import io.millrace.cli.resource.Resource;
 import io.millrace.cli.run.CommandFiles.Line;
 import io.millrace.cli.run.LineParser.Parsed;
 import io.millrace.cli.terminal.CommandFailure;
@@ -23,8 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,14 +36,15 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace run}. */
 @Command(
         name = "run",
-        description = "Create and configure the streams, users and other resources that a directory of files defines.",
+        description = "Make a cluster match the streams, users and other resources that a directory of files defines.",
         footer = {
             "",
             "Each line of the *.millrace files is a command, as for 'millrace dev --init'. All lines are checked before the"
-                    + " first one runs. A run can be repeated: what exists is kept, with a warning if it differs.",
+                    + " cluster changes. A run applies each difference that deletes no record, and reports the others. It exits with 0 only if none is left.",
             "",
             "Examples:",
             "  millrace run resources --check",
+            "  millrace run resources --diff",
             "  millrace run resources --context production"
         })
 public final class RunCommand implements Callable<Integer> {
@@ -51,11 +54,17 @@ public final class RunCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "DIR",
-            description = "Directory with the *.millrace files, which run in the order of their names.")
+            description = "Directory with the *.millrace files, which may be in subdirectories.")
     private Path directory = Path.of("");
 
     @Option(names = "--check", description = "Only check the files, without a cluster.")
     private boolean checkOnly;
+
+    @Option(
+            names = "--diff",
+            description =
+                    "Only show what a run would change. Exits with 1 if that includes a change that it would not make.")
+    private boolean diffOnly;
 
     private final LineParser parser;
 
@@ -66,83 +75,84 @@ public final class RunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (checkOnly && diffOnly) {
+            throw CommandFailure.usage("--diff also checks the files; use only one of --check and --diff");
+        }
         List<Line> lines = CommandFiles.read(directory);
-        String endpoints =
-                connection.endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(","));
-        PrintStream err = connection.terminal().err();
-        int mistakes = 0;
-        List<Parsed> checked = new ArrayList<>();
-        for (Line line : lines) {
-            try {
-                checked.add(check(line, endpoints));
-            } catch (CommandFailure mistake) {
-                err.println(mistake.getMessage());
-                mistakes++;
-            }
-        }
-        if (mistakes > 0) {
-            throw CommandFailure.usage("found " + Human.count(mistakes, "mistake") + ", so nothing was changed");
-        }
+        Declarations files = declarations(lines);
         if (checkOnly) {
             connection.remark("Checked " + Human.count(lines.size(), "command") + ".");
             return ExitCode.OK;
         }
-        CommandContext context = context(
-                connection.terminal().out(),
-                err,
-                () -> connection.context().connector().apply(connection));
-        for (int i = 0; i < lines.size(); i++) {
-            Line line = lines.get(i);
-            boolean isSuperseded =
-                    LineRules.leavesCheckToLaterLine(checked.get(i), checked.subList(i + 1, lines.size()));
-            Parsed command = parser.parse(isSuperseded ? withoutWaiting(line) : line, context, endpoints);
-            // The other words stay out of the log.
-            connection.remark(line.place() + ": " + command.name());
-            int exitCode = command.execute();
-            if (exitCode != ExitCode.OK) {
-                err.println("millrace: the command at " + line.place() + " failed. Those before it have taken effect."
-                        + " Fix the cause, and run the files again.");
-                // That exit code would promise that nothing was sent.
-                return exitCode == ExitCode.USAGE ? ExitCode.REFUSED : exitCode;
+        return connection.run(cluster -> {
+            Reconciler.Result result = new Reconciler(new Lookups(connection, cluster, files), !diffOnly).run();
+            String changes = (diffOnly ? "A run would make " : "Made ") + Human.count(result.changes(), "change") + ".";
+            if (result.problems() > 0) {
+                throw CommandFailure.refused(changes + " " + Human.count(result.problems(), "resource")
+                        + (diffOnly ? " would not match" : " may not match") + " the files; see above.");
             }
-        }
-        connection.remark("Ran " + Human.count(lines.size(), "command") + ".");
-        return ExitCode.OK;
+            connection.remark(changes + (diffOnly ? "" : " The cluster matches the files."));
+            return ExitCode.OK;
+        });
     }
 
-    private static Line withoutWaiting(Line line) {
-        List<String> words = new ArrayList<>(line.words());
-        words.add(2, "--no-wait");
-        return new Line(line.place(), words);
+    /** Reports every mistake that shows without a cluster, and then fails if there was one. */
+    private Declarations declarations(List<Line> lines) {
+        String endpoints =
+                connection.endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(","));
+        Declarations files = new Declarations();
+        List<String> mistakes = new ArrayList<>();
+        for (Line line : lines) {
+            try {
+                declare(line, endpoints, files);
+            } catch (CommandFailure mistake) {
+                mistakes.add(String.valueOf(mistake.getMessage()));
+            }
+        }
+        for (Resource resource : files.all(Resource.class)) {
+            try {
+                resource.check(files);
+            } catch (CommandFailure | MillraceException mistake) {
+                mistakes.add(resource.place() + ": " + resource.title() + ": " + mistake.getMessage());
+            }
+        }
+        mistakes.forEach(connection.terminal().err()::println);
+        if (!mistakes.isEmpty()) {
+            throw CommandFailure.usage("found " + Human.count(mistakes.size(), "mistake") + ", so nothing was changed");
+        }
+        return files;
     }
 
     /** Runs a command up to the point where it connects. By then it has checked its options and read its files. */
-    private Parsed check(Line line, String endpoints) {
+    private void declare(Line line, String endpoints, Declarations files) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
-        PrintStream captured = new PrintStream(output, true, UTF_8);
-        AtomicBoolean connects = new AtomicBoolean();
-        CommandContext offline = context(captured, captured, () -> {
-            connects.set(true);
-            throw CommandFailure.refused("the line is only checked");
+        List<ConnectionOptions> connecting = new ArrayList<>();
+        CommandContext offline = context(new PrintStream(output, true, UTF_8), options -> {
+            connecting.add(options);
+            throw CommandFailure.refused("the line is only read");
         });
         Parsed command = parser.parse(line, offline, endpoints);
         try {
             LineRules.check(command);
-        } catch (CommandFailure | MillraceException | IllegalArgumentException | IOException e) {
+            int exitCode = command.execute();
+            if (connecting.isEmpty()) {
+                throw CommandFailure.usage(
+                        exitCode == ExitCode.OK
+                                ? "the command does nothing; remove --help"
+                                : output.toString(UTF_8).strip().replaceFirst("^millrace: ", ""));
+            }
+            files.add(
+                    line.place(),
+                    line.words(),
+                    command.waitOptions(),
+                    connecting.getFirst().declaration().orElseThrow());
+        } catch (CommandFailure | MillraceException | IllegalArgumentException e) {
             throw line.mistake(String.valueOf(e.getMessage()));
         }
-        int exitCode = command.execute();
-        if (!connects.get()) {
-            throw line.mistake(
-                    exitCode == ExitCode.OK
-                            ? "the command does nothing; remove --help"
-                            : output.toString(UTF_8).strip().replaceFirst("^millrace: ", ""));
-        }
-        return command;
     }
 
     /** The lines get no variables, which could name another cluster, and no terminal, at which they would ask questions. */
-    private CommandContext context(PrintStream out, PrintStream err, Supplier<Cluster> connector) {
+    private CommandContext context(PrintStream out, Function<ConnectionOptions, Cluster> connector) {
         InputStream none = new InputStream() {
             @Override
             public int read() {
@@ -155,9 +165,9 @@ public final class RunCommand implements Callable<Integer> {
             }
         };
         return new CommandContext(
-                new Terminal(none, out, err, TerminalTraits.NONE),
+                new Terminal(none, out, out, TerminalTraits.NONE),
                 connection.context().environment(),
-                options -> connector.get(),
+                connector,
                 Map.of());
     }
 }

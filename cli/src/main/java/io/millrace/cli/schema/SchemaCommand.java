@@ -94,7 +94,8 @@ public final class SchemaCommand {
                             paramLabel = "UUID",
                             description =
                                     "Also find the schema by this GUID of another registry, or version ID of AWS Glue. Compatibility is not checked.")
-                    @Nullable UUID guid,
+                    @Nullable
+                    UUID guid,
             @Option(
                             names = "--import-version",
                             paramLabel = "N",
@@ -106,6 +107,10 @@ public final class SchemaCommand {
         String text = DocumentFile.read(file, connection.terminal().in());
         Optional<SchemaSource> source = options.source(file, text);
         if (source.isPresent()) {
+            connection.declare(files -> files.changed(DeclaredSchema.class, name, DeclaredSchema::new)
+                    .put(
+                            files,
+                            new DeclaredSchema.Version(file, source.get(), id, Optional.ofNullable(guid), version)));
             return connection.run(cluster -> {
                 SchemaVersion stored = store(cluster.registry(), name, source.get(), id, guid, version);
                 return output.print(
@@ -118,6 +123,8 @@ public final class SchemaCommand {
             throw CommandFailure.usage("A column list cannot be imported. Remove the option, or set --format.");
         }
         Schema schema = parse(file, text);
+        connection.declare(files ->
+                files.changed(DeclaredSchema.class, name, DeclaredSchema::new).putColumns(schema.toString()));
         return connection.run(cluster -> {
             SchemaDescription stored = cluster.schemas().put(name, schema.toString());
             int columns = schema.columns().size();
@@ -136,7 +143,7 @@ public final class SchemaCommand {
         }
     }
 
-    private static SchemaVersion store(
+    static SchemaVersion store(
             RegistryClient registry, String name, SchemaSource source, int id, @Nullable UUID guid, int version) {
         if (guid == null) {
             return registry.importVersion(name, source, id, version);
@@ -241,14 +248,16 @@ public final class SchemaCommand {
                             names = "--id",
                             paramLabel = "ID",
                             description = "Print the schema with the ID that a record carries.")
-                    @Nullable Integer id,
+                    @Nullable
+                    Integer id,
             @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = NAME) @Nullable String name,
             @Parameters(
                             index = "1",
                             arity = "0..1",
                             paramLabel = "VERSION",
                             description = "Version (default: the latest).")
-                    @Nullable Integer version)
+                    @Nullable
+                    Integer version)
             throws IOException {
         if (id != null && name == null) {
             return connection.run(cluster -> {
@@ -308,13 +317,15 @@ public final class SchemaCommand {
                             arity = "0..1",
                             paramLabel = "FROM",
                             description = "First version (default: the one before the latest).")
-                    @Nullable Integer from,
+                    @Nullable
+                    Integer from,
             @Parameters(
                             index = "2",
                             arity = "0..1",
                             paramLabel = "TO",
                             description = "Second version (default: the latest).")
-                    @Nullable Integer to)
+                    @Nullable
+                    Integer to)
             throws IOException {
         return connection.run(cluster -> {
             RegistryClient registry = cluster.registry();
@@ -359,22 +370,27 @@ public final class SchemaCommand {
                             paramLabel = "LEVEL",
                             description =
                                     "none, backward, forward or full. Add -transitive to check against all versions.")
-                    @Nullable String level,
+                    @Nullable
+                    String level,
             @Option(
                             names = "--mode",
                             paramLabel = "MODE",
                             description = "readwrite, readonly, readonly-override or import.")
-                    @Nullable String mode,
+                    @Nullable
+                    String mode,
             @Option(names = "--force", description = "Allow the mode import although schemas exist.") boolean force,
             @Option(names = "--reset", description = "Return to the defaults first.") boolean reset,
             @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of the schema (default: all).")
-                    @Nullable String name)
+                    @Nullable
+                    String name)
             throws IOException {
         String subject = name == null ? "" : name;
         Optional<CompatibilityLevel> newLevel =
                 Optional.ofNullable(level).map(it -> constant(CompatibilityLevel.values(), "--compatibility", it));
         Optional<RegistryMode> newMode =
                 Optional.ofNullable(mode).map(it -> constant(RegistryMode.values(), "--mode", it));
+        connection.declare(files -> files.changed(DeclaredSettings.class, subject, DeclaredSettings::new)
+                .change(reset, newLevel, newMode, force));
         return connection.run(cluster -> {
             RegistryClient registry = cluster.registry();
             if (reset) {
@@ -418,7 +434,8 @@ public final class SchemaCommand {
                     boolean permanent,
             @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Parameters(index = "1", arity = "0..1", paramLabel = "VERSION", description = "Version (default: all).")
-                    @Nullable Integer version)
+                    @Nullable
+                    Integer version)
             throws IOException {
         if (version != null && version < 1) {
             throw CommandFailure.usage("The version must be at least 1, but is " + version + ".");

@@ -9,6 +9,7 @@ import io.millrace.cli.option.StreamArgument;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
+import io.millrace.cli.topic.DeclaredStream;
 import io.millrace.cli.topic.RetentionViews;
 import io.millrace.cli.topic.TopicSettings;
 import io.millrace.client.TopicDescription;
@@ -83,6 +84,9 @@ final class StreamCompactionCommand implements Callable<Integer> {
         if (expire && wanted != Switch.ON) {
             throw CommandFailure.usage("--expire applies only when you turn compaction on.");
         }
+        connection.declare(files -> DeclaredStream.in(files, stream.name())
+                .configs()
+                .change(wanted == null ? Map.of() : policy(wanted == Switch.ON), List.of()));
         return connection.runOn(stream.name(), cluster -> {
             if (wanted != null) {
                 change(cluster, wanted == Switch.ON);
@@ -116,10 +120,10 @@ final class StreamCompactionCommand implements Callable<Integer> {
             connection.terminal().err().println(warning.strip());
             confirmation.ask(connection.terminal(), "Change stream '" + stream.name() + "'?", "nothing was changed");
         }
-        cluster.topics()
-                .configure(
-                        stream.name(),
-                        on ? compacted(expire) : Map.of(TopicConfigs.CLEANUP_POLICY, "delete"),
-                        List.of());
+        cluster.topics().configure(stream.name(), policy(on), List.of());
+    }
+
+    private Map<String, String> policy(boolean on) {
+        return on ? compacted(expire) : Map.of(TopicConfigs.CLEANUP_POLICY, "delete");
     }
 }

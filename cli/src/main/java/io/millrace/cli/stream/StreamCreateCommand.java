@@ -9,6 +9,7 @@ import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.WaitOptions;
 import io.millrace.cli.option.Waiting;
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.topic.DeclaredStream;
 import io.millrace.cli.topic.TopicSettings;
 import io.millrace.client.NewStream;
 import io.millrace.client.StreamDescription;
@@ -109,6 +110,7 @@ final class StreamCreateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         NewStream wanted = wanted();
+        connection.declare(files -> declare(files.created(DeclaredStream.class, stream, DeclaredStream::new), wanted));
         return connection.run(cluster -> {
             Optional<StreamDescription> existing = ifNotExists.createOrFind(
                     () -> cluster.admin().createStream(wanted),
@@ -117,7 +119,8 @@ final class StreamCreateCommand implements Callable<Integer> {
                 compact(cluster);
             }
             boolean compacted = compact && (existing.isEmpty() || finishCompaction(cluster));
-            existing.ifPresent(present -> report(cluster, wanted, present, compacted));
+            existing.ifPresent(
+                    present -> ifNotExists.report(connection, cluster, declare(new DeclaredStream(stream), wanted)));
             StreamDescription made = wait.isWanted()
                     ? wait.waiting(connection).until("creating '" + stream + "'", Waiting.active(cluster, stream))
                     : cluster.admin().describeStream(stream);
@@ -127,19 +130,9 @@ final class StreamCreateCommand implements Callable<Integer> {
         });
     }
 
-    private void report(Cluster cluster, NewStream wanted, StreamDescription present, boolean compacted) {
-        // In on-demand mode, the number of shards follows the load.
-        boolean scalesItself = present.mode() == StreamMode.ON_DEMAND;
-        ifNotExists
-                .differences()
-                .of("--shards", wanted.shards(), scalesItself ? wanted.shards() : present.openShards())
-                .of("--mode", wanted.mode(), present.mode())
-                .of("--retention", wanted.retention(), present.retention())
-                .of("--max-record", wanted.maxRecordKib(), present.maxRecordKib())
-                .of("--compact", compact, compacted)
-                .ofEntries(
-                        "--tag", tags, tags.isEmpty() ? tags : cluster.admin().listTags(stream))
-                .report(connection, "Stream '" + stream + "'", "stream");
+    private DeclaredStream declare(DeclaredStream declared, NewStream wanted) {
+        declared.createStream(wanted, compact ? StreamCompactionCommand.compacted(retention != null) : Map.of());
+        return declared;
     }
 
     /**

@@ -6,6 +6,7 @@ import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.StreamArgument;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Json;
+import io.millrace.cli.topic.DeclaredStream;
 import io.millrace.client.EncryptionClient;
 import java.io.IOException;
 import java.util.List;
@@ -61,6 +62,7 @@ final class StreamEncryptCommand implements Callable<Integer> {
             throw CommandFailure.usage("--stop needs no key: omit --key or --stop");
         }
         String keyId = stop ? "" : Objects.requireNonNullElse(key, EncryptionClient.DEFAULT_KEY_ID);
+        connection.declare(files -> DeclaredStream.in(files, stream.name()).encrypt(keyId));
         return connection.runOn(stream.name(), cluster -> {
             if (stop) {
                 cluster.encryption().stop(stream.name());

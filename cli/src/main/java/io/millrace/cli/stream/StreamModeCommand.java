@@ -2,7 +2,9 @@ package io.millrace.cli.stream;
 
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
+import io.millrace.cli.topic.DeclaredStream;
 import io.millrace.common.metadata.StreamMode;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -33,6 +35,11 @@ final class StreamModeCommand extends StreamSettingCommand {
 
     StreamModeCommand(CommandContext context) {
         super(context);
+    }
+
+    @Override
+    void declare(DeclaredStream stream) {
+        Optional.ofNullable(mode).ifPresent(stream::setMode);
     }
 
     @Override

@@ -3,11 +3,14 @@ package io.millrace.cli.stream;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.input.DurationConverter;
+import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.cli.topic.DeclaredStream;
 import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.common.metadata.TopicInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -45,6 +48,15 @@ final class StreamRetentionCommand extends StreamSettingCommand {
 
     StreamRetentionCommand(CommandContext context) {
         super(context);
+    }
+
+    @Override
+    void declare(DeclaredStream stream) {
+        if (now) {
+            throw CommandFailure.usage(
+                    "--now would delete records at every run; remove it, and run the command by hand");
+        }
+        Optional.ofNullable(retention).ifPresent(stream.configs()::setRetention);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.millrace.cli.connection.CommandContext;
 import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.StreamArgument;
+import io.millrace.cli.topic.DeclaredStream;
 import io.millrace.cli.topic.RetentionViews;
 import io.millrace.client.RetentionDescription;
 import io.millrace.client.StreamDescription;
@@ -35,8 +36,12 @@ abstract class StreamSettingCommand implements Callable<Integer> {
     /** Makes the change that was asked for, if one was. */
     abstract void change(Cluster cluster, String stream);
 
+    /** Declares the same change in a resource file. */
+    abstract void declare(DeclaredStream stream);
+
     @Override
     public final Integer call() throws IOException {
+        connection.declare(files -> declare(DeclaredStream.in(files, stream.name())));
         return connection.runOn(stream.name(), cluster -> {
             change(cluster, stream.name());
             StreamDescription after = cluster.admin().describeStream(stream.name());

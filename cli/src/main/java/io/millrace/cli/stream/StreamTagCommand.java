@@ -5,6 +5,7 @@ import io.millrace.cli.connection.ConnectionOptions;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.StreamArgument;
 import io.millrace.cli.terminal.Table;
+import io.millrace.cli.topic.DeclaredStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ final class StreamTagCommand {
                             description = "Tags to add or change.")
                     Map<String, String> tags)
             throws IOException {
+        connection.declare(files -> DeclaredStream.in(files, stream.name()).addTags(tags));
         return connection.runOn(stream.name(), cluster -> {
             cluster.admin().tagStream(stream.name(), tags);
             return show(cluster, output, stream.name());

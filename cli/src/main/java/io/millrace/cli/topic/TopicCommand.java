@@ -57,38 +57,28 @@ public final class TopicCommand {
             @Option(
                             names = {"-p", "--partitions"},
                             paramLabel = "N",
-                            defaultValue = "1",
-                            description = "Number of partitions (default: ${DEFAULT-VALUE}).")
-                    int partitions,
+                            description = "Number of partitions (default: 1).")
+                    Optional<Integer> partitions,
             @Option(
                             names = {"-c", "--config"},
                             paramLabel = "NAME=VALUE",
                             description = CONFIG)
-                    @Nullable Map<String, String> configs,
+                    @Nullable
+                    Map<String, String> configs,
             @Mixin IfNotExists ifNotExists)
             throws IOException {
         Map<String, String> wanted = Objects.requireNonNullElse(configs, Map.of());
+        connection.declare(files ->
+                files.created(DeclaredStream.class, name, DeclaredStream::new).createTopic(partitions, wanted));
         return connection.run(cluster -> {
             ifNotExists
                     .createOrFind(
-                            () -> cluster.topics().create(name, partitions, wanted),
+                            () -> cluster.topics().create(name, partitions.orElse(1), wanted),
                             () -> cluster.topics().describe(name))
-                    .ifPresent(present -> ifNotExists
-                            .differences()
-                            .of("--partitions", partitions, present.partitions().size())
-                            .ofEntries("--config", normalized(wanted), new TopicSettings(present).values())
-                            .report(connection, "Topic '" + name + "'", "topic"));
+                    .ifPresent(present -> ifNotExists.report(
+                            connection, cluster, new DeclaredStream(name).createTopic(partitions, wanted)));
             return finish(cluster, connection, output, wait, "creating", name);
         });
-    }
-
-    /** Returns configs as the servers store them. Invalid ones cannot be those of a topic, and show as differences. */
-    private static Map<String, String> normalized(Map<String, String> configs) {
-        try {
-            return TopicConfigs.checked(configs);
-        } catch (MillraceException invalid) {
-            return configs;
-        }
     }
 
     @Command(
@@ -206,6 +196,7 @@ public final class TopicCommand {
             @Mixin Changes changes)
             throws IOException {
         changes.check();
+        connection.declare(files -> changes.declare(DeclaredStream.in(files, name)));
         return connection.runOn(name, cluster -> {
             if (!changes.set.isEmpty() || !changes.reset.isEmpty()) {
                 cluster.topics().configure(name, changes.set, changes.reset);
@@ -243,6 +234,14 @@ public final class TopicCommand {
 
         @Option(names = "--elastic", description = "Allow resharding, and let Kafka clients only read.")
         private boolean elastic;
+
+        private void declare(DeclaredStream topic) {
+            topic.configs().change(set, reset);
+            if (fixed || elastic) {
+                topic.setPartitioning(
+                        fixed ? TopicDescription.Partitioning.FIXED : TopicDescription.Partitioning.ELASTIC);
+            }
+        }
 
         private void check() {
             if (set.isEmpty() && reset.isEmpty() && !fixed && !elastic) {
@@ -282,15 +281,16 @@ public final class TopicCommand {
                             paramLabel = "N",
                             description = "Number of partitions afterward.")
                     int total,
-            @Option(names = IfNotExists.NAME, description = "Succeed if the topic already has exactly that many.")
+            @Option(names = IfNotExists.NAME, description = "Succeed if the topic already has at least that many.")
                     boolean ifNotExists,
             @Option(names = "--force", description = "Accept a total that moves keys between the existing partitions.")
                     boolean force)
             throws IOException {
+        connection.declare(files -> DeclaredStream.in(files, name).growTo(total, force));
         return connection.runOn(name, cluster -> {
             if (!ifNotExists
                     || TopicSettings.ifAvailable(cluster, name)
-                            .filter(topic -> topic.isFixedAt(total))
+                            .filter(topic -> topic.isFixedWithAtLeast(total))
                             .isEmpty()) {
                 if (force) {
                     cluster.topics().forceGrow(name, total);

@@ -54,16 +54,9 @@ public final class TopicSettings {
         return info.value(name);
     }
 
-    /** Returns the effective values of all configs. */
-    Map<String, String> values() {
-        Map<String, String> values = new TreeMap<>();
-        TopicConfigs.all().forEach(config -> values.put(config.name(), value(config.name())));
-        return values;
-    }
-
-    boolean isFixedAt(int partitions) {
+    boolean isFixedWithAtLeast(int partitions) {
         return topic.partitioning() == TopicDescription.Partitioning.FIXED
-                && topic.partitions().size() == partitions;
+                && topic.partitions().size() >= partitions;
     }
 
     public boolean isCompacted() {

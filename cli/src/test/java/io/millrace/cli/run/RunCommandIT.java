@@ -10,9 +10,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,9 +116,7 @@ class RunCommandIT {
         assertThat(run(DEFINITION.toArray(String[]::new)))
                 .startsWith("0: ")
                 .contains(
-                        "a.millrace:31: function create",
-                        "were not compared: --authorization-file.",
-                        "Ran 31 commands");
+                        "a.millrace:31: Function 'mailer': send --authorization-file, which cannot", "Made 0 changes");
         assertThat(state()).isEqualTo(before);
 
         String[] updates = {
@@ -129,66 +130,273 @@ class RunCommandIT {
 
         millrace("delivery pause archive");
         millrace("function pause mailer");
-        assertThat(run(updates)).startsWith("0: ").contains("PAUSED");
+        assertThat(run(updates)).startsWith("0: ");
+        assertThat(millrace("delivery describe archive")).contains("PAUSED");
         before = state();
-        assertThat(run(
-                        "stream create orders --shards 1 --retention 1d --tag team=web --tag new=yes",
-                        "topic create visits --partitions 5 --config retention.ms=1000",
-                        "queue create mail --max-receives 4 --ordered",
-                        "user create shop --policy Consumer --group shops",
-                        "delivery create archive --stream orders --bucket other --opensearch http://PORT",
-                        "function create mailer --queue mail --url http://PORT/" + SECRET + " --batch-size 6"))
-                .startsWith("0: ")
-                .doesNotContain(SECRET)
-                .satisfies(output -> assertThat(output.lines().filter(line -> line.startsWith("Warning: ")))
-                        .map(line -> line.substring("Warning: ".length()))
-                        .containsExactly(
-                                "Stream 'orders' differs: --shards is 2, not 1.",
-                                "Stream 'orders' differs: --retention is 2 d, not 1 d.",
-                                "Stream 'orders' differs: --tag new is unset, not yes.",
-                                "Stream 'orders' differs: --tag team is shop, not web.",
-                                "Topic 'visits' differs: --partitions is 2, not 5.",
-                                "Topic 'visits' differs: --config retention.ms is 3600000, not 1000.",
-                                "Queue 'mail' differs: --ordered is false, not true.",
-                                "Queue 'mail' differs: --max-receives is 3, not 4.",
-                                "user/shop differs: --policy is Consumer,Producer, not Consumer.",
-                                "Delivery 'archive' differs: --bucket is archive, not other.",
-                                "Delivery 'archive' differs: --opensearch has another value.",
-                                "Function 'mailer' differs: --url has another value.",
-                                "Function 'mailer' differs: --batch-size is 5, not 6."));
+        assertThat(Stream.of(
+                                "stream create orders --shards 1 --retention 1d --tag team=web",
+                                "topic create visits --partitions 5 --config retention.ms=1000",
+                                "queue create mail --ordered",
+                                "user create shop --policy Consumer",
+                                "delivery create archive --stream orders --bucket other",
+                                "function create mailer --queue mail --url http://PORT/" + SECRET + " --batch-size 6")
+                        .map(line -> millrace(line.replace("PORT", closedPort()) + " --if-not-exists"))
+                        .peek(output -> assertThat(output).startsWith("0: ").doesNotContain(SECRET))
+                        .flatMap(output -> output.lines().filter(line -> line.startsWith("Warning: "))))
+                .map(line -> line.substring("Warning: ".length()))
+                .containsExactly(
+                        "Stream 'orders' differs: --retention is 2 d, not 1 d.",
+                        "Stream 'orders' differs: --tag team is shop, not web.",
+                        "Stream 'orders' differs: --shards is 2, not 1.",
+                        "Topic 'visits' differs: cleanup.policy is delete,compact, not delete.",
+                        "Topic 'visits' differs: retention.ms is 3600000, not 1000.",
+                        "Topic 'visits' differs: segment.ms is 600000, not 604800000.",
+                        "Topic 'visits' differs: --partitions is 2, not 5.",
+                        "Queue 'mail' differs: --ordered is false, not true.",
+                        "user/shop differs: --policy is Consumer,Producer, not Consumer.",
+                        "Delivery 'archive' differs: --bucket is archive, not other.",
+                        "Function 'mailer' differs: --batch-size is 5, not 6.");
         assertThat(state()).isEqualTo(before);
         assertThat(millrace("stream create orders")).startsWith("1: ");
     }
 
     @Test
-    void anInterruptedCreationGetsItsCompactionUnlessThatCouldDeleteRecords() throws IOException {
-        millrace("stream create unused");
-        millrace("stream create used");
+    void whatCouldDeleteRecordsIsReportedAndTheRestIsApplied() throws Exception {
+        millrace("topic create early");
+        millrace("topic create used");
         millrace("put used record --key k");
+        millrace("put used record --key k");
+        millrace("topic create unique");
+        millrace("put unique record --key k");
+        millrace("put unique record --key l");
+        millrace("topic create keyless");
+        String login =
+                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";"
+                        .formatted(TestCluster.OPERATOR, TestCluster.OPERATOR_SECRET);
+        try (var producer = cluster.kafka()
+                .producer(Map.of(
+                        "security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "PLAIN", "sasl.jaas.config", login))) {
+            producer.send(new ProducerRecord<>("keyless", "record")).get();
+        }
+        millrace("stream create kept --retention 7d");
+        millrace("put kept record --key k");
+        millrace("queue create waiting");
+        millrace("queue send waiting message");
 
-        assertThat(run("stream create unused --compact", "stream create used --compact"))
-                .startsWith("0: ")
-                .containsOnlyOnce("Warning")
-                .contains("Stream 'used' differs: --compact is false, not true.");
-        assertThat(millrace("stream compaction unused")).containsPattern("compaction +on");
-        assertThat(millrace("stream compaction used")).containsPattern("compaction +off");
+        assertThat(run(
+                        "topic create used -p 4 -c cleanup.policy=compact -c compression.type=zstd",
+                        "stream create kept --retention 2d",
+                        "queue create waiting --retention 1h --delay 1s",
+                        "topic create early -p 4 -c cleanup.policy=compact",
+                        "topic create unique -c cleanup.policy=compact",
+                        "topic create keyless -p 3"))
+                .startsWith("1: ")
+                .contains(
+                        "`millrace topic configure used --config cleanup.policy=compact`",
+                        "`millrace topic add-partitions used --total 4`",
+                        "cannot change --retention from 7 d to 2 d",
+                        "`millrace queue update waiting --retention 3600s`",
+                        "change --delay",
+                        "'unique': change cleanup.policy",
+                        "'keyless': change --partitions",
+                        "3 resources may not match");
+        assertThat(cluster.client().topics().describe("used").configs()).isEqualTo(Map.of("compression.type", "zstd"));
+        assertThat(cluster.client().topics().describe("used").partitions()).hasSize(1);
+        assertThat(cluster.client().admin().describeStream("kept").retention()).hasDays(7);
+        assertThat(cluster.client().queues().describe("waiting").settings().retention())
+                .contains(Duration.ofDays(4));
+        assertThat(millrace("stream compaction early")).containsPattern("compaction +on");
+        assertThat(cluster.client().topics().describe("early").partitions()).hasSize(4);
+
+        // The age of its message would change what other tests compare.
+        millrace("queue delete waiting --yes");
+
+        String[] growth = {"topic add-partitions used --total 2", "topic add-partitions used --total 4"};
+        assertThat(run(growth)).startsWith("0: ").contains("from 1 to 4");
+        assertThat(run(growth[0])).startsWith("0: ").contains("Made 0 changes");
     }
 
     @Test
-    void aFailedDeliveryFailsEveryRunAtItsLine() throws IOException {
+    void somethingElseWithTheNameIsNoMatch() throws IOException {
+        millrace("queue create inner");
+        millrace("stream create plain");
+        millrace("topic create gone");
+        millrace("topic delete gone --yes");
+
+        assertThat(run(
+                        "stream create queue.inner",
+                        "topic create plain",
+                        "queue create inner --stream plain",
+                        "topic create gone"))
+                .startsWith("1: ")
+                .contains("of queue inner", "was created as a stream", "cannot change --stream", "'gone': create it");
+    }
+
+    @Test
+    void permissionsNarrowBeforeTheyWiden() throws IOException {
+        assertThat(run(
+                        "policy put shared ./policy.json",
+                        "user create rev --policy Administrator,shared",
+                        "acl create --principal rev --operation All --topic a --topic b",
+                        "acl create --principal rev --operation All --topic c --deny"))
+                .startsWith("0: ");
+        Files.writeString(directory.resolve("policy.json"), """
+                {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "*", "Resource": "*"}}""");
+        String[] lines = {
+            "acl create --principal rev --operation Read --topic d",
+            "policy put shared ./policy.json",
+            "user create rev --policy ReadOnly",
+            "acl create --principal rev --operation Read --topic a",
+            "acl create --principal User:rev --operation Describe --topic a",
+            "acl create --principal rev --operation Read --topic e --deny"
+        };
+
+        assertThat(run(lines))
+                .startsWith("0: ")
+                .containsSubsequence(
+                        "add --allow --operation Read --topic a",
+                        "add --deny --operation Read --topic e",
+                        "remove --allow --operation All --topic a",
+                        "remove --allow --operation All --topic b",
+                        "change --policy from Administrator,shared to ReadOnly",
+                        "replace its document",
+                        "add --allow --operation Read --topic d",
+                        "remove --deny --operation All --topic c");
+        assertThat(run(lines)).startsWith("0: ").contains("Made 0 changes");
+
+        assertThat(run("user create rev --policy Misspelled", "acl create --principal rev --operation All --topic f"))
+                .startsWith("1: ")
+                .contains("skipped, because user/rev failed");
+        assertThat(millrace("acl list --principal rev")).doesNotContain("ALLOW").contains("DENY");
+    }
+
+    @Test
+    void aPrincipalThatTheFilesDoNotCreateKeepsItsOtherAcls() throws IOException {
+        millrace("acl create --principal guest --operation Read,Write --topic mine --topic theirs");
+        String line = "acl create --principal guest --operation Read --topic mine";
+        assertThat(run(line))
+                .startsWith("0: ")
+                .contains("remove --allow --operation Write --topic mine", "keeps 2 ACLs");
+
+        millrace("acl create --principal guest --operation Write --topic *");
+        assertThat(run(line))
+                .startsWith("1: ")
+                .contains(
+                        "`millrace acl delete --principal User:guest --allow --operation Write --topic '*' --host '*'`");
+    }
+
+    @Test
+    void theCallerLosesItsPermissionsLast() throws IOException {
+        NewAccessKey key = cluster.key("deployer", "Administrator");
+        write(
+                "user create deployer --policy ReadOnly",
+                "user create successor --policy Administrator",
+                "acl create --principal successor --operation Read --topic a");
+
+        assertThat(runAs(key))
+                .startsWith("0: ")
+                .containsSubsequence("user/successor: add", "from Administrator to ReadOnly");
+    }
+
+    @Test
+    void theLastVersionOfASchemaMustBeTheLatest() throws IOException {
+        Files.writeString(directory.resolve("next.avsc"), """
+                {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}, {"name": "n", "type": "int", "default": 0}]}""");
+        String lock = "schema config ro-value --compatibility full --mode readonly";
+        assertThat(run("schema put ro-value ./order.avsc", lock)).startsWith("0: ");
+        assertThat(millrace(lock)).startsWith("0: ");
+        String[] both = {"schema put ro-value ./order.avsc", "schema put ro-value ./next.avsc", lock};
+        assertThat(run(both)).startsWith("0: ").contains("Made 1 change.");
+        assertThat(run(both)).startsWith("0: ").contains("Made 0 changes");
+        assertThat(millrace("schema config ro-value")).contains("readonly");
+
+        assertThat(run("schema put ro-value ./order.avsc", lock))
+                .startsWith("1: ")
+                .contains("`millrace schema delete ro-value 2`");
+
+        assertThat(run("schema put late-value ./next.avsc")).startsWith("0: ");
+        assertThat(run("schema put late-value ./order.avsc", "schema put late-value ./next.avsc"))
+                .startsWith("1: ")
+                .contains("would supersede");
+
+        String[] imported = {
+            "schema config old-value --mode import",
+            "schema put old-value ./order.avsc --import-id 900 --import-version 7",
+            "schema config old-value --mode readwrite"
+        };
+        assertThat(run(imported)).startsWith("0: ");
+        assertThat(run(imported)).startsWith("0: ").contains("Made 0 changes");
+        assertThat(cluster.client().registry().latest("old-value").schema().id())
+                .isEqualTo(900);
+    }
+
+    @Test
+    void aDiffChangesNothingAndShowsNoSecret() throws IOException {
+        assertThat(run("queue create shown", "function create shown --queue shown --url http://PORT"))
+                .startsWith("0: ");
+        write(
+                "stream create unborn",
+                "consumer register unborn reader",
+                "user password set unborn ./secrets/shop/password",
+                "function update shown --url http://PORT/" + SECRET + " --authorization-file ./secrets/shop/password");
+
+        assertThat(millrace("run " + directory + " --diff"))
+                .startsWith("0: ")
+                .contains("'unborn': create it", "change --url", "send the password", "A run would make 4 changes")
+                .doesNotContain(SECRET);
+        assertThat(millrace("stream list") + millrace("user list")).doesNotContain("unborn");
+        assertThat(cluster.client().functions().describe("shown").version()).isEqualTo(1);
+
+        // The servers hide a URL's path, so a run must send it.
+        assertThat(run("function update shown --url http://PORT/a")).startsWith("0: ");
+        assertThat(run("function update shown --url http://PORT/a")).startsWith("0: ");
+        assertThat(cluster.client().functions().describe("shown").version()).isEqualTo(2);
+        assertThat(run("function update shown --url http://PORT/b"))
+                .startsWith("0: ")
+                .contains("send --url");
+        assertThat(cluster.client().functions().describe("shown").version()).isEqualTo(3);
+    }
+
+    @Test
+    void remoteDeliveriesMatchWhatTheServersStore() throws IOException {
+        String key = " --access-key-file ./secrets/shop/password";
+        String[] lines = Stream.concat(
+                        Stream.of(
+                                "stream create sent",
+                                "schema put rows ./orders.schema",
+                                "schema put sent-value ./order.avsc"),
+                        Stream.of(
+                                        "r1 --splunk http://PORT" + key,
+                                        "r2 --postgres postgresql://PORT/shop --user a --schema rows --primary-key id"
+                                                + key,
+                                        "r3 --redshift redshift://PORT/shop --user a --iam-role arn:aws:iam::000000000000:role/a"
+                                                + key,
+                                        "r4 --iceberg a.b --catalog http://PORT --schema sent-value --partition-by id",
+                                        "r5 --schema sent-value")
+                                .map(options ->
+                                        "delivery create " + options + " --stream sent --bucket lake --no-wait"))
+                .toArray(String[]::new);
+
+        assertThat(run(lines)).startsWith("0: ").contains("Made 8 changes");
+        assertThat(run(lines)).startsWith("0: ").contains("Made 0 changes");
+    }
+
+    @Test
+    void aFailedDeliveryFailsEveryRun() throws IOException {
         String[] lines = {
             "stream create logs",
             "delivery create search --stream logs --bucket failed --opensearch http://PORT --index a",
             "stream create later"
         };
-        assertThat(run(lines)).startsWith("1: ").contains("a.millrace:2 failed");
+        assertThat(run(lines)).startsWith("1: ").contains("a.millrace:2: Delivery 'search': it is FAILED");
 
         lines[1] = lines[1].replace("--index a", "--index b");
-        assertThat(run(lines)).startsWith("1: ").contains("a.millrace:2 failed", "--index is a, not b");
-        assertThat(millrace("stream list")).contains("logs").doesNotContain("later");
+        assertThat(run(lines)).startsWith("1: ").contains("it is FAILED", "change --index from a to b");
+        assertThat(millrace("stream list")).contains("logs", "later");
 
         assertThat(run("delivery create search --stream logs --bucket failed"))
-                .contains("--bucket is only for failed or staged records, not the destination");
+                .startsWith("1: ")
+                .contains("cannot change the destination from --opensearch to --bucket");
         millrace("delivery pause search");
         String update = "delivery update search --access-key-file ./secrets/shop/password";
         assertThat(run(update)).startsWith("0: ");
@@ -208,7 +416,8 @@ class RunCommandIT {
         assertThat(run(lines)).startsWith("1: ").contains("is FAILED");
 
         Files.delete(obstacle);
-        assertThat(run(lines)).startsWith("0: ").contains("is ACTIVE");
+        assertThat(run(lines)).startsWith("0: ");
+        assertThat(millrace("delivery describe trail")).contains("ACTIVE");
     }
 
     @Test
@@ -218,12 +427,12 @@ class RunCommandIT {
         assertThat(run(queue, create)).startsWith("1: ").contains("FAILED");
         assertThat(run(queue, create, "function update worker --batch-size 2"))
                 .startsWith("1: ")
-                .contains("a.millrace:3 failed");
+                .contains("it is FAILED");
 
-        assertThat(run(queue, create + " --no-wait")).startsWith("0: ").contains("UPDATING");
+        assertThat(run(queue, create + " --no-wait")).startsWith("0: ");
         assertThat(run(queue, create, "function update worker --url http://PORT"))
-                .startsWith("0: ")
-                .contains("ACTIVE");
+                .startsWith("0: ");
+        assertThat(millrace("function describe worker")).contains("ACTIVE");
     }
 
     @Test
@@ -232,17 +441,29 @@ class RunCommandIT {
                 {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": "kinesis:CreateStream", "Resource": "*"}}""");
         NewAccessKey key = cluster.key("creator", "creator");
         assertThat(run("stream create hidden")).startsWith("0: ");
-        String[] command = {
-            "run", directory.toString(), "--access-key", key.key().id() + ":" + key.secret()
-        };
 
-        assertThat(Commands.millrace(cluster, command)).startsWith("1: ").contains("kinesis:DescribeStream");
+        assertThat(runAs(key)).startsWith("1: ").contains("kinesis:DescribeStream");
     }
 
     @Test
     void everyMistakeIsReportedBeforeAnythingChanges() throws IOException {
         List<List<String>> mistakes = Stream.of(
                         "strem create a                                     | 'strem' is not a client command",
+                        "stream create first --shards 2                     | already creates 'first'",
+                        "stream retention b 1d --now                        | --now would delete records",
+                        "stream create c --tag a*=b                         | characters",
+                        "topic create d -p 0                                | --partitions is 0",
+                        "topic configure e --reset retension.ms             | retension.ms",
+                        "queue create f --visibility-timeout 13h            | --visibility-timeout is 13 h",
+                        "queue create g --stream a --delay 1s               | only to standalone queues",
+                        "schema put h ./policy.json --format avro           | policy.json",
+                        "schema put i ./order.avsc --format protobuf        | order.avsc",
+                        "policy put ReadOnly ./policy.json                  | built in",
+                        "user create role/j --trust-policy ./policy.json    | Principal",
+                        "acl create --principal k --operation Read --topic a --host example.com | not an IP address",
+                        "quota set group/l --write 1MiB/s                   | does not name one user",
+                        "delivery create m --stream a --bucket lake --freshness 1h | freshness",
+                        "function create n --queue a --handler a --bisect   | applies only to streams",
                         "stream craete a                                    | there is no command 'craete'",
                         "stream create a --shards many                      | 'many' is not an int",
                         "stream create a --shards 0                         | must be greater than zero",
@@ -252,7 +473,7 @@ class RunCommandIT {
                         "stream scale orders 1                              | 'stream scale' does not define",
                         "put orders x                                       | 'put' does not define",
                         "access-key create                                  | would print its secret",
-                        "topic create a --config retension.ms=1             | retension.ms",
+                        "topic create o --config retension.ms=1              | retension.ms",
                         "policy put a ./orders.schema                       | JSON",
                         "schema put a ./missing.avsc                        | there is no file",
                         "schema put a -                                     | no standard input",
@@ -286,9 +507,18 @@ class RunCommandIT {
     }
 
     private String run(String... lines) throws IOException {
+        write(lines);
+        return millrace("run " + directory);
+    }
+
+    private void write(String... lines) throws IOException {
         Files.writeString(
                 directory.resolve("a.millrace"), String.join("\n", lines).replace("PORT", closedPort()));
-        return millrace("run " + directory);
+    }
+
+    private String runAs(NewAccessKey key) {
+        return Commands.millrace(
+                cluster, "run", directory.toString(), "--access-key", key.key().id() + ":" + key.secret());
     }
 
     private static String state() {

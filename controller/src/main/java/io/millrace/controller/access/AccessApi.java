@@ -156,7 +156,8 @@ public final class AccessApi implements BindableService {
                 state(role).setTrustPolicy(role.getTrustPolicy()).build());
     }
 
-    private static void checkName(String name) {
+    /** Rejects a name that no identity can have. */
+    public static void checkName(String name) {
         if (KafkaUsers.isWide(name)) {
             if (!KafkaUsers.user(KafkaUsers.nameOf(name)).equals(Optional.of(name))) {
                 throw invalid("'" + name + "' is not a valid name; after user/, " + KafkaUsers.USER_NAMES);
@@ -237,14 +238,19 @@ public final class AccessApi implements BindableService {
                 .build();
     }
 
+    /** Rejects an invalid name or document of a policy. */
+    public static void checkPolicy(String name, String document) {
+        if (!NAME.matcher(name).matches()) {
+            throw invalid("'" + name + "' is not a valid policy name; use letters, digits and _+=,.@-");
+        }
+        if (isBuiltIn(name)) {
+            throw invalid("Policy " + name + " is built in and cannot be changed; choose another name.");
+        }
+        PolicyDocument.checkNew(PolicyType.IDENTITY, document);
+    }
+
     private MetadataEntry policy(PutPolicyRequest request) {
-        if (!NAME.matcher(request.getName()).matches()) {
-            throw invalid("'" + request.getName() + "' is not a valid policy name; use letters, digits and _+=,.@-");
-        }
-        if (isBuiltIn(request.getName())) {
-            throw invalid("Policy " + request.getName() + " is built in and cannot be changed; choose another name.");
-        }
-        PolicyDocument.checkNew(PolicyType.IDENTITY, request.getDocument());
+        checkPolicy(request.getName(), request.getDocument());
         MetadataEntry put = MetadataCommands.putIdentityPolicy(request.getName(), request.getDocument());
         return request.getOnlyNew() ? onlyNew(put) : put;
     }

@@ -45,7 +45,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Requests about deliveries, checked and as commands. What a request leaves out gets its usual value here, so that answers show it. */
-final class DeliveryRequests {
+public final class DeliveryRequests {
 
     private static final int MAX_THROUGHPUT = 100;
     private static final int MAX_PROCESSORS = 10;
@@ -239,10 +239,16 @@ final class DeliveryRequests {
     }
 
     private static DeliverySpec checked(String name, DeliverySpec given, ClusterInfo cluster) {
-        DeliverySpec spec = given;
+        DeliverySpec spec = checkedAlone(name, given);
         if (given.getHttp().getIceberg().getKeyColumnsCount() > 0) {
             cluster.require(FeatureLevels.ICEBERG_DELETES, "a primary key for an Iceberg table");
         }
+        return RetryLimits.stored(spec, cluster);
+    }
+
+    /** Makes the checks that need no cluster, and returns the specification with its defaults. */
+    public static DeliverySpec checkedAlone(String name, DeliverySpec given) {
+        DeliverySpec spec = given;
         if (given.getDeliveryStream().getDirectPut()) {
             String own = Deliveries.ownStream(name);
             if (!given.getStreamName().isEmpty() && !given.getStreamName().equals(own)) {
@@ -302,7 +308,7 @@ final class DeliveryRequests {
                     .setBackup(BucketChecks.checked(name, spec.getBackup()))
                     .build();
         }
-        return RetryLimits.stored(destination.checked(name, spec), cluster);
+        return destination.checked(name, spec);
     }
 
     private static void checkDecoding(DeliverySpec spec) {

@@ -32,7 +32,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Validates the settings of a function and fills in their defaults. */
-final class FunctionSpecs {
+public final class FunctionSpecs {
 
     private static final Pattern HANDLER = Pattern.compile(
             "(arn:[a-z-]+:lambda:[a-z0-9-]*:\\d{0,12}:function:|\\d{12}:function:)?[\\w-]{1,64}(:[\\w$.-]{1,128})?");
@@ -71,7 +71,25 @@ final class FunctionSpecs {
     private FunctionSpecs() {}
 
     /** Returns the settings with defaults, or throws a MillraceException that names the bad value. */
-    static FunctionSpec checked(FunctionSpec spec, MetadataImage image, long nowMillis) {
+    static FunctionSpec checked(FunctionSpec given, MetadataImage image, long nowMillis) {
+        FunctionSpec.Builder spec = checkedAlone(given).toBuilder();
+        if (!spec.getQueueName().isEmpty()) {
+            if (queue(image, spec.getQueueName()).getOrdered() && spec.getBatchWindowSeconds() > 0) {
+                throw rejected("Queue " + spec.getQueueName() + " is ordered, so the batch window must be 0.");
+            }
+            return spec.build();
+        }
+        StreamInfo stream = stream(image, spec.getStreamName());
+        if (!spec.getConsumerName().isEmpty() && !stream.consumers().containsKey(spec.getConsumerName())) {
+            throw notFound(
+                    "Stream " + stream.name() + " has no consumer " + spec.getConsumerName() + "; register it first.");
+        }
+        checkDestination(spec, image);
+        return spec.setStart(start(spec.getStart(), nowMillis)).build();
+    }
+
+    /** The part of {@link #checked} that needs no cluster. */
+    public static FunctionSpec checkedAlone(FunctionSpec spec) {
         if (spec.getStreamName().isEmpty() == spec.getQueueName().isEmpty()) {
             throw rejected("A function needs exactly one source: a stream or a queue.");
         }
@@ -80,7 +98,7 @@ final class FunctionSpecs {
         between("batch_window_seconds", spec.getBatchWindowSeconds(), 300);
         between("timeout_seconds", spec.getTimeoutSeconds(), MAX_TIMEOUT);
         FunctionSpec.Builder checked = spec.toBuilder().setTimeoutSeconds(or(spec.getTimeoutSeconds(), MAX_TIMEOUT));
-        return (spec.getQueueName().isEmpty() ? ofStream(checked, image, nowMillis) : ofQueue(checked, image)).build();
+        return (spec.getQueueName().isEmpty() ? ofStream(checked) : ofQueue(checked)).build();
     }
 
     /** Rejects changes to what is fixed at creation. Both settings have their defaults. */
@@ -139,12 +157,7 @@ final class FunctionSpecs {
         }
     }
 
-    private static FunctionSpec.Builder ofStream(FunctionSpec.Builder spec, MetadataImage image, long nowMillis) {
-        StreamInfo stream = stream(image, spec.getStreamName());
-        if (!spec.getConsumerName().isEmpty() && !stream.consumers().containsKey(spec.getConsumerName())) {
-            throw notFound(
-                    "Stream " + stream.name() + " has no consumer " + spec.getConsumerName() + "; register it first.");
-        }
+    private static FunctionSpec.Builder ofStream(FunctionSpec.Builder spec) {
         requireUnset(spec.getMaxConcurrency() != 0, "A maximum concurrency", "queues; use the parallelization");
         between("parallelization", spec.getParallelization(), 10);
         between("max_retries", spec.getMaxRetries(), 10_000);
@@ -166,10 +179,7 @@ final class FunctionSpecs {
             }
             Decodings.check(spec.getDecoding());
         }
-        checkDestination(spec, image);
-        return spec.setStart(start(spec.getStart(), nowMillis))
-                .setBatchSize(or(spec.getBatchSize(), 100))
-                .setParallelization(or(spec.getParallelization(), 1));
+        return spec.setBatchSize(or(spec.getBatchSize(), 100)).setParallelization(or(spec.getParallelization(), 1));
     }
 
     private static StartingPosition start(StartingPosition start, long nowMillis) {
@@ -208,8 +218,7 @@ final class FunctionSpecs {
         }
     }
 
-    private static FunctionSpec.Builder ofQueue(FunctionSpec.Builder spec, MetadataImage image) {
-        QueueSpec queue = queue(image, spec.getQueueName());
+    private static FunctionSpec.Builder ofQueue(FunctionSpec.Builder spec) {
         String byQueue = "streams; set the queue's maximum receive count and dead-letter queue instead";
         requireUnset(spec.hasMaxRetries(), "A retry limit", byQueue);
         requireUnset(
@@ -223,9 +232,6 @@ final class FunctionSpecs {
         requireUnset(spec.hasStart(), "A starting position", "streams");
         requireUnset(!spec.getConsumerName().isEmpty(), "A consumer", "streams");
         between("max_concurrency", spec.getMaxConcurrency(), 1000);
-        if (queue.getOrdered() && spec.getBatchWindowSeconds() > 0) {
-            throw rejected("Queue " + spec.getQueueName() + " is ordered, so the batch window must be 0.");
-        }
         checkFilters(spec.getFiltersList(), QUEUE_FIELDS, "body");
         return spec.clearOnFailure().setBatchSize(or(spec.getBatchSize(), 10));
     }

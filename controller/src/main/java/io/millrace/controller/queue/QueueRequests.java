@@ -21,12 +21,6 @@ import java.util.TreeSet;
 /** Validates the settings of queues and turns requests into commands. Rules that need the metadata are in the commands' handler. Pure. */
 final class QueueRequests {
 
-    private static final int DEFAULT_VISIBILITY_SECONDS = 30;
-    private static final int RECEIVES_WITH_DEAD_LETTER_QUEUE = 20;
-    private static final int DEFAULT_RETENTION_SECONDS = 345_600;
-    private static final int MAX_RECEIVE_COUNT = 1000;
-    private static final int MIN_RETENTION_SECONDS = 60;
-    private static final int MAX_RETENTION_SECONDS = 1_209_600;
     private static final int MIN_MESSAGE_BYTES = 1024;
     private static final int MAX_DEAD_LETTER_SOURCES = 10;
     private static final int MAX_KEY_ID = 2048;
@@ -53,13 +47,13 @@ final class QueueRequests {
         boolean standalone = given.getStreamName().isEmpty();
         checkStart(given, standalone);
         QueueSpec.Builder spec = QueueSpec.newBuilder()
-                .setVisibilityTimeoutSeconds(DEFAULT_VISIBILITY_SECONDS)
+                .setVisibilityTimeoutSeconds(Queues.DEFAULT_VISIBILITY_SECONDS)
                 .setMaxReceiveCount(0)
                 .setReceiveWaitSeconds(0);
         if (standalone) {
             spec.setDeadLetterQueue("")
                     .setDelaySeconds(0)
-                    .setRetentionSeconds(DEFAULT_RETENTION_SECONDS)
+                    .setRetentionSeconds(Queues.DEFAULT_RETENTION_SECONDS)
                     .setMaxMessageBytes(Queues.MAX_MESSAGE_BYTES)
                     .setPolicy("")
                     .setEncryptionKeyId("");
@@ -100,7 +94,7 @@ final class QueueRequests {
                 && present.getDeadLetterQueue().isEmpty();
         return needsLimit
                 ? given.toBuilder()
-                        .setMaxReceiveCount(RECEIVES_WITH_DEAD_LETTER_QUEUE)
+                        .setMaxReceiveCount(Queues.RECEIVES_WITH_DEAD_LETTER_QUEUE)
                         .build()
                 : given;
     }
@@ -135,11 +129,15 @@ final class QueueRequests {
                     "Only FIFO queues deduplicate messages. Create the queue as an ordered one, or leave the setting out.");
         }
         range("visibility_timeout_seconds", given.getVisibilityTimeoutSeconds(), 0, Queues.MAX_VISIBILITY_SECONDS);
-        range("max_receive_count", given.getMaxReceiveCount(), 0, MAX_RECEIVE_COUNT);
+        range("max_receive_count", given.getMaxReceiveCount(), 0, Queues.MAX_RECEIVE_COUNT);
         range("receive_wait_seconds", given.getReceiveWaitSeconds(), 0, Queues.MAX_WAIT_SECONDS);
         range("delay_seconds", given.getDelaySeconds(), 0, Queues.MAX_DELAY_SECONDS);
         if (given.hasRetentionSeconds()) {
-            range("retention_seconds", given.getRetentionSeconds(), MIN_RETENTION_SECONDS, MAX_RETENTION_SECONDS);
+            range(
+                    "retention_seconds",
+                    given.getRetentionSeconds(),
+                    Queues.MIN_RETENTION_SECONDS,
+                    Queues.MAX_RETENTION_SECONDS);
         }
         if (given.hasMaxMessageBytes()) {
             range("max_message_bytes", given.getMaxMessageBytes(), MIN_MESSAGE_BYTES, Queues.MAX_MESSAGE_BYTES);

@@ -76,8 +76,6 @@ final class Settings {
         if (request.hasMode()) {
             requireEmptyForImport(state, request);
             next.setMode(request.getModeValue());
-        } else {
-            requireWritable(state, subject);
         }
         if (request.hasCompatibility()) {
             next.setCompatibility(request.getCompatibilityValue());
@@ -91,6 +89,9 @@ final class Settings {
         List<RegistryRecord> records = next.build().equals(state.settings(subject))
                 ? List.of()
                 : List.of(RegistryRecord.newBuilder().setSettings(next).build());
+        if (!request.hasMode() && !records.isEmpty()) {
+            requireWritable(state, subject);
+        }
         return new Decision<>(records, config(state.apply(records), subject));
     }
 

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Validates the names of subjects, and finds their versions. */
-final class Subjects {
+public final class Subjects {
 
     /** In requests, this version stands for the latest one. */
     static final int LATEST = 0;
 
     private Subjects() {}
 
-    static void validate(String subject) {
+    public static void validate(String subject) {
         if (subject.isEmpty()
                 || subject.getBytes(UTF_8).length > RegistryLimits.MAX_SUBJECT_BYTES
                 || subject.chars().anyMatch(Character::isISOControl)) {

@@ -30,11 +30,11 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Deliveries to and from the protocol's messages. Pure. */
-final class DeliveryMessages {
+public final class DeliveryMessages {
 
     private DeliveryMessages() {}
 
-    static CreateDeliveryRequest create(NewDelivery delivery) {
+    public static CreateDeliveryRequest create(NewDelivery delivery) {
         DeliverySpec.Builder spec = DeliverySpec.newBuilder()
                 .setStreamName(delivery.stream())
                 .setStart(Slices.toProto(delivery.start()))
@@ -259,7 +259,7 @@ final class DeliveryMessages {
         };
     }
 
-    private static ObjectDestination destination(DeliverySpec spec) {
+    public static ObjectDestination destination(DeliverySpec spec) {
         io.millrace.proto.api.v1.ObjectDestination object =
                 spec.hasHttp() ? spec.getHttp().getFailed() : spec.getObject();
         return new ObjectDestination(

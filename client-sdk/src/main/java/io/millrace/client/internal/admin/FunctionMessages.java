@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Converts functions to and from the messages of the public API. */
-final class FunctionMessages {
+public final class FunctionMessages {
 
     private FunctionMessages() {}
 
-    static FunctionSpec spec(FunctionSettings settings) {
+    public static FunctionSpec spec(FunctionSettings settings) {
         FunctionSpec.Builder spec = FunctionSpec.newBuilder()
                 .setStreamName(settings.stream())
                 .setQueueName(settings.queue())
@@ -71,7 +71,7 @@ final class FunctionMessages {
         };
     }
 
-    static FunctionSettings settings(FunctionSpec spec) {
+    public static FunctionSettings settings(FunctionSpec spec) {
         FailureDestination destination = spec.getOnFailure();
         return new FunctionSettings(
                 spec.getStreamName(),

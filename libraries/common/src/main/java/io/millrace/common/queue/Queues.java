@@ -26,6 +26,12 @@ public final class Queues {
 
     public static final int MAX_DELAY_SECONDS = 900;
     public static final int MAX_WAIT_SECONDS = 20;
+    public static final int DEFAULT_VISIBILITY_SECONDS = 30;
+    public static final int RECEIVES_WITH_DEAD_LETTER_QUEUE = 20;
+    public static final int DEFAULT_RETENTION_SECONDS = 345_600;
+    public static final int MAX_RECEIVE_COUNT = 1000;
+    public static final int MIN_RETENTION_SECONDS = 60;
+    public static final int MAX_RETENTION_SECONDS = 1_209_600;
     public static final int MAX_MESSAGE_BYTES = 1 << 20;
     public static final int MAX_ATTRIBUTES = 10;
 

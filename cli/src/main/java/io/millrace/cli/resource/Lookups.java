@@ -1,0 +1,67 @@
+package io.millrace.cli.resource;
+
+import io.millrace.cli.connection.Cluster;
+import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What resources consult during one run. Not thread-safe. */
+public final class Lookups {
+
+    private final ConnectionOptions connection;
+    private final Cluster cluster;
+    private final Declarations files;
+    private final Map<Class<?>, Object> shared = new HashMap<>();
+    private final Set<Resource> pending = new HashSet<>();
+
+    public Lookups(ConnectionOptions connection, Cluster cluster, Declarations files) {
+        this.connection = connection;
+        this.cluster = cluster;
+        this.files = files;
+    }
+
+    public ConnectionOptions connection() {
+        return connection;
+    }
+
+    public Cluster cluster() {
+        return cluster;
+    }
+
+    public Declarations files() {
+        return files;
+    }
+
+    /** Returns the run's only object of a class, such as a list that many resources need. */
+    public <T> T shared(Class<T> type, Function<Cluster, T> constructor) {
+        return type.cast(shared.computeIfAbsent(type, key -> constructor.apply(cluster)));
+    }
+
+    /** Notes that {@code --diff} has left out changes that a run would have made by now. */
+    public void markPending(Resource resource) {
+        pending.add(resource);
+    }
+
+    public boolean isPending(Resource resource) {
+        return pending.contains(resource);
+    }
+
+    /** Returns empty if the resource does not exist. Any other failure, such as a denial, is thrown. */
+    public static <T> Optional<T> find(Supplier<T> lookup) {
+        try {
+            return Optional.of(lookup.get());
+        } catch (MillraceException e) {
+            if (e.code() != ErrorCode.RESOURCE_NOT_FOUND) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+}
