@@ -116,7 +116,8 @@ class KubernetesApiIT {
         cluster.await("an agent exists", () -> cluster.pods("shop-agent").size() == 1);
         assertFindsItsZone(Helm.render(directory, "shop"), "shop");
         // This includes the pod of helm test, which cannot run here.
-        assertThat(cluster.run("helm template millrace " + Helm.CHART + " -n shop " + backups + "| " + APPLY
+        assertThat(cluster.run("helm template millrace " + Helm.CHART + " -n shop " + backups
+                                + "--set clusterSecret.existingSecret=millrace | " + APPLY
                                 + "--server-side --force-conflicts --dry-run=server -f -")
                         .success())
                 .contains("pod/millrace-test")
