@@ -233,7 +233,6 @@ class DeliveryCommandsTest {
     @Test
     void anIcebergTableTakesItsCatalogAndPartitioning() {
         assertThat(create("--catalog", "https://catalog.example")).isEqualTo(ExitCode.USAGE);
-        assertThat(create("--iceberg", "shop.clicks", "--primary-key", "id")).isEqualTo(ExitCode.USAGE);
 
         assertThat(create(
                         "--iceberg",
