@@ -233,6 +233,7 @@ class DeliveryCommandsTest {
     @Test
     void anIcebergTableTakesItsCatalogAndPartitioning() {
         assertThat(create("--catalog", "https://catalog.example")).isEqualTo(ExitCode.USAGE);
+        assertThat(create("--iceberg", "shop.clicks", "--table", "t")).isEqualTo(ExitCode.USAGE);
 
         assertThat(create(
                         "--iceberg",
@@ -246,17 +247,20 @@ class DeliveryCommandsTest {
                         "--warehouse",
                         "w",
                         "--partition-by",
-                        "day(at), bucket(16, id),region"))
+                        "day(at), bucket(16, id),region",
+                        "--primary-key",
+                        "region, id"))
                 .isZero();
 
         NewDelivery made = cli.cluster.deliveries.made.get("lake");
         assertThat(made.format()).isEqualTo(DeliveryFormat.JSON);
         assertThat(made.remote().orElseThrow())
                 .isEqualTo(new IcebergDestination(
-                        new IcebergDestination.Catalog("https://catalog.example", "app", "", "w", "", ""),
-                        "shop.clicks",
-                        List.of("day(at)", "bucket(16, id)", "region"),
-                        ""));
+                                new IcebergDestination.Catalog("https://catalog.example", "app", "", "w", "", ""),
+                                "shop.clicks",
+                                List.of("day(at)", "bucket(16, id)", "region"),
+                                "")
+                        .withPrimaryKey("region", "id"));
     }
 
     @Test

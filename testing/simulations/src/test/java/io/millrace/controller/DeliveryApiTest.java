@@ -40,6 +40,7 @@ import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.GroupStream;
 import io.millrace.proto.api.v1.HttpAttribute;
 import io.millrace.proto.api.v1.HttpDestination;
+import io.millrace.proto.api.v1.IcebergTable;
 import io.millrace.proto.api.v1.IndexRotation;
 import io.millrace.proto.api.v1.JoinGroup;
 import io.millrace.proto.api.v1.LeaveGroup;
@@ -66,6 +67,7 @@ import io.millrace.proto.api.v1.SearchIndex;
 import io.millrace.proto.api.v1.SplunkCollector;
 import io.millrace.proto.api.v1.StartType;
 import io.millrace.proto.api.v1.StartingPosition;
+import io.millrace.proto.api.v1.TableReport;
 import io.millrace.proto.api.v1.TagDeliveryRequest;
 import io.millrace.proto.api.v1.UpdateDeliveryRequest;
 import io.millrace.proto.api.v1.WorkerMessage;
@@ -786,6 +788,51 @@ class DeliveryApiTest {
                                 .setStalledSinceMillis(sinceMillis)
                                 .setReason(reason))
                         .build());
+    }
+
+    private static DeliverySpec.Builder iceberg(String... key) {
+        return spec().setHttp(HttpDestination.newBuilder()
+                .setIceberg(IcebergTable.newBuilder().setName("shop.clicks").addAllKeyColumns(List.of(key)))
+                .setFailed(ObjectDestination.newBuilder()
+                        .setBucket("failed")
+                        .setNames(FirehoseNames.getDefaultInstance())));
+    }
+
+    @Test
+    void aKeyForAnIcebergTableWaitsUntilTheUpgradeIsFinalized() {
+        var unused = cluster.madeAtLevel(FeatureLevels.FLOOR);
+        ready();
+        refused(ErrorCode.RESOURCE_IN_USE, "finalize", () -> create("d", iceberg("id")));
+        assertThat(create("d", iceberg()).getName()).isEqualTo("d");
+    }
+
+    @Test
+    void theReportsOfATableAreCombinedAndLeaveAStallAlone() {
+        ready();
+        refused(ErrorCode.VALIDATION, "key_columns", () -> create("d", iceberg("id", "id")));
+        Delivery made = report(create("d", iceberg("id")), DeliveryStatus.DELIVERY_ACTIVE, "");
+        reportStall(made, "a:1", 2_000_000, "no memory");
+        Map.of(
+                        "a:1",
+                                TableReport.newBuilder()
+                                        .setSequenceNumber(4)
+                                        .setDataFiles(30)
+                                        .setCompactionFailure("denied"),
+                        "b:1", TableReport.newBuilder().setSequenceNumber(5).setDataFiles(3))
+                .forEach((server, table) -> deliveries(3)
+                        .reportDelivery(ReportDeliveryRequest.newBuilder()
+                                .setName("d")
+                                .setId(made.getId())
+                                .setProgress(DeliveryProgress.newBuilder().setServer(server))
+                                .setTableReport(table)
+                                .build()));
+
+        assertThat(describe("d").getTableReport())
+                .returns(3L, TableReport::getDataFiles)
+                .returns("denied", TableReport::getCompactionFailure);
+        assertThat(describe("d").getStatusReason()).endsWith("no memory");
+        cluster.env.runFor(Duration.ofSeconds(61));
+        assertThat(describe("d").hasTableReport()).isFalse();
     }
 
     private static DeliverySpec.Builder splunk(UnaryOperator<HttpDestination.Builder> change) {

@@ -59,7 +59,10 @@ public final class DeliveryMetrics {
                 "millrace_delivery_table_data_files",
                 "Data files of the Iceberg table, when this server last loaded it.",
                 registry);
-        deleteFiles = gauge("millrace_delivery_table_delete_files", "Its delete files and deletion vectors.", registry);
+        deleteFiles = gauge(
+                "millrace_delivery_table_delete_files",
+                "Delete files and deletion vectors of the Iceberg table.",
+                registry);
         compactionFailing = gauge(
                 "millrace_delivery_compaction_failing",
                 "1 while this server cannot merge files of the Iceberg table.",

@@ -197,9 +197,10 @@ final class DeliveryWorld {
     private void produce(int count) {
         for (int i = 0; i < count; i++) {
             if (destination.isKeyed()) {
-                IntStream.range(0, produced).forEach(oracle::removed);
+                IntStream.rangeClosed(0, produced - destination.keys()).forEach(oracle::removed);
             }
-            cluster.append("{\"id\":" + (destination.isKeyed() ? 0 : produced) + ",\"n\":" + produced + "}");
+            cluster.append("{\"id\":" + (destination.isKeyed() ? produced % destination.keys() : produced) + ",\"n\":"
+                    + produced + "}");
             oracle.acknowledged(produced++);
         }
     }

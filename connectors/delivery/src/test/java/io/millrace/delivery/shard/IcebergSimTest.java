@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
-import com.google.common.util.concurrent.MoreExecutors;
 import io.millrace.client.ConsumerRecord;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
@@ -32,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,22 +39,20 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.apache.iceberg.DataFile;
-import org.apache.iceberg.DataFiles;
-import org.apache.iceberg.Table;
 import org.apache.iceberg.TableProperties;
-import org.apache.iceberg.expressions.Expressions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three servers deliver to one table. Before and after each call to the catalog, the store and the consumer group, a server may
  * fail, crash, or freeze while everything else goes on. Commits arrive late or twice, leases move, clocks differ, shards end and
  * expire, another engine compacts the table, and the cluster is restored. Each record must end up in the table or in the error
- * output exactly once, and the cleanup must delete exactly the unused files.
+ * output exactly once, and the cleanup must delete exactly the unused files. With a primary key, the table must equal a map of the
+ * keys, and no commit may take a key back. The servers merge files all the while.
  */
 class IcebergSimTest {
 
@@ -76,22 +74,42 @@ class IcebergSimTest {
         EARLY_CHECKPOINT
     }
 
+    /** What must have happened before a run ends. */
+    private enum Happening {
+        COMMIT_DURING_A_FREEZE,
+        LOST_RESPONSE,
+        RESHARD,
+        RESTORE,
+        MERGE,
+        FOREIGN_REWRITE,
+        CLEANUP
+    }
+
+    /** @param isKeyed whether the records are changes to rows */
+    private record Kind(boolean isKeyed, int formatVersion) {}
+
     @Test
     void eachRecordIsDeliveredOnce() {
-        assertThat(firstFailure(Bug.NONE)).isEmpty();
+        assertThat(firstFailure(Bug.NONE, new Kind(false, 2))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aTableWithAKeyEqualsAMapOfTheKeys(int formatVersion) {
+        assertThat(firstFailure(Bug.NONE, new Kind(true, formatVersion))).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     @Tag("planted-bugs")
     void plantedBugsAreFound(Bug bug) {
-        assertThat(firstFailure(bug)).isPresent();
+        assertThat(firstFailure(bug, new Kind(false, 2))).isPresent();
     }
 
-    private static Optional<String> firstFailure(Bug bug) {
+    private static Optional<String> firstFailure(Bug bug, Kind kind) {
         return SeedSearch.firstFailure(Seeds.shifted(1), SEEDS, seed -> {
             try {
-                new World(seed, bug).run();
+                new World(seed, bug, kind).run();
                 return Optional.empty();
             } catch (AssertionError | RuntimeException e) {
                 return Optional.of("seed " + seed + ": " + Throwables.getStackTraceAsString(e));
@@ -116,8 +134,21 @@ class IcebergSimTest {
         /** Each restore has continued in another of the sections into which the offsets are divided. */
         final Set<Long> sections = new HashSet<>();
 
-        Shard(int number) {
+        /** With a primary key, the shard whose keys it has taken over. */
+        final @Nullable Shard parent;
+
+        /** The number of its first ancestor, which names its keys. */
+        final int lane;
+
+        Shard(int number, @Nullable Shard parent) {
             this.number = number;
+            this.parent = parent;
+            lane = parent == null ? number : parent.lane;
+        }
+
+        /** A consumer group hands out a shard only when its ancestors are finished. */
+        boolean isReady() {
+            return parent == null || (parent.checkpoint == parent.records.size() && parent.isReady());
         }
 
         void skipOffsets(RandomSource random) {
@@ -169,7 +200,15 @@ class IcebergSimTest {
         private final SimulatedEnvironment environment;
         private final RandomSource random;
         private final Bug bug;
-        private final TestLake lake = new TestLake("id integer, good boolean", "bucket(2, id)");
+        private final Kind kind;
+
+        /** A commit with deletes makes more calls, and must still get through. */
+        private final int calm;
+
+        private final TestLake lake;
+        private final OtherEngine engine;
+        private final KeyModel model = new KeyModel();
+        private final Set<Happening> happened = EnumSet.noneOf(Happening.class);
         private final List<Server> servers = new ArrayList<>();
         private final List<Shard> shards = new ArrayList<>();
         private final List<Holder> holders = new ArrayList<>();
@@ -182,7 +221,13 @@ class IcebergSimTest {
         private int nextShard;
         private boolean isFaulty;
 
-        World(long seed, Bug bug) {
+        World(long seed, Bug bug, Kind kind) {
+            this.kind = kind;
+            calm = kind.isKeyed() ? 2 : 1;
+            lake = kind.isKeyed()
+                    ? new TestLake(KeyModel.COLUMNS, "bucket(2, id)").keyedBy("k")
+                    : new TestLake("id integer, good boolean", "bucket(2, id)");
+            engine = new OtherEngine(lake);
             environment = new SimulatedEnvironment(seed);
             random = environment.random("world");
             this.bug = bug;
@@ -228,17 +273,19 @@ class IcebergSimTest {
             }
 
             void fault() {
-                if (isFaulty && !isDead && chance(25)) {
+                if (isFaulty && !isDead && chance(25 * calm)) {
                     isFrozen = true;
-                    for (int i = random.nextInt(80); i > 0 && steps < STEPS; i--) {
+                    long before = lake.metadata().lastSequenceNumber();
+                    for (int i = random.nextInt(80); i > 0 && !isOver(); i--) {
                         step();
                     }
+                    note(Happening.COMMIT_DURING_A_FREEZE, lake.metadata().lastSequenceNumber() > before);
                     isFrozen = false;
                 }
-                if (isFaulty && chance(100)) {
+                if (isFaulty && chance(100 * calm)) {
                     crash(this);
                 }
-                if (isDead || (isFaulty && chance(50))) {
+                if (isDead || (isFaulty && chance(50 * calm))) {
                     throw new EndpointException(EndpointException.Kind.TIMEOUT, "no response");
                 }
             }
@@ -246,7 +293,8 @@ class IcebergSimTest {
             EndpointAnswer call(Endpoint endpoint, EndpointRequest request) {
                 fault();
                 if (isFaulty && !request.isGet() && chance(8)) {
-                    lateCommits.add(() -> lake.catalog.call(endpoint, request));
+                    lateCommits.add(() -> note(
+                            Happening.LOST_RESPONSE, send(endpoint, request).status() == 200));
                     if (bug == Bug.EARLY_CHECKPOINT) {
                         holders.stream()
                                 .filter(it -> it.equals(it.shard.holder))
@@ -254,9 +302,13 @@ class IcebergSimTest {
                     }
                     throw new EndpointException(EndpointException.Kind.TIMEOUT, "no response yet");
                 }
-                EndpointAnswer answer = lake.catalog.call(endpoint, request);
+                EndpointAnswer answer = send(endpoint, request);
                 if (isFaulty && !request.isGet() && chance(8)) {
-                    answer = lake.catalog.call(endpoint, request);
+                    answer = send(endpoint, request);
+                }
+                if (isFaulty && !request.isGet() && answer.status() == 200 && chance(4)) {
+                    note(Happening.LOST_RESPONSE, true);
+                    throw new EndpointException(EndpointException.Kind.TIMEOUT, "the response is lost");
                 }
                 fault();
                 return bug == Bug.OLD_PROPERTIES ? withOldProperties(answer) : answer;
@@ -274,6 +326,29 @@ class IcebergSimTest {
             }
         }
 
+        private EndpointAnswer send(Endpoint endpoint, EndpointRequest request) {
+            EndpointAnswer answer = lake.catalog.call(endpoint, request);
+            if (isFaulty && !request.isGet() && answer.status() == 200) {
+                note(
+                        Happening.MERGE,
+                        lake.metadata().currentSnapshot().operation().equals("replace"));
+                if (kind.isKeyed()) {
+                    model.checkProgress(engine.rows());
+                }
+            }
+            return answer;
+        }
+
+        private void note(Happening happening, boolean hasHappened) {
+            if (hasHappened) {
+                happened.add(happening);
+            }
+        }
+
+        private boolean isOver() {
+            return steps >= (happened.size() == Happening.values().length ? STEPS : 6 * STEPS);
+        }
+
         private boolean chance(int oneIn) {
             return random.nextInt(oneIn) == 0;
         }
@@ -285,20 +360,22 @@ class IcebergSimTest {
         void run() {
             for (int i = 0; i < SERVERS; i++) {
                 servers.add(new Server());
-                addShard();
+                addShard(null);
             }
             servers.get(0).parts.sink().create();
             lake.table()
                     .updateProperties()
+                    .set(TableProperties.FORMAT_VERSION, Integer.toString(kind.formatVersion()))
                     .set("millrace.max-snapshots", "4")
                     .set(TableProperties.MAX_SNAPSHOT_AGE_MS, Long.toString(Long.MAX_VALUE))
                     .set(TableProperties.MANIFEST_MIN_MERGE_COUNT, "4")
                     .set(TableProperties.COMMIT_NUM_RETRIES, "0")
                     .commit();
             isFaulty = true;
-            while (steps < STEPS) {
+            while (!isOver()) {
                 step();
             }
+            assertThat(happened).containsExactly(Happening.values());
             isFaulty = false;
             settle();
             lateCommits.forEach(Runnable::run);
@@ -306,8 +383,8 @@ class IcebergSimTest {
             checkCleanup();
         }
 
-        private void addShard() {
-            Shard shard = new Shard(nextShard++);
+        private void addShard(@Nullable Shard parent) {
+            Shard shard = new Shard(nextShard++, parent);
             shards.add(shard);
             lake.shardIds.add(TestLake.record(shard.number, 0, 0, 0, "").shardId());
         }
@@ -331,8 +408,10 @@ class IcebergSimTest {
                 environment.runFor(chance(3) ? Duration.ofDays(8) : Duration.ofHours(2));
             } else if (choice < 194) {
                 reshard(any(shards));
-            } else if (choice < 197) {
+            } else if (choice < 195) {
                 compact();
+            } else if (choice < 198) {
+                merge(any(servers));
             } else if (choice >= 198) {
                 restore();
             }
@@ -341,7 +420,10 @@ class IcebergSimTest {
         private void produce(Shard shard) {
             shard.nextOffset += 1 + (chance(5) ? random.nextInt(100) : 0);
             for (int sub = 0; !shard.isClosed && (sub == 0 || chance(3)); sub++) {
-                String payload = "{\"id\": " + nextId++ + ", \"good\": " + (chance(6) ? "7" : "true") + "}";
+                int id = nextId++;
+                String payload = kind.isKeyed()
+                        ? model.newChange(id, shard.lane, random)
+                        : "{\"id\": " + id + ", \"good\": " + (chance(6) ? "7" : "true") + "}";
                 shard.records.add(TestLake.record(
                         shard.number, shard.nextOffset, sub, environment.time().wallMillis(), payload));
             }
@@ -358,11 +440,18 @@ class IcebergSimTest {
 
         private void work(Server server) {
             if (!server.isFrozen && !server.tasks.isEmpty()) {
+                Set<String> before = Set.copyOf(lake.objects.keySet());
                 server.tasks.remove().run();
+                note(
+                        Happening.CLEANUP,
+                        before.stream().anyMatch(key -> key.endsWith(".parquet") && !lake.objects.containsKey(key)));
             }
         }
 
         private void assign(Shard shard) {
+            if (!shard.isReady()) {
+                return;
+            }
             Holder before = shard.holder;
             if (before != null && chance(2)) {
                 before.output.abandon();
@@ -385,7 +474,8 @@ class IcebergSimTest {
         private void reshard(Shard shard) {
             if (!shard.isClosed) {
                 shard.isClosed = true;
-                addShard();
+                addShard(kind.isKeyed() ? shard : null);
+                note(Happening.RESHARD, !shard.records.isEmpty());
             } else if (shard.checkpoint == shard.records.size()) {
                 shards.remove(shard);
                 shard.holder = null;
@@ -393,44 +483,42 @@ class IcebergSimTest {
             }
         }
 
-        private void compact() {
-            Table table = lake.table();
-            List<DataFile> files = lake.files(Expressions.alwaysTrue());
-            if (!files.isEmpty()) {
-                DataFile file = files.stream()
-                        .min(Comparator.comparing(DataFile::location))
-                        .orElseThrow();
-                String key = "shop/eu/orders/data/z-compacted-" + random.nextLong() + ".parquet";
-                lake.objects.put(key, lake.bytes(file.location()));
-                table.newRewrite()
-                        .scanManifestsWith(MoreExecutors.newDirectExecutorService())
-                        .writeManifestsWith(MoreExecutors.newDirectExecutorService(), 1)
-                        .validateFromSnapshot(table.currentSnapshot().snapshotId())
-                        .deleteFile(file)
-                        .addFile(DataFiles.builder(table.spec())
-                                .copy(file)
-                                .withPath(TestLake.BUCKET + key)
-                                .build())
-                        .commit();
+        /** Few partitions get ten files, so they first become idle. */
+        private void merge(Server server) {
+            if (!server.isFrozen) {
+                environment.runFor(Duration.ofHours(4));
+                var unused = server.parts.sink().compact(server.parts.parts().memory());
             }
+        }
+
+        private void compact() {
+            engine.tasks().stream()
+                    .min(Comparator.comparing(task -> task.file().location()))
+                    .ifPresent(task -> {
+                        engine.rewrite(task);
+                        note(Happening.FOREIGN_REWRITE, true);
+                    });
         }
 
         /** Shards lose their last records, checkpoints go back, and offsets skip, possibly less far than at an earlier restore. */
         private void restore() {
             List.copyOf(servers).forEach(this::crash);
+            note(Happening.RESTORE, lake.metadata().currentSnapshot() != null);
             for (Shard shard : shards) {
+                // Its child could not outlast the loss of its records.
+                boolean staysClosed = kind.isKeyed() && shard.isClosed;
                 int kept = chance(2)
                         ? (int) shard.records.stream()
                                 .filter(it -> it.sequenceNumber().offset() < shard.restoredOffset)
                                 .count()
                         : Math.max(0, shard.records.size() - random.nextInt(4));
-                List<ConsumerRecord> lost = shard.records.subList(kept, shard.records.size());
-                lost.forEach(
-                        record -> optional.add(json(record.data()).path("id").asInt()));
+                List<ConsumerRecord> lost =
+                        shard.records.subList(staysClosed ? shard.records.size() : kept, shard.records.size());
+                lost.forEach(record -> optional.add(id(record.data())));
                 lost.clear();
                 shard.checkpoint = Math.max(0, Math.min(shard.checkpoint, shard.records.size()) - random.nextInt(6));
                 shard.skipOffsets(random);
-                shard.isClosed = false;
+                shard.isClosed = staysClosed;
                 shard.holder = null;
             }
         }
@@ -439,6 +527,7 @@ class IcebergSimTest {
             shards.forEach(this::assign);
             for (int round = 0; shards.stream().anyMatch(it -> it.checkpoint < it.records.size()); round++) {
                 assertThat(round).as("rounds without faults").isLessThan(200);
+                shards.stream().filter(it -> it.holder == null).forEach(this::assign);
                 feed();
                 environment.runFor(Duration.ofSeconds(30));
                 for (Server server : servers) {
@@ -451,12 +540,14 @@ class IcebergSimTest {
 
         private void check() {
             List<Integer> found = new ArrayList<>();
-            lake.values("id").forEach(id -> found.add(Integer.valueOf(id)));
             lake.errors()
                     .forEach(line -> found.add(
-                            json(Base64.getDecoder().decode(line.path("rawData").asText()))
-                                    .path("id")
-                                    .asInt()));
+                            id(Base64.getDecoder().decode(line.path("rawData").asText()))));
+            if (kind.isKeyed()) {
+                model.checkEnd(engine.rows(), found, optional);
+                return;
+            }
+            lake.values("id").forEach(id -> found.add(Integer.valueOf(id)));
             assertThat(found.stream().filter(id -> found.indexOf(id) != found.lastIndexOf(id)))
                     .as("repeated records")
                     .isEmpty();
@@ -467,8 +558,9 @@ class IcebergSimTest {
 
         /** A last commit makes all earlier files old enough. */
         private void checkCleanup() {
+            lake.table().updateProperties().remove("millrace.compaction").commit();
             environment.runFor(Duration.ofDays(1));
-            addShard();
+            addShard(null);
             produce(shards.get(shards.size() - 1));
             List.copyOf(servers).forEach(this::assertMemoryIsFreed);
             settle();
@@ -491,6 +583,10 @@ class IcebergSimTest {
             assertThat(server.parts.parts().memory().held())
                     .as("memory of a closed writer")
                     .isZero();
+        }
+
+        private static int id(byte[] payload) {
+            return json(payload).findValue("id").asInt();
         }
 
         private static JsonNode json(byte[] bytes) {

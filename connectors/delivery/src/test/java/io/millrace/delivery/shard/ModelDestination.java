@@ -37,9 +37,14 @@ interface ModelDestination extends EndpointCalls {
         return new TreeMap<>();
     }
 
-    /** Returns whether all records are changes of one row, so that each replaces the earlier ones, and errors are not retried. */
+    /** Returns whether each record replaces the earlier ones of its key, and errors are not retried. */
     default boolean isKeyed() {
         return false;
+    }
+
+    /** Returns how many keys the records of such a destination take turns to change. */
+    default int keys() {
+        return 1;
     }
 
     /** Returns whether the destination can recognize a record that a retry of errors sends again. */

@@ -6,17 +6,22 @@ import io.millrace.delivery.destination.TableSink;
 import io.millrace.delivery.destination.iceberg.IcebergDestination;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.proto.api.v1.Delivery;
+import io.millrace.testkit.SimulatedEnvironment;
 import io.millrace.testkit.explore.Call;
 import io.millrace.testkit.explore.Event;
 import io.millrace.testkit.explore.Exemption;
 import io.millrace.testkit.explore.Run;
+import io.millrace.testkit.explore.Violation;
 import io.millrace.workers.http.Endpoint;
 import io.millrace.workers.http.EndpointAnswer;
 import io.millrace.workers.http.EndpointRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.iceberg.TableProperties;
 
 /** An Iceberg table, whose catalog answers with Iceberg's own handlers. */
 final class ModelLake implements ModelDestination {
@@ -24,8 +29,35 @@ final class ModelLake implements ModelDestination {
     private final Run run;
     private final TestLake lake = new TestLake("id integer, n integer");
 
+    private final boolean isKeyed;
+    private final int formatVersion;
+
+    /** The latest change of each key that the table has had. */
+    private final Map<String, Integer> latest = new TreeMap<>();
+
+    private boolean isSetUp;
+
     ModelLake(Run run) {
+        this(run, false, 2);
+    }
+
+    ModelLake(Run run, boolean isKeyed, int formatVersion) {
         this.run = run;
+        this.isKeyed = isKeyed;
+        this.formatVersion = formatVersion;
+        if (isKeyed) {
+            var unused = lake.keyedBy("id");
+        }
+    }
+
+    @Override
+    public boolean isKeyed() {
+        return isKeyed;
+    }
+
+    @Override
+    public int keys() {
+        return 3;
     }
 
     @Override
@@ -43,8 +75,45 @@ final class ModelLake implements ModelDestination {
     @Override
     public void setUp(DeliveryWorld world) {
         sink(world).create();
+        lake.table()
+                .updateProperties()
+                .set(TableProperties.FORMAT_VERSION, Integer.toString(formatVersion))
+                .commit();
+        isSetUp = true;
+        run.offer(
+                Event.FILE_OPERATION,
+                "merge",
+                2,
+                () -> lake.metadata().lastSequenceNumber() > 1,
+                () -> run.start("merger", () -> merge(world)));
         run.allow(Exemption.IN_BOTH_OUTPUTS_AFTER_RESTORE);
         run.offer(Event.FILE_OPERATION, 1, () -> true, () -> run.start("cleaner", () -> deleteOrphans(world)));
+    }
+
+    /** A world has too few files for any other merge than that of an idle table, so this server's clock is far ahead. */
+    private void merge(DeliveryWorld world) {
+        DeliveryParts parts = world.parts(world.target(), Runnable::run, Overlap.NONE);
+        ((SimulatedEnvironment) parts.environment()).skip(Duration.ofHours(7));
+        run.note(world.table(parts).orElseThrow().compact(parts.memory()) ? "merges files" : "merges nothing");
+    }
+
+    /** After each commit, the table must have the keys that it had, each with one row, and none with an earlier change. */
+    private void checkKeys() {
+        Map<String, List<Integer>> rows = new OtherEngine(lake)
+                .rows().stream()
+                        .collect(Collectors.groupingBy(
+                                row -> row.text("id"),
+                                Collectors.mapping(row -> Integer.valueOf(row.text("n")), Collectors.toList())));
+        if (!rows.keySet().containsAll(latest.keySet())) {
+            run.violate(Violation.LOST, "the table had " + latest + ", and has " + rows);
+        }
+        rows.forEach((key, changes) -> {
+            if (changes.size() > 1 || changes.getFirst() < latest.getOrDefault(key, 0)) {
+                run.violate(
+                        Violation.REORDERED, "key " + key + " had change " + latest.get(key) + ", and has " + changes);
+            }
+            latest.put(key, changes.getFirst());
+        });
     }
 
     private void deleteOrphans(DeliveryWorld world) {
@@ -69,6 +138,9 @@ final class ModelLake implements ModelDestination {
                     EndpointAnswer answer = lake.catalog.call(endpoint, request);
                     if (!request.isGet()) {
                         run.note("commits with status " + answer.status());
+                        if (isKeyed && isSetUp) {
+                            checkKeys();
+                        }
                     }
                     return answer;
                 },
@@ -85,6 +157,7 @@ final class ModelLake implements ModelDestination {
 
     @Override
     public String state() {
-        return new TreeMap<>(lake.metadata().properties()).toString();
+        return new TreeMap<>(lake.metadata().properties()) + " "
+                + lake.metadata().lastSequenceNumber() + " " + latest;
     }
 }

@@ -8,6 +8,7 @@ import io.millrace.testkit.explore.ExplorationTest;
 import io.millrace.testkit.explore.PlantedBug;
 import io.millrace.testkit.explore.Run;
 import io.millrace.testkit.explore.World;
+import java.util.Set;
 
 /** Explores deliveries to Iceberg tables and to a warehouse. */
 class TableExplorationTest extends ExplorationTest {
@@ -15,6 +16,8 @@ class TableExplorationTest extends ExplorationTest {
     enum Worlds implements World {
         ICEBERG,
         ICEBERG_AFTER_RESTORE,
+        KEYED,
+        KEYED_VERSION_3,
         WAREHOUSE;
 
         @Override
@@ -22,6 +25,9 @@ class TableExplorationTest extends ExplorationTest {
             switch (this) {
                 case ICEBERG -> new DeliveryWorld(run, new ModelLake(run), Step.DECODER).play();
                 case ICEBERG_AFTER_RESTORE -> new DeliveryWorld(run, new ModelLake(run), Step.NONE).playAfterRestore(0);
+                case KEYED -> new DeliveryWorld(run, new ModelLake(run, true, 2), Step.DECODER, Set.of(1)).play();
+                case KEYED_VERSION_3 ->
+                    new DeliveryWorld(run, new ModelLake(run, true, 3), Step.NONE).playAfterRestore(2);
                 case WAREHOUSE -> new DeliveryWorld(run, new ModelWarehouse(run), Step.FUNCTION).play();
             }
         }
@@ -29,9 +35,16 @@ class TableExplorationTest extends ExplorationTest {
 
     @Override
     protected Exploration exploration() {
-        return new Exploration(TableWriter.class, iceberg("IcebergSink"), RangeLoader.class)
+        return new Exploration(
+                        TableWriter.class,
+                        iceberg("IcebergSink"),
+                        iceberg("Upsert"),
+                        iceberg("Compaction"),
+                        RangeLoader.class)
                 .world(Worlds.ICEBERG, 0, 20)
                 .world(Worlds.ICEBERG_AFTER_RESTORE, 0, 15)
+                .world(Worlds.KEYED, 0, 20)
+                .world(Worlds.KEYED_VERSION_3, 0, 15)
                 .world(Worlds.WAREHOUSE, 1, 200)
                 .replays(
                         Worlds.ICEBERG,
@@ -41,6 +54,12 @@ class TableExplorationTest extends ExplorationTest {
                                 Worlds.WAREHOUSE,
                                 "a former holder writes errors for records that its successor has loaded")
                         .replacing(RangeStager.class, "if (!range.mayDifferBetweenHolders()) {", "if (true) {"))
+                .finds(PlantedBug.in(Worlds.KEYED_VERSION_3, "a merge copies the deleted rows")
+                        .replacing(
+                                iceberg("Merge"),
+                                "BitSet deleted = new DeleteFiles(files).read(input);",
+                                "BitSet deleted = new BitSet();")
+                        .replacing(iceberg("Merge"), "translated.set(next++, deleted.get(position));", "next++;"))
                 .finds(PlantedBug.in(Worlds.ICEBERG_AFTER_RESTORE, "the gap of a restore counts as delivered")
                         .replacing(
                                 iceberg("ShardProgress"), "? offset : first, record);", "? first : first, record);"));
