@@ -16,8 +16,10 @@ import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.api.v1.StreamLayout;
 import io.millrace.proto.api.v1.StreamSummary;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -28,12 +30,18 @@ import java.util.function.BooleanSupplier;
  * @param name the name of this restore
  * @param restoredUid its UID
  * @param measuresDeleted whether the cluster can describe deleted streams
+ * @param unrelated the UIDs that an attempt has ruled out. The next one skips them, so it is quick enough for a cluster that keeps deleting
+ *     other streams.
  */
 record Successors(
-        ClusterCalls calls, String name, long originalUid, long restoredUid, BooleanSupplier measuresDeleted) {
+        ClusterCalls calls, String name, long originalUid, long restoredUid, BooleanSupplier measuresDeleted, Set<Long> unrelated) {
+
+    Successors(ClusterCalls calls, String name, long originalUid, long restoredUid, BooleanSupplier measuresDeleted) {
+        this(calls, name, originalUid, restoredUid, measuresDeleted, new HashSet<>());
+    }
 
     /**
-     * Returns an empty list if the cluster no longer has the original, or an earlier restore with this name.
+     * Returns an empty list if the cluster no longer has the original, or a later stream with this name.
      *
      * @throws MillraceException UNAVAILABLE if streams were deleted or undeleted meanwhile, or if a shard cannot be reached
      */
@@ -45,9 +53,9 @@ record Successors(
         }
         List<State> found = new ArrayList<>();
         try {
-            existing().forEach(it -> measure(it.getStreamName(), 0).ifPresent(found::add));
+            existing().stream().filter(it -> !unrelated.contains(it.getStreamUid())).forEach(it -> measure(it.getStreamName(), 0).ifPresent(found::add));
             if (!skipsDeleted) {
-                deleted.forEach(
+                deleted.stream().filter(it -> !unrelated.contains(it.getStreamUid())).forEach(
                         it -> measure(it.getStreamName(), it.getStreamUid()).ifPresent(found::add));
             }
         } catch (MillraceException e) {
@@ -92,12 +100,16 @@ record Successors(
     }
 
     private boolean isSuccessor(StreamLayout layout) {
-        return layout.getStreamUid() == originalUid
+        boolean isSuccessor = layout.getStreamUid() == originalUid
                 || (!RestoreMark.isUnfinished(layout)
                         && (layout.getStreamName().equals(name)
                                 || RestoreMark.of(layout)
                                         .filter(mark -> mark.streamUid() == originalUid)
                                         .isPresent()));
+        if (!isSuccessor && !RestoreMark.isUnfinished(layout)) {
+            unrelated.add(layout.getStreamUid());
+        }
+        return isSuccessor;
     }
 
     private List<ListDeletedStreamsResponse.Entry> deleted() {

@@ -14,6 +14,7 @@ import io.millrace.common.metadata.StreamMode;
 import io.millrace.common.metadata.StreamOptions;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.mirror.MirrorStreamApi;
+import io.millrace.controller.stream.command.StreamFences;
 import io.millrace.controller.undelete.command.UndeleteCommands;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.proto.api.v1.DescribeImportsRequest;
@@ -28,7 +29,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What a restore under the name "orders" measures, with the controller's real decisions. */
@@ -89,6 +92,68 @@ class SuccessorsTest implements ClusterCalls.Transport {
                 .satisfies(it -> assertThat(it.getMirrorStream().getPurgedRestoresList())
                         .hasSize(32)
                         .contains(NAME, "rehearsal-39"));
+    }
+
+    @Test
+    void nothingIsKnownOnceALaterStreamWithTheNameIsPurged() {
+        delete(NAME);
+        long namesake = create(NAME);
+        delete(NAME);
+        purge(NAME, namesake);
+
+        assertThat(measured()).isEmpty();
+    }
+
+    @Test
+    void aRestoreOfARestoreKnowsNothingOnceItsSiblingIsPurged() {
+        delete(NAME);
+        long first = restore(NAME, 1);
+        delete(NAME);
+        assertThat(measured(first)).containsExactly(first);
+
+        purgeRestore(NAME);
+
+        assertThat(measured(first)).isEmpty();
+    }
+
+    @Test
+    void thePurgeOfAnEarlierStreamWithTheNameCostsNothing() {
+        delete(NAME);
+        long later = create(NAME);
+        delete(NAME);
+        purge(NAME, original);
+
+        assertThat(measured(later)).containsExactly(later);
+    }
+
+    @Test
+    void anOriginalRemembersAPurgedRestoreAfterAFence() {
+        delete(NAME);
+        purgeRestore(NAME);
+        cluster.decide(UndeleteCommands.undelete(NAME, original, "found"));
+        cluster.decide(StreamFences.command(original));
+        cluster.settle();
+
+        assertThat(measured()).isEmpty();
+    }
+
+    @Test
+    void otherStreamsThatComeAndGoDoNotPreventTheMeasurement() {
+        delete(NAME);
+        AtomicInteger calls = new AtomicInteger();
+        Runnable churn = () -> {
+            create("temporary");
+            delete("temporary");
+        };
+        IntStream.range(0, 20).forEach(i -> churn.run());
+        beforeCall = request -> {
+            if (calls.incrementAndGet() % 15 == 0) {
+                churn.run();
+            }
+        };
+
+        assertThat(measured()).containsExactly(original);
+        assertThat(calls).hasValueGreaterThan(15);
     }
 
     @Test
@@ -161,6 +226,18 @@ class SuccessorsTest implements ClusterCalls.Transport {
     }
 
     @Test
+    void aNamesakeDoesNotReturnEitherIfTheRestoreHasMeasuredIt() {
+        delete(NAME);
+        long namesake = create(NAME);
+        delete(NAME);
+        restore(NAME, 5);
+        delete(NAME);
+
+        assertThatThrownBy(() -> cluster.decide(UndeleteCommands.undelete(NAME, namesake, "")))
+                .hasMessageContaining("has continued");
+    }
+
+    @Test
     void aStreamReturnsToItsNameAfterALongGap() {
         delete(NAME);
         restore(NAME, 1L << 30);
@@ -180,8 +257,12 @@ class SuccessorsTest implements ClusterCalls.Transport {
     }
 
     private List<Long> measured() {
+        return measured(original);
+    }
+
+    private List<Long> measured(long backedUpUid) {
         return new TargetStream(new ClusterCalls(this), NAME, Duration.ofSeconds(2), environment.time(), notices::add)
-                .successors(original, new State(StreamLayout.getDefaultInstance(), Map.of())).stream()
+                .successors(backedUpUid, new State(StreamLayout.getDefaultInstance(), Map.of())).stream()
                         .map(state -> state.layout().getStreamUid())
                         .toList();
     }
