@@ -5,7 +5,6 @@ import io.millrace.backup.BackupJob;
 import io.millrace.backup.BackupManifest;
 import io.millrace.backup.BackupSource;
 import io.millrace.backup.GrpcBackupSource;
-import io.millrace.backup.KeptTiers;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.PruneJob;
 import io.millrace.backup.TierSource;
@@ -171,7 +170,7 @@ public final class BackupCommand implements Callable<Integer> {
             boolean pruningFailed = true;
             try {
                 if (keep != null) {
-                    prune(made, keep, config, narrator);
+                    prune(made, keep, narrator);
                     job.updateLedger(made);
                 }
                 pruningFailed = false;
@@ -183,13 +182,9 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private static void prune(Backup made, int keep, ServerConfig config, Narrator narrator) throws IOException {
-        PruneJob.Result pruned = new PruneJob(
-                        made.place(),
-                        false,
-                        narrator::say,
-                        new KeptTiers(config.tier().place(), narrator))
-                .run(keep, true, Optional.of(made.folder()));
+    private static void prune(Backup made, int keep, Narrator narrator) throws IOException {
+        PruneJob.Result pruned =
+                new PruneJob(made.place(), false, narrator::say).run(keep, true, Optional.of(made.folder()));
         narrator.result(pruned.summary(false));
         if (!pruned.unfinished().isEmpty()) {
             narrator.result(pruned.leftovers());

@@ -1,6 +1,5 @@
 package io.millrace.cli.backup;
 
-import io.millrace.backup.KeptTiers;
 import io.millrace.backup.Narrator;
 import io.millrace.backup.PruneJob;
 import io.millrace.backup.place.BackupPlace;
@@ -68,9 +67,8 @@ public final class PruneBackupsCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Narrator narrator = new TerminalNarrator(context, verbose ? Verbosity.VERBOSE : Verbosity.NORMAL);
         try (BackupPlace place = places.waiting(narrator.patience()).open(from)) {
-            PruneJob.Result result = new PruneJob(
-                            place, dryRun, narrator::say, new KeptTiers(Optional.empty(), narrator))
-                    .run(keep, deleteUnfinished, Optional.empty());
+            PruneJob.Result result =
+                    new PruneJob(place, dryRun, narrator::say).run(keep, deleteUnfinished, Optional.empty());
             narrator.result(result.summary(dryRun));
             if (!result.unfinished().isEmpty()) {
                 String left = result.leftovers()

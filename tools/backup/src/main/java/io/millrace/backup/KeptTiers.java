@@ -2,73 +2,61 @@ package io.millrace.backup;
 
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
-import io.millrace.objectstore.ObjectStoreException;
-import io.millrace.objectstore.Place;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Stops a pruner that would keep a backup for longer than the tier keeps the objects which that backup only names.
- *
- * @param tierPlace where those objects are, or empty for the place that each backup names
- */
-public record KeptTiers(Optional<Place> tierPlace, Narrator narrator) implements PruneJob.Check {
+/** Notices backups that are kept for longer than the tier keeps the objects which they only name. The newest one tells the time. Pure. */
+final class KeptTiers {
 
-    @Override
-    public void require(List<Backup> kept) throws IOException {
-        for (int newer = 0; newer < kept.size(); newer++) {
-            Backup backup = kept.reversed().get(newer);
-            BackupManifest.Tier tier = backup.manifest().tier();
-            if (tier == null || !tier.lacksCopies()) {
-                continue;
-            }
-            Optional<String> fault =
-                    outlastsTier(backup.manifest(), kept.getLast().manifest());
-            if (fault.isEmpty()) {
-                fault = loss(backup, tier);
-            }
-            if (fault.isPresent()) {
-                throw CommandFailure.refused(
-                        "nothing was deleted, because " + backup.location()
-                                + " only names its tiered objects, and " + fault.get() + " "
-                                + (newer > 0 ? "Keep at most " + Human.count(newer, "backup") : "Make a new backup")
-                                + ". To keep more in the future, raise tier.delete-after, or let backups copy the tier, as they do by default.");
-            }
-        }
-    }
+    private KeptTiers() {}
 
-    /** A schedule that still makes such backups must fail before a deletion costs records. The newest one tells the present setting. */
-    private static Optional<String> outlastsTier(BackupManifest backup, BackupManifest newest) {
-        BackupManifest.Tier tier = newest.tier();
-        if (tier == null || !tier.lacksCopies()) {
+    /**
+     * Returns a warning about such backups that an earlier setting has left. Failing would not save their objects, and they leave by
+     * themselves.
+     *
+     * @param kept oldest first
+     * @throws CommandFailure if the present settings keep making them
+     */
+    static Optional<String> check(List<Backup> kept) {
+        List<Backup> naming =
+                kept.stream().filter(backup -> keptUntil(backup).isPresent()).toList();
+        if (naming.isEmpty()) {
             return Optional.empty();
         }
-        Instant made = Instant.parse(newest.created());
-        Duration deleteAfter = Duration.between(made, Instant.parse(tier.keptUntil()));
-        return Instant.parse(backup.created()).plus(deleteAfter).isBefore(made)
-                ? Optional.of("is older than tier.delete-after (" + Human.duration(deleteAfter)
-                        + "), so the tier may delete them.")
-                : Optional.empty();
+        Instant now = created(kept.getLast());
+        keptUntil(kept.getLast()).ifPresent(until -> {
+            Duration deleteAfter = Duration.between(now, until);
+            for (Backup backup : naming.reversed()) {
+                if (created(backup).plus(deleteAfter).isBefore(now)) {
+                    throw CommandFailure.refused("nothing was deleted, because " + backup.location()
+                            + " only names its tiered objects, and is older than tier.delete-after ("
+                            + Human.duration(deleteAfter) + "), so the tier may delete them. Keep at most "
+                            + Human.count(kept.reversed().indexOf(backup), "backup")
+                            + ", raise tier.delete-after, or let backups copy the tier, as they do by default.");
+                }
+            }
+        });
+        List<String> outlasting = naming.stream()
+                .filter(backup -> keptUntil(backup).orElseThrow().isBefore(now))
+                .map(Backup::folder)
+                .toList();
+        return outlasting.isEmpty()
+                ? Optional.empty()
+                : Optional.of("warning: the tier may have deleted objects that these kept backups only name: "
+                        + String.join(", ", outlasting)
+                        + ". 'millrace cluster verify-backup --without-tier' shows whether one can still be restored.");
     }
 
-    private Optional<String> loss(Backup backup, BackupManifest.Tier tier) throws IOException {
-        if (narrator.environment().time().wallMillis()
-                < Instant.parse(tier.keptUntil()).toEpochMilli()) {
-            return Optional.empty();
-        }
-        try {
-            Place place = tierPlace.orElseGet(() -> Place.parse(tier.place()));
-            TierComparison found = new TierBackup(narrator).compare(backup, tier, place, false);
-            return found.faults().stream()
-                    .findFirst()
-                    .map(first -> found.faults().size() + " of them are missing or corrupt in " + place
-                            + ", where they were to be kept until " + tier.keptUntil() + ". " + first);
-        } catch (ObjectStoreException | IllegalArgumentException e) {
-            return Optional.of("they were to be kept only until " + tier.keptUntil() + ". They cannot be looked for: "
-                    + e.getMessage() + ".");
-        }
+    private static Instant created(Backup backup) {
+        return Instant.parse(backup.manifest().created());
+    }
+
+    /** Returns empty for a backup that does not need the tier. */
+    private static Optional<Instant> keptUntil(Backup backup) {
+        return Optional.ofNullable(backup.manifest().tier())
+                .filter(BackupManifest.Tier::lacksCopies)
+                .map(tier -> Instant.parse(tier.keptUntil()));
     }
 }

@@ -62,7 +62,6 @@ public final class PruneJob {
     private final BackupPlace place;
     private final boolean dryRun;
     private final Consumer<String> progress;
-    private final Check outside;
 
     /**
      * What was deleted, or would be in a dry run.
@@ -116,23 +115,7 @@ public final class PruneJob {
         }
     }
 
-    /** Looks at what the backups to keep need from outside their place. */
-    @FunctionalInterface
-    public interface Check {
-        /**
-         * @param kept oldest first
-         * @throws CommandFailure if nothing may be deleted
-         */
-        void require(List<Backup> kept) throws IOException;
-    }
-
-    /** Creates a pruner that looks only at the place. */
     public PruneJob(BackupPlace place, boolean dryRun, Consumer<String> progress) {
-        this(place, dryRun, progress, kept -> {});
-    }
-
-    public PruneJob(BackupPlace place, boolean dryRun, Consumer<String> progress, Check outside) {
-        this.outside = outside;
         this.place = place;
         this.dryRun = dryRun;
         this.progress = progress;
@@ -182,7 +165,7 @@ public final class PruneJob {
      *
      * @param deleteUnfinished whether to delete the unfinished backups that are older than a complete one
      * @param verified the folder of a backup that must be among those to keep
-     * @throws CommandFailure before anything is deleted, if one of those lacks a file or was made before one to delete
+     * @throws CommandFailure before anything is deleted, if one of those lacks a file, outlasts the tier or was made before one to delete
      */
     public Result run(int keep, boolean deleteUnfinished, Optional<String> verified) throws IOException {
         check(keep);
@@ -222,7 +205,7 @@ public final class PruneJob {
             checkFiles(backup, shared);
             staying.add(backup);
         }
-        outside.require(staying);
+        KeptTiers.check(staying).ifPresent(progress);
         staying.removeIf(Backup::followsEarlierNames);
         for (String folder : good.subList(0, staying.isEmpty() ? 0 : good.size() - kept.size())) {
             Backup.readable(place, folder, progress)

@@ -218,7 +218,7 @@ class SavedLedgerTest implements LedgerCalls {
     private static String backUp(BackupPlace place, String clusterId, int day) throws IOException {
         String folder = BackupName.of(day(day), day + 1, 1);
         try (var draft = place.begin(folder, KeptFiles.NONE)) {
-            TestBackups.finish(draft, List.of(), day, clusterId, day(day).toString());
+            TestBackups.finish(draft, List.of(), day, clusterId, day(day).toString(), null);
         }
         return folder;
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Makes backups whose packs have one byte each, with the real drafts and journal. */
 public final class TestBackups {
@@ -51,11 +52,16 @@ public final class TestBackups {
     }
 
     static void finish(BackupDraft draft, List<StoredFile> files, long metadataVersion) throws IOException {
-        finish(draft, files, metadataVersion, "", "");
+        finish(draft, files, metadataVersion, "", "", null);
     }
 
     static void finish(
-            BackupDraft draft, List<StoredFile> files, long metadataVersion, String clusterId, String created)
+            BackupDraft draft,
+            List<StoredFile> files,
+            long metadataVersion,
+            String clusterId,
+            String created,
+            BackupManifest.@Nullable Tier tier)
             throws IOException {
         Backup.finish(
                 draft,
@@ -71,7 +77,7 @@ public final class TestBackups {
                         files,
                         1,
                         List.of(),
-                        null,
+                        tier,
                         Map.of(),
                         draft.shared(),
                         false));
@@ -88,7 +94,7 @@ public final class TestBackups {
                 files.add(new StoredFile(name, bytes.length, Backup.hash(bytes)));
             }
             MetadataImage image = metadata.image();
-            finish(draft, files, image.version(), image.cluster().clusterId(), created.toString());
+            finish(draft, files, image.version(), image.cluster().clusterId(), created.toString(), null);
         }
     }
 

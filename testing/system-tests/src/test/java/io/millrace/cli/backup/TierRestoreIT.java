@@ -173,10 +173,10 @@ class TierRestoreIT {
 
         assertThat(attempt(nightly, "--to", whole)).startsWith("0: ");
         assertThat(attempt(nightly, "--to", named))
-                .startsWith("1: ")
-                .contains("nothing was deleted", "are missing", "Keep at most 1 backup");
+                .as("a schedule that copies the tier again")
+                .startsWith("0: ")
+                .contains("warning: the tier may have deleted objects");
         String[] prune = {"cluster", "prune-backups", "--from", named, "--keep"};
-        assertThat(attempt(prune, "2")).startsWith("1: ").contains("are missing");
         assertThat(attempt(prune, "1")).startsWith("0: ").contains("deleted 2 backups");
         stop();
         assertThat(read(start(

@@ -34,7 +34,12 @@ import java.util.function.BooleanSupplier;
  *     other streams.
  */
 record Successors(
-        ClusterCalls calls, String name, long originalUid, long restoredUid, BooleanSupplier measuresDeleted, Set<Long> unrelated) {
+        ClusterCalls calls,
+        String name,
+        long originalUid,
+        long restoredUid,
+        BooleanSupplier measuresDeleted,
+        Set<Long> unrelated) {
 
     Successors(ClusterCalls calls, String name, long originalUid, long restoredUid, BooleanSupplier measuresDeleted) {
         this(calls, name, originalUid, restoredUid, measuresDeleted, new HashSet<>());
@@ -53,10 +58,14 @@ record Successors(
         }
         List<State> found = new ArrayList<>();
         try {
-            existing().stream().filter(it -> !unrelated.contains(it.getStreamUid())).forEach(it -> measure(it.getStreamName(), 0).ifPresent(found::add));
+            existing().stream()
+                    .filter(it -> !unrelated.contains(it.getStreamUid()))
+                    .forEach(it -> measure(it.getStreamName(), 0).ifPresent(found::add));
             if (!skipsDeleted) {
-                deleted.stream().filter(it -> !unrelated.contains(it.getStreamUid())).forEach(
-                        it -> measure(it.getStreamName(), it.getStreamUid()).ifPresent(found::add));
+                deleted.stream()
+                        .filter(it -> !unrelated.contains(it.getStreamUid()))
+                        .forEach(it ->
+                                measure(it.getStreamName(), it.getStreamUid()).ifPresent(found::add));
             }
         } catch (MillraceException e) {
             throw e.code() == ErrorCode.RESOURCE_NOT_FOUND ? changed() : e;
