@@ -68,9 +68,13 @@ final class ModelCluster {
     private MetadataImage image = MetadataImage.EMPTY;
 
     ModelCluster(LongSupplier clock) {
+        this(clock, FeatureLevels.KNOWN);
+    }
+
+    ModelCluster(LongSupplier clock, int featureLevel) {
         this.clock = clock;
         NodeId node = new NodeId("n1");
-        decide(MetadataCommands.createCluster(ID, "00".repeat(32), FeatureLevels.KNOWN));
+        decide(MetadataCommands.createCluster(ID, "00".repeat(32), featureLevel));
         decide(MetadataCommands.registerNode(new NodeInfo(node, "zone", "n1:7400", "n1:7401", 1, "test")));
         decide(MetadataCommands.createGroups(List.of(new GroupInfo(new GroupId(1), List.of(node), 0))));
     }

@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.millrace.backup.stream.TargetStream.State;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.StreamInfo;
@@ -39,7 +40,7 @@ class SuccessorsTest implements ClusterCalls.Transport {
     private static final String NAME = "orders";
 
     private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
-    private final ModelCluster cluster = new ModelCluster(() -> 1_800_000_000_000L);
+    private ModelCluster cluster = new ModelCluster(() -> 1_800_000_000_000L);
     private final List<String> notices = new ArrayList<>();
     private final long original = create(NAME);
     private final StreamLayout backedUp = MirrorStreamApi.layout(cluster.image(), NAME);
@@ -210,6 +211,37 @@ class SuccessorsTest implements ClusterCalls.Transport {
     }
 
     @Test
+    void aClusterThatIsNotFinalizedMeasuresNoDeletedStreamAndDecidesAsBefore() {
+        cluster = new ModelCluster(() -> 1_800_000_000_000L, FeatureLevels.MEASURED_DELETIONS - 1);
+        long uid = create(NAME);
+        assertThat(uid).isEqualTo(original);
+        delete(NAME);
+        purgeRestore("rehearsal");
+        assertThat(measured()).isEmpty();
+        restore(NAME, 1);
+        delete(NAME);
+
+        cluster.decide(UndeleteCommands.undelete(NAME, uid, ""));
+
+        assertThat(MirrorStreamApi.layout(cluster.image(), NAME).getPurgedRestoresList())
+                .isEmpty();
+    }
+
+    @Test
+    void aRestoreThatIsPurgedBetweenItsLayoutAndItsEndsIsNotMissed() {
+        delete(NAME);
+        long restored = restore(NAME, 1);
+        delete(NAME);
+        beforeCall = request -> {
+            if (request instanceof DescribeImportsRequest it && it.getStreamUid() == restored) {
+                purge(NAME, restored);
+            }
+        };
+
+        assertThat(measured()).isEmpty();
+    }
+
+    @Test
     void aStreamDoesNotReturnToTheNameUnderWhichARestoreHasContinuedIt() {
         delete(NAME);
         long first = restore(NAME, 1);
@@ -234,6 +266,18 @@ class SuccessorsTest implements ClusterCalls.Transport {
         delete(NAME);
 
         assertThatThrownBy(() -> cluster.decide(UndeleteCommands.undelete(NAME, namesake, "")))
+                .hasMessageContaining("has continued");
+    }
+
+    @Test
+    void aRestoreWithALongGapIsContinuedByTheNextOne() {
+        delete(NAME);
+        long first = restore(NAME, 1L << 30);
+        delete(NAME);
+        restore(NAME, (1L << 30) + 5);
+        delete(NAME);
+
+        assertThatThrownBy(() -> cluster.decide(UndeleteCommands.undelete(NAME, first, "")))
                 .hasMessageContaining("has continued");
     }
 
