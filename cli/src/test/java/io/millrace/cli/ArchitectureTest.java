@@ -454,6 +454,8 @@ class ArchitectureTest {
             .and()
             .doNotHaveFullyQualifiedName(
                     "io.millrace.agent.mqtt.PacketLimit") // It is part of the MQTT client's pipeline.
+            .and()
+            .doNotHaveFullyQualifiedName("io.millrace.server.grpc.TlsContexts") // gRPC takes Netty's TLS contexts.
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("com.linecorp.armeria..", "io.netty..");
