@@ -9,7 +9,9 @@ import io.millrace.delivery.destination.CatalogKind;
 import io.millrace.delivery.destination.TableSink;
 import io.millrace.testkit.SimulatedEnvironment;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.SnapshotParser;
 import org.apache.iceberg.TableMetadata;
@@ -171,6 +173,37 @@ class AmazonCatalogsTest {
         lake.columns("");
         deliver("{'userId': 8, 'userid': 9, 'Items': [{'SKU': 'd'}]}");
         assertThat(rows()).contains("userid: 8", "userid_: 9", "sku: d");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GLUE, 2", "GLUE, 3", "S3_TABLES, 2", "S3_TABLES, 3"})
+    void aKeyedTableStaysCurrentThroughMergesAndMaintenance(StrictCatalog vendor, int version) {
+        lake = new TestLake("userid text, userId integer, bigValue text")
+                .keyedBy("userId")
+                .in(vendor);
+        LakeDelivery it = new LakeDelivery(lake, version);
+        Map<String, String> expected = new HashMap<>();
+        for (int id = 0; id < 24; id++) {
+            it.deliver(
+                    "{'userId': " + id + ", 'userid': 'same', 'bigValue': 'v" + id + "'}",
+                    "{'userId': " + (100 + id) + ", 'bigValue': 'w'}",
+                    "{'userId': " + id / 2 + ", 'bigValue': '__debezium_unavailable_value'}",
+                    "{'userId': " + (99 + id) + "}=");
+            expected.put(Integer.toString(id), "v" + id);
+            if (id % 8 == 7) {
+                if (vendor == StrictCatalog.S3_TABLES) {
+                    it.engine.rewrite(it.engine.tasks().getFirst());
+                }
+                it.environment.runFor(Duration.ofHours(3));
+                assertThat(vendor.maintain(lake, WEEK)).isTrue();
+            }
+        }
+        expected.put("123", "w");
+
+        assertThat(it.engine.map("userid_", "bigvalue")).isEqualTo(expected);
+        assertThat(it.errors()).isEmpty();
+        assertThat(vendor.canAthenaQuery(lake.metadata())).isTrue();
+        assertThat(it.engine.tasks().size() < 10).as("files are merged").isEqualTo(vendor == StrictCatalog.GLUE);
     }
 
     @Test

@@ -94,6 +94,17 @@ class IcebergKeysTest {
         assertThat(it.engine.map("id", "v")).isEqualTo(Map.of("2", "b"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void anotherEnginesFileGoesWithItsLastRow(int version) {
+        LakeDelivery it = keyed("id integer, v text", version);
+        it.deliver("{'id': 1, 'v': 'a'}");
+        it.engine.rewrite(it.engine.tasks().getFirst());
+        it.deliver("{'id': 1, 'v': 'b'}");
+        assertThat(it.engine.tasks()).hasSize(1);
+        assertThat(it.engine.map("id", "v")).isEqualTo(Map.of("1", "b"));
+    }
+
     @Test
     void keysOfSeveralColumnsMoveBetweenPartitions() {
         LakeDelivery it = new LakeDelivery(

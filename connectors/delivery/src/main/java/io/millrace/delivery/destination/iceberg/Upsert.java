@@ -185,8 +185,10 @@ final class Upsert {
         List<DataFile> emptied = new ArrayList<>();
         for (KeyLookup.Hit hit : hits) {
             hit.deleted().or(hit.rows());
-            // A merge gives up if one of its files is gone, so where files are merged, the empty ones are left to that.
-            if (hit.deleted().cardinality() == hit.live().file().recordCount() && !Compaction.isOn(table)) {
+            // A merge gives up if one of its files is gone, so the empty ones that can be merged are left to that.
+            boolean isMerged = Compaction.isOn(table)
+                    && files.ownFileTime(table, hit.live().location()).isPresent();
+            if (hit.deleted().cardinality() == hit.live().file().recordCount() && !isMerged) {
                 emptied.add(hit.live().file());
             } else {
                 deleted.put(hit.live().file(), hit.deleted());
