@@ -108,7 +108,7 @@ class DebeziumCopyIT {
             copy.sql(TABLE);
             deliver(client, bootstrap, copy);
 
-            try (Program connect = startConnect(bootstrap, source)) {
+            try (Program connect = startConnect(directory, bootstrap, source)) {
                 awaitEqual(source, copy, connect, errors);
                 source.sql((INSERT + EDGES + CHANGES).replace("FIRST", "1001"));
                 Await.until(
@@ -161,7 +161,7 @@ class DebeziumCopyIT {
     }
 
     /** Sets only what has no default, and the decoder that PostgreSQL comes with. */
-    private Program startConnect(String bootstrap, LocalPostgres source) throws IOException {
+    static Program startConnect(Path directory, String bootstrap, LocalPostgres source) throws IOException {
         DebeziumRecipe.installConnector(directory);
         Files.write(
                 directory.resolve("worker.properties"),
