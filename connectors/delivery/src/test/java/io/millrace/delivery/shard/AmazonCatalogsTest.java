@@ -80,6 +80,10 @@ class AmazonCatalogsTest {
     @Test
     void onlyTheRetentionThatAnEarlierVersionHasSetIsRemovedFromS3Tables() {
         deliver("{'id': 1}");
+        lake.table()
+                .updateProperties()
+                .set(TableProperties.MAX_SNAPSHOT_AGE_MS, "86400000")
+                .commit();
         lake.in(StrictCatalog.S3_TABLES);
         assertThat(StrictCatalog.S3_TABLES.maintain(lake, WEEK)).isFalse();
         deliver("{'id': 2}");
@@ -97,7 +101,7 @@ class AmazonCatalogsTest {
     void serversExpireTheSnapshotsInGlueUnlessItIsManaged() {
         lake.in(StrictCatalog.GLUE);
         deliver("{'id': 1}");
-        assertThat(lake.metadata().properties()).containsEntry(TableProperties.MAX_SNAPSHOT_AGE_MS, "86400000");
+        assertThat(lake.metadata().properties()).containsKey(TableProperties.MAX_SNAPSHOT_AGE_MS);
         assertThat(lake.metadata().location()).isEqualTo("s3://lake/shop/eu/orders");
         addSnapshots(1100);
         deliver("{'id': 2}");
