@@ -61,8 +61,11 @@ final class SnapshotExpiry {
                         it.summary() != null && deliveryId.equals(it.summary().get(WRITER)))
                 .sorted(Comparator.comparingLong(Snapshot::sequenceNumber).reversed())
                 .toList();
+        // Readers began with a snapshot until the next one came, so its age counts from then. A quiet table would
+        // otherwise lose the files
+        // of its running queries right after a merge.
         return IntStream.range(Math.max(1, min), newestFirst.size())
-                .filter(rank -> rank >= max || nowMillis - millis(newestFirst.get(rank), names) > maxAge)
+                .filter(rank -> rank >= max || nowMillis - millis(newestFirst.get(rank - 1), names) > maxAge)
                 .mapToObj(rank -> newestFirst.get(rank).snapshotId())
                 .filter(id -> !named.contains(id))
                 .toList();
