@@ -261,8 +261,8 @@ class IcebergIT {
         String location = metadata();
         Path file = Path.of(URI.create(location));
         try {
-            TableMetadata base =
-                    TableMetadataParser.fromJson(Files.readString(file)).upgradeToFormatVersion(3);
+            TableMetadata base = TableMetadataParser.read(org.apache.iceberg.Files.localInput(file.toFile()))
+                    .upgradeToFormatVersion(3);
             List<Types.NestedField> columns = new ArrayList<>(base.schema().columns());
             columns.add(Types.NestedField.optional("channel")
                     .withId(base.lastColumnId() + 1)

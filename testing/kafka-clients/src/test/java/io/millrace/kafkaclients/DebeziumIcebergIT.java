@@ -19,8 +19,10 @@ import io.millrace.testkit.Program;
 import io.millrace.testkit.Tool;
 import io.millrace.testkit.cluster.ServerProcesses;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AutoClose;
@@ -153,9 +156,9 @@ class DebeziumIcebergIT {
     }
 
     private boolean hasRewrite(String table) {
-        try {
-            return Files.readString(Path.of(URI.create(metadataLocation(table))))
-                    .contains("\"replace\"");
+        try (InputStream file =
+                new GZIPInputStream(Files.newInputStream(Path.of(URI.create(metadataLocation(table)))))) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8).contains("\"replace\"");
         } catch (NoSuchFileException outdated) {
             return false;
         } catch (IOException e) {

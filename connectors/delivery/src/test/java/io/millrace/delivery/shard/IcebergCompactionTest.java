@@ -3,6 +3,7 @@ package io.millrace.delivery.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.objectstore.ObjectStoreException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -70,6 +71,47 @@ class IcebergCompactionTest {
         it.environment.runFor(Duration.ofHours(5));
         assertThat(it.engine.tasks()).hasSize(1);
         assertThat(it.snapshots("replace")).isOne();
+    }
+
+    @Test
+    void aQueryHasAnHourAfterAMergeHoweverOldItsSnapshotIs() {
+        LakeDelivery it = appending(2);
+        it.allowsCompaction = false;
+        deliverFiles(it, 0, 3);
+        it.environment.runFor(Duration.ofHours(5));
+        List<String> planned = it.engine.tasks().stream()
+                .map(task -> task.file().location().substring(TestLake.BUCKET.length()))
+                .toList();
+        assertThat(it.server.sink().compact(it.server.parts().memory())).isTrue();
+
+        it.environment.runFor(Duration.ofMinutes(55));
+        deliverFiles(it, 3, 4);
+        it.server.sink().deleteOrphans();
+        assertThat(it.lake.objects.keySet()).containsAll(planned);
+
+        it.environment.runFor(Duration.ofMinutes(10));
+        deliverFiles(it, 4, 5);
+        it.server.sink().deleteOrphans();
+        assertThat(it.lake.objects.keySet()).doesNotContainAnyElementsOf(planned);
+    }
+
+    /** Readers look for the end of a manifest where its list says. */
+    @Test
+    void theListHasTheLengthsOfTheShortenedManifests() {
+        LakeDelivery it = new LakeDelivery(new TestLake("id integer, doc text", "doc").keyedBy("id"), 3);
+        it.deliver("{'id': 1, 'doc': 'a'}", "{'id': 2, 'doc': 'a'}");
+        it.deliver("{'id': 1, 'doc': 'b'}");
+
+        assertThat(it.lake
+                        .table()
+                        .currentSnapshot()
+                        .allManifests(it.lake.table().io()))
+                .hasSize(2)
+                .allSatisfy(manifest -> assertThat(it.lake.bytes(manifest.path()))
+                        .hasSize((int) manifest.length())
+                        .asString(StandardCharsets.ISO_8859_1)
+                        .doesNotContain("iceberg.schema", "\"doc\":"));
+        assertThat(it.engine.map("id", "doc")).isEqualTo(Map.of("1", "b", "2", "a"));
     }
 
     @Test

@@ -14,6 +14,8 @@ import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.io.FileIO;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A day of one-minute commits with Debezium's changes to 8,000 rows leaves a table that is cheap to keep and to read. */
 class IcebergDayTest {
@@ -41,9 +43,10 @@ class IcebergDayTest {
     }
 
     /** Snapshots expire from the second hour on, so the metadata grows no further. */
-    @Test
-    void theFirstHours() {
-        play(true, 2, 90);
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void theFirstHours(int version) {
+        play(true, version, 90);
     }
 
     /** The rows give files of about 5 KB. */
@@ -73,8 +76,7 @@ class IcebergDayTest {
 
         it.server.sink().deleteOrphans();
         assertThat(it.engine.tasks()).hasSizeLessThan(60);
-        // With a key, a small commit writes two manifests, and the last hour's commits outweigh so small a table.
-        assertThat(metadataPerData(lake, "after the last commit")).isLessThan(isKeyed ? 2 : 1);
+        assertThat(metadataPerData(lake, "after the last commit")).isLessThan(1);
         it.environment.runFor(Duration.ofHours(3));
         assertThat(metadataPerData(lake, "after the last merge")).isLessThan(1);
         if (isKeyed) {

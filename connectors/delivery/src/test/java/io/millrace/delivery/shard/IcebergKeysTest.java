@@ -105,6 +105,25 @@ class IcebergKeysTest {
         assertThat(it.engine.map("id", "v")).isEqualTo(Map.of("1", "b"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aReplayByANewDeliveryLeavesNoFileOfTheOldOne(int version) {
+        LakeDelivery first = keyed("id integer, v text", version);
+        String[] changes = {"{'id': 1, 'v': 'a'}", "{'id': 2, 'v': 'a'}", "{'id': 1, 'v': 'b'}", "2="};
+        first.deliver(changes[0], changes[1]);
+        first.deliver(changes[2]);
+        first.writer.close();
+        first.lake.delivery.setId("d-2");
+        LakeDelivery it = new LakeDelivery(first.lake, version);
+
+        it.deliver(changes);
+
+        assertThat(it.engine.map("id", "v")).isEqualTo(Map.of("1", "b"));
+        assertThat(it.lake.table().currentSnapshot().summary())
+                .containsEntry("total-data-files", "1")
+                .containsEntry("total-delete-files", "0");
+    }
+
     @Test
     void keysOfSeveralColumnsMoveBetweenPartitions() {
         LakeDelivery it = new LakeDelivery(

@@ -12,6 +12,7 @@ import io.millrace.testkit.Needs;
 import io.millrace.testkit.Tool;
 import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +21,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
@@ -121,14 +124,11 @@ class LostCommitsIT {
             return Long.parseLong(postgres.sql("SELECT count(*) FROM " + name));
         }
         String location = postgres.sql("SELECT metadata_location FROM iceberg_tables" + ofTable());
-        try {
-            JsonNode snapshots = new JsonMapper()
-                    .readTree(Path.of(URI.create(location)).toFile())
-                    .path("snapshots");
-            return snapshots
-                    .path(snapshots.size() - 1)
-                    .at("/summary/total-records")
-                    .asLong();
+        try (InputStream file = new GZIPInputStream(Files.newInputStream(Path.of(URI.create(location))))) {
+            JsonNode snapshots = new JsonMapper().readTree(file).path("snapshots");
+            JsonNode summary = snapshots.path(snapshots.size() - 1).path("summary");
+            return summary.path("total-records").asLong()
+                    - summary.path("total-position-deletes").asLong();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -177,6 +177,33 @@ class LostCommitsIT {
         deliver(1, 6);
         pause();
         assertThat(rows()).isEqualTo(6);
+    }
+
+    /** A key's row would remain if its lost insert came after its delete. */
+    @Test
+    void lostChangesOfAnIcebergTableKeepTheirOrderAcrossASplit() {
+        create(Kind.ICEBERG, " --primary-key id");
+        deliver(2, 2);
+        backUp();
+        deliver(4, 4);
+        run("stream split " + name + " 0");
+        pause();
+        restore();
+        put("{'op':'d','source':{},'before':{'id':3}}");
+        resume();
+        deliver(0, 3);
+
+        Pattern files = Pattern.compile("(?s)dataFiles +[1-9].*deleteFiles +[1-9]");
+        Await.until(
+                "the files in the description",
+                () -> files.matcher(run("delivery describe " + name)).find(),
+                () -> run("delivery describe " + name));
+        assertThat(cluster.metrics(0))
+                .containsPattern("delivery_table_data_files\\{delivery=\"" + name + "\".*} [1-9]")
+                .containsPattern("delivery_table_delete_files\\{delivery=\"" + name + "\".*} [1-9]")
+                .containsPattern("delivery_compaction_failing\\{delivery=\"" + name + "\".*} 0");
+        pause();
+        assertThat(rows()).isEqualTo(3);
     }
 
     @Test

@@ -138,9 +138,11 @@ final class PostgresCatalog implements TableCatalog {
     }
 
     private String write(TableMetadata metadata, int version) {
+        // The name tells writers and readers whether the file is compressed.
+        boolean isCompressed = "gzip".equalsIgnoreCase(metadata.property(TableProperties.METADATA_COMPRESSION, ""));
         String file = TableFiles.metadataFolder(metadata)
-                + String.format(
-                        Locale.ROOT, "%05d-%s.metadata.json", version, new UUID(random.nextLong(), random.nextLong()));
+                + String.format(Locale.ROOT, "%05d-%s", version, new UUID(random.nextLong(), random.nextLong()))
+                + (isCompressed ? ".gz.metadata.json" : ".metadata.json");
         TableMetadataParser.overwrite(metadata, files.newOutputFile(file));
         return file;
     }

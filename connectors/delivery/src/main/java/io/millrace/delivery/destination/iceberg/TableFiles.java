@@ -188,9 +188,15 @@ final class TableFiles implements FileIO {
     /** Iceberg calls this only for manifests that it has just written and then merged. */
     @Override
     public void deleteFile(String location) {
-        if (manifests.millis(location.substring(location.lastIndexOf('/') + 1)).isPresent()) {
+        if (isOwnManifest(location)) {
             discard(location);
         }
+    }
+
+    private boolean isOwnManifest(String location) {
+        return manifests
+                .millis(location.substring(location.lastIndexOf('/') + 1))
+                .isPresent();
     }
 
     @Override
@@ -223,11 +229,11 @@ final class TableFiles implements FileIO {
         };
     }
 
-    /** Writes its file when it is closed. */
+    /** Writes its file when it is closed. Its position is then the length of the stored file. */
     private final class Upload extends PositionOutputStream {
 
         private final String location;
-        private final ObjectBytes bytes = new ObjectBytes();
+        private ObjectBytes bytes = new ObjectBytes();
         private boolean isStored;
 
         Upload(String location) {
@@ -250,8 +256,13 @@ final class TableFiles implements FileIO {
         }
 
         @Override
-        public void close() {
+        public void close() throws IOException {
             if (!isStored) {
+                if (isOwnManifest(location)) {
+                    ObjectBytes shorter = new ObjectBytes();
+                    ManifestHeader.shorten(bytes.open(), shorter);
+                    bytes = shorter;
+                }
                 TableFiles.this.write(location, bytes);
                 isStored = true;
             }
