@@ -122,16 +122,22 @@ spec:
                   - sh
                   - -c
                   - |
-                    # Waits while the cluster objects to the stop and a server stays in service. Three rounds in a row
-                    # without either mean that this server or the cluster is broken, or that the cluster is being deleted.
-                    rounds=0
+                    # Waits while the cluster objects to the stop and a server stays in service. If both this server and another
+                    # are ready, an error is probably a slow election, and it takes 30 in a row to give up. Three of any other
+                    # round mean that this server or the cluster is broken, or that the cluster is being deleted.
+                    healthy() { JDK_JAVA_OPTIONS= millrace health "$@" >/dev/null 2>&1; } # Without the server's HTTP proxy.
+                    patience=30
                     until answer=`millrace cluster can-stop --claim --wait --wait-timeout 40s --timeout 20s \
                         --endpoint localhost:7400 --server-settings /dev/null 2>&1`; do
-                      rounds=$((rounds + 1))
-                      case $answer in
-                        *"not finished after"*) millrace health --live --admin millrace-ready:7402 >/dev/null 2>&1 && rounds=0 ;;
-                      esac
-                      [ $rounds -lt 3 ] || { echo "$answer"; exit 1; }
+                      cost=10
+                      if healthy --live --admin millrace-ready:7402; then
+                        case $answer in
+                          *"not finished after"*) patience=30 cost=0 ;;
+                          *) healthy --admin 127.0.0.1:7402 && cost=1 ;;
+                        esac
+                      fi
+                      patience=$((patience - cost))
+                      [ $patience -gt 0 ] || { echo "$answer"; exit 1; }
                     done
           securityContext:
             allowPrivilegeEscalation: false

@@ -44,6 +44,7 @@ priorityClassName: ""
 # A deleted pod keeps running until the other servers can do without it, but at most for this long. The default is a week.
 terminationGracePeriodSeconds: 604800
 # Upgrades from the chart of 0.2.0 even if a pod is not ready, and without trying the new image first. Writes may then stop.
+# Without it, that upgrade needs the permission to list pods.
 skipUpgradeChecks: false
 
 # The DNS domain of the Kubernetes cluster.

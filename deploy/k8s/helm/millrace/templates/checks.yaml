@@ -6,6 +6,11 @@
 {{- if and (eq $v.tls.source "secret") $v.tls.dnsNames }}
 {{- fail "tls.dnsNames has no effect with tls.source=secret; put the names into your certificate" }}
 {{- end }}
+{{- if eq (include "millrace.text" (get ($v.settings | default dict) "cluster.replication-factor")) "1" }}
+{{- if gt ($v.terminationGracePeriodSeconds | default 604800 | int64) 3600 }}
+{{- fail "with cluster.replication-factor=1, the cluster never allows a pod to stop, so each would wait for all of terminationGracePeriodSeconds; set that to at most 3600, for example 180, or remove the setting" }}
+{{- end }}
+{{- end }}
 {{- if and $v.accessKey.existingSecret (not $v.accessKey.enabled) }}
 {{- fail "accessKey.existingSecret requires accessKey.enabled=true" }}
 {{- end }}

@@ -2,9 +2,12 @@
 {{- $ready := list }}
 {{- $down := list }}
 {{- $hasNodes := false }}
-{{- if and .Release.IsUpgrade (not .Values.skipUpgradeChecks) }}
+{{- $earlierHook := `"--wait-timeout","120s"` }}
+{{- /* Later upgrades need no permission to list pods. */}}
+{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace "millrace" }}
+{{- if and .Release.IsUpgrade (not .Values.skipUpgradeChecks) (contains $earlierHook (toJson (dig "spec" "template" dict $live))) }}
 {{- range (lookup "v1" "Pod" .Release.Namespace "").items }}
-{{- if and (eq (dig "metadata" "labels" "app.kubernetes.io/name" "" .) "millrace") (contains `"--wait-timeout","120s"` (toJson .spec.containers)) }}
+{{- if and (eq (dig "metadata" "labels" "app.kubernetes.io/name" "" .) "millrace") (contains $earlierHook (toJson .spec.containers)) }}
 {{- $isReady := false }}
 {{- range .status.conditions }}
 {{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True")) }}

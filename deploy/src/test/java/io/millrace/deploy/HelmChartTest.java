@@ -371,6 +371,7 @@ class HelmChartTest {
                 "mirrors.dr.tls=false                              | from",
                 "storage.sise=1Gi                                  | sise",
                 "storage.size=200GB                                | 200GB",
+                "settings.cluster\\.replication-factor=1           | terminationGracePeriodSeconds",
                 "nodes.replicas=-1                                 | replicas",
                 "tls.source=certManager                            | tls.issuerRef.name",
                 "backup.schedule=@daily                            | backup.to",

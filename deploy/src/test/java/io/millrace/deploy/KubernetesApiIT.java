@@ -159,6 +159,26 @@ class KubernetesApiIT {
     }
 
     @Test
+    void onlyAnUpgradeFromTheEarlierStopHookListsPods() {
+        createRestrictedNamespace("limited");
+        String release = " millrace " + Helm.CHART + " -n limited " + Helm.DEV + " --set nodes.scaleDownGuard=false";
+        cluster.run("helm install" + release).success();
+        cluster.run("kubectl -n limited create role deployer --verb='*' --resource=secrets,services,serviceaccounts,"
+                        + "statefulsets,networkpolicies,poddisruptionbudgets"
+                        + " && kubectl -n limited create rolebinding deployer --role=deployer --user=deployer")
+                .success();
+        String upgrade = "helm upgrade" + release + " --kube-as-user=deployer";
+
+        cluster.run(upgrade).success();
+
+        cluster.run("""
+                kubectl -n limited patch statefulset millrace --type=json --patch '[{"op": "replace",
+                    "path": "/spec/template/spec/containers/0/lifecycle/preStop/exec/command",
+                    "value": ["can-stop", "--wait-timeout", "120s"]}]'""").success();
+        assertThat(cluster.run(upgrade).failure()).contains("cannot list resource \"pods\"");
+    }
+
+    @Test
     void aRestoreEndsWithTheFirstUpgrade() {
         createRestrictedNamespace("restored");
         String release = " millrace " + Helm.CHART + " -n restored ";

@@ -37,7 +37,7 @@ class StopHookTest {
 
     /**
      * Each word is a round of {@code can-stop}: it succeeds (yes), gets objections while a server is in service (no) or while none is
-     * (alone), or fails (error). The hook must use all rounds, and no more.
+     * (alone), or fails while the pod's server is unready (error) or ready (slow). The hook must use all rounds, and no more.
      */
     @ParameterizedTest
     @CsvSource({
@@ -45,13 +45,27 @@ class StopHookTest {
         "no no no no no no no no no no yes, 0",
         "error alone no alone error no error error yes, 0",
         "no alone alone alone, 1",
-        "no error error error, 1"
+        "no error error error, 1",
+        "slow slow slow slow slow slow no yes, 0"
     })
     void theHookWaitsForAsLongAsAWorkingClusterNeedsThePod(String rounds, int status, @TempDir Path directory)
             throws IOException {
+        assertEnds(rounds, status, directory);
+    }
+
+    /** With a certificate that is not valid for localhost, for example, every round fails although the server is ready. */
+    @Test
+    void aLastingErrorDoesNotHoldThePodForDays(@TempDir Path directory) throws IOException {
+        assertEnds("slow ".repeat(30), 1, directory);
+    }
+
+    private static void assertEnds(String rounds, int status, Path directory) throws IOException {
         Files.writeString(directory.resolve("left"), rounds);
         LocalPods.script(directory.resolve("millrace"), """
+                # A proxy cannot reach the pods.
+                case "$1 $JDK_JAVA_OPTIONS" in health*proxyHost*) exit 3 ;; esac
                 case "$*" in
+                    "health --admin 127.0.0.1:7402") read -r round <round; [ "$round" != error ]; exit ;;
                     "health --live --admin millrace-ready:7402") read -r round <round; [ "$round" != alone ]; exit ;;
                     "cluster can-stop --claim --wait "*) ;;
                     *) exit 2 ;;
@@ -62,10 +76,10 @@ class StopHookTest {
                 case $round in
                     yes) ;;
                     no | alone) echo "millrace: waiting until it can be stopped: not finished after 40s" >&2; exit 1 ;;
-                    error) exit 3 ;;
+                    error | slow) exit 3 ;;
                     *) echo "one round too many" >left ;;
                 esac""");
-        List<String> command = new ArrayList<>(List.of("env", "PATH=" + directory + ":/bin"));
+        List<String> command = new ArrayList<>(List.of("env", "PATH=" + directory + ":/bin", "JDK_JAVA_OPTIONS=-Dhttp.proxyHost=proxy"));
         command.addAll(pod("millrace").preStop());
 
         try (Program hook = Program.start(directory.resolve("hook.log"), directory, command)) {
