@@ -456,6 +456,8 @@ class ArchitectureTest {
                     "io.millrace.agent.mqtt.PacketLimit") // It is part of the MQTT client's pipeline.
             .and()
             .doNotHaveFullyQualifiedName("io.millrace.server.grpc.TlsContexts") // gRPC takes Netty's TLS contexts.
+            .and()
+            .doNotHaveFullyQualifiedName("io.millrace.agent.mqtt.JdkTls") // So does the MQTT client.
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("com.linecorp.armeria..", "io.netty..");

@@ -79,7 +79,8 @@ class StopHookTest {
                     error | slow) exit 3 ;;
                     *) echo "one round too many" >left ;;
                 esac""");
-        List<String> command = new ArrayList<>(List.of("env", "PATH=" + directory + ":/bin", "JDK_JAVA_OPTIONS=-Dhttp.proxyHost=proxy"));
+        List<String> command = new ArrayList<>(
+                List.of("env", "PATH=" + directory + ":/bin", "JDK_JAVA_OPTIONS=-Dhttp.proxyHost=proxy"));
         command.addAll(pod("millrace").preStop());
 
         try (Program hook = Program.start(directory.resolve("hook.log"), directory, command)) {

@@ -83,7 +83,7 @@ public final class NetworkBroker implements Broker {
         /** Why the agent is ending the connection. */
         private volatile @Nullable String ownReason;
 
-        Link(Credentials credentials, boolean isFallback, Listener listener) {
+        Link(Credentials credentials, boolean isFallback, Listener listener) throws IOException {
             this.credentials = credentials;
             this.isFallback = isFallback;
             this.listener = listener;
@@ -105,6 +105,7 @@ public final class NetworkBroker implements Broker {
             protocol = isFallback || config.version() == Version.V3
                     ? new Protocol.V3(config, builder)
                     : new Protocol.V5(config, maxInFlight, builder);
+            JdkTls.use(protocol.client());
         }
 
         void start(Optional<String> obsoleteFilter) {

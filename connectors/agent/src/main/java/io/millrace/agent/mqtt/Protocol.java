@@ -1,5 +1,6 @@
 package io.millrace.agent.mqtt;
 
+import com.hivemq.client.mqtt.MqttClient;
 import com.hivemq.client.mqtt.MqttClientBuilder;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
@@ -24,6 +25,8 @@ import java.util.Optional;
 
 /** Hides the differences between the library's clients for MQTT 5 and 3.1.1. An instance serves one connection. */
 interface Protocol {
+
+    MqttClient client();
 
     /** All messages of the session, including those that were queued before this connection subscribed. */
     Flowable<Publish> messages();
@@ -52,6 +55,11 @@ interface Protocol {
             this.maxInFlight = maxInFlight;
             this.config = config;
             client = builder.useMqttVersion5().buildRx();
+        }
+
+        @Override
+        public MqttClient client() {
+            return client;
         }
 
         @Override
@@ -111,6 +119,11 @@ interface Protocol {
         V3(MqttConfig config, MqttClientBuilder builder) {
             this.config = config;
             client = builder.useMqttVersion3().buildRx();
+        }
+
+        @Override
+        public MqttClient client() {
+            return client;
         }
 
         @Override

@@ -22,6 +22,8 @@ import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -267,14 +269,22 @@ class AgentMqttIT {
     }
 
     @Test
-    void tlsPasswordsAndClientCertificatesWorkAndTheirFailuresAreExplained() throws IOException {
+    void tlsPasswordsAndClientCertificatesWorkAndTheirFailuresAreExplained() throws Exception {
         cluster.streams().create("secure", 1);
         TestAuthority authority = new TestAuthority("devices");
         Instant until = Instant.parse("2099-01-01T00:00:00Z");
         Files.writeString(directory.resolve("ca.pem"), authority.certificate());
         Files.writeString(directory.resolve("other.pem"), new TestAuthority("other").certificate());
-        authority.certify("broker", until).write(directory.resolve("broker.pem"), directory.resolve("broker.key"));
-        authority.certify("agent", until).write(directory.resolve("agent.pem"), directory.resolve("agent.key"));
+        // The BoringSSL that gRPC brings would fail with both kinds of keys.
+        KeyPairGenerator p521 = KeyPairGenerator.getInstance("EC");
+        p521.initialize(521);
+        KeyPair ed25519 = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+        authority
+                .certify("broker", p521.generateKeyPair(), Instant.EPOCH, until)
+                .write(directory.resolve("broker.pem"), directory.resolve("broker.key"));
+        authority
+                .certify("agent", ed25519, Instant.EPOCH, until)
+                .write(directory.resolve("agent.pem"), directory.resolve("agent.key"));
         Mosquitto.run(directory, "mosquitto_passwd", "-c", "-b", "users", "ada", "hunter2");
         Files.writeString(directory.resolve("password"), "hunter3\n");
         int port = TestPorts.next();
