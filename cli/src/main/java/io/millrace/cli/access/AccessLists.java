@@ -110,6 +110,10 @@ final class AccessLists {
         return Optional.ofNullable(policies.get().get(name));
     }
 
+    List<String> policyDocuments() {
+        return List.copyOf(policies.get().values());
+    }
+
     void putPolicy(String name, String document) {
         access.putPolicy(name, document);
         policies.get().put(name, document);

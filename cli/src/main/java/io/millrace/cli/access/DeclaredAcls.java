@@ -131,8 +131,23 @@ final class DeclaredAcls extends Resource {
         List<AclBinding> removed = surplus(present).stream()
                 .filter(acl -> widens == (acl.effect() == Effect.DENY || isAllowedBy(wanted, acl)))
                 .toList();
-        removed.forEach(acl -> all.needs("remove " + text(acl)));
-        all.applyWith(() -> lists.deleteAcls(removed));
+        List<AclBinding> deleted = new ArrayList<>();
+        for (AclBinding acl : removed) {
+            if (acl.effect() == Effect.DENY && !lookups.removesProtections()) {
+                all.needs("remove " + text(acl)).leave(Denies.ADVICE + ", or run " + deletion(acl) + ".");
+            } else {
+                deleted.add(acl);
+            }
+        }
+        deleted.forEach(acl -> all.needs("remove " + text(acl)));
+        all.applyWith(() -> lists.deleteAcls(deleted));
+    }
+
+    private static String deletion(AclBinding acl) {
+        List<String> words = new ArrayList<>(List.of("acl", "delete", "--principal", acl.principal()));
+        words.addAll(options(acl));
+        words.addAll(acl.host().equals(Acls.WILDCARD) ? List.of("--host", Acls.WILDCARD) : List.of());
+        return Differences.command(words.toArray(String[]::new));
     }
 
     private List<AclBinding> missing(Set<AclBinding> present) {
@@ -218,13 +233,10 @@ final class DeclaredAcls extends Resource {
             for (AclBinding acl : others) {
                 Target other = Target.of(acl);
                 if (targets.stream().anyMatch(other::includes) && !isAllowedByFiles(acl)) {
-                    List<String> words = new ArrayList<>(List.of("acl", "delete", "--principal", acl.principal()));
-                    words.addAll(options(acl));
-                    words.addAll(acl.host().equals(Acls.WILDCARD) ? List.of("--host", Acls.WILDCARD) : List.of());
                     all.needs("remove " + text(acl))
                             .leave("It covers a resource of these files, but also others, and the files do not create "
                                     + holder + ". Declare it too, or run "
-                                    + Differences.command(words.toArray(String[]::new)) + ".");
+                                    + deletion(acl) + ".");
                 }
             }
             if (!others.isEmpty() && !hasWarned) {

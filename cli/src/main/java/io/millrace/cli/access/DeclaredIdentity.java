@@ -163,6 +163,19 @@ final class DeclaredIdentity extends Resource {
                 all.resend("the password", () -> lookups.cluster().access().setPassword(KafkaUsers.nameOf(name), it)));
     }
 
+    /** Returns the wanted policies or groups, and those of the present ones that have a Deny. */
+    private static List<String> withDenies(
+            Lookups lookups, String kind, List<String> wanted, List<String> present, Differences all) {
+        List<String> kept = new ArrayList<>(wanted);
+        for (String source : present) {
+            if (!wanted.contains(source) && Denies.keeps(lookups, kind + source)) {
+                kept.add(source);
+                all.needs("remove " + kind + source + ", which may have a Deny").leave(Denies.ADVICE + ".");
+            }
+        }
+        return kept;
+    }
+
     private void comparePermissions(Lookups lookups, Differences all) {
         AccessLists lists = AccessLists.of(lookups);
         if (lists.identity(name).isEmpty()) {
@@ -172,7 +185,10 @@ final class DeclaredIdentity extends Resource {
             all.needs("create it");
         }
         IdentityDescription present = lists.identity(name).orElseGet(this::empty);
-        IdentityDescription wanted = wanted(lists);
+        IdentityDescription wanted = new IdentityDescription(
+                name,
+                withDenies(lookups, "", wanted(lists).policies(), present.policies(), all),
+                withDenies(lookups, Callers.GROUP, wanted(lists).groups(), present.groups(), all));
         String trusted = name.startsWith(Callers.ROLE) ? lists.trustPolicy(name) : "";
         Optional<String> newTrust = trustPolicy.filter(it -> !DeclaredPolicy.isSame(it, trusted));
         all.of("--policy", wanted, present, it -> new TreeSet<>(it.policies()))

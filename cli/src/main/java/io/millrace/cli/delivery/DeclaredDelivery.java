@@ -1,6 +1,7 @@
 package io.millrace.cli.delivery;
 
 import com.google.common.collect.Sets;
+import io.millrace.cli.access.Denies;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.format.DecodeOptions;
 import io.millrace.cli.option.Waiting;
@@ -159,6 +160,12 @@ final class DeclaredDelivery extends Resource {
                         + Differences.command("delivery", "delete", name) + ".")) {
             return;
         }
+        if (!lookups.removesProtections()
+                && DecodeOptions.ofDroppedPassword(all, wanted.decoding(), present.decoding())
+                        .ofDroppedSecret("--access-key-file", accessKey(wanted), accessKey(present))
+                        .leave(Lookups.PROTECTED + ".")) {
+            return;
+        }
         compareDestination(deliveries, wanted, present, all);
         // The servers write out the message that they have derived from the subject.
         Optional<RecordDecoding> decoding = wanted.decoding()
@@ -171,7 +178,7 @@ final class DeclaredDelivery extends Resource {
         all.applyWith(decode);
         all.of("--envelope", wanted, present, NewDelivery::envelope)
                 .applyWith(() -> deliveries.updateEnvelope(name, wanted.envelope()));
-        creation.ifPresent(given -> compareTags(cluster, given.tags(), all));
+        creation.ifPresent(given -> compareTags(lookups, given.tags(), all));
         all.confirmWith(it.status() == Status.FAILED, () -> {
             DeliveryDescription now = checked(
                     deliveries,
@@ -181,6 +188,10 @@ final class DeclaredDelivery extends Resource {
                 throw CommandFailure.refused("it is " + now.status() + ": " + now.reason());
             }
         });
+    }
+
+    private static String accessKey(NewDelivery delivery) {
+        return delivery.remote().map(it -> ((RemoteDestination) it).accessKey()).orElse("");
     }
 
     private void compareDestination(
@@ -218,8 +229,8 @@ final class DeclaredDelivery extends Resource {
                 a.catalog(), a.table(), b.partitionBy(), b.location(), a.keyColumns(), a.keyFormat());
     }
 
-    private void compareTags(Cluster cluster, Map<String, String> wanted, Differences all) {
-        ClusterCalls calls = ClusterCalls.of(cluster.client());
+    private void compareTags(Lookups lookups, Map<String, String> declared, Differences all) {
+        ClusterCalls calls = ClusterCalls.of(lookups.cluster().client());
         Map<String, String> present = calls.call(
                         DeliveryServiceGrpc.getDescribeDeliveryMethod(),
                         DescribeDeliveryRequest.newBuilder()
@@ -227,8 +238,13 @@ final class DeclaredDelivery extends Resource {
                                 .setOnlyTags(true)
                                 .build())
                 .getTagsMap();
-        all.ofTags(wanted, present)
-                .applyWith(() -> calls.call(
+        Denies.compareTags(
+                lookups,
+                declared,
+                present,
+                () -> "",
+                all,
+                wanted -> calls.call(
                         DeliveryServiceGrpc.getTagDeliveryMethod(),
                         TagDeliveryRequest.newBuilder()
                                 .setName(name)

@@ -38,6 +38,15 @@ public final class DecodeOptions {
                 .of("--message", a.message(), b.message());
     }
 
+    /** Finds a stored password that an external registry would lose. */
+    public static Differences ofDroppedPassword(
+            Differences all, Optional<RecordDecoding> wanted, Optional<RecordDecoding> present) {
+        return wanted.filter(it -> !it.registryUrl().isEmpty())
+                .flatMap(a ->
+                        present.map(b -> all.ofDroppedSecret("--registry-password-file", a.password(), b.password())))
+                .orElse(all);
+    }
+
     /** Returns a function that applies the given options to the present settings. */
     public UnaryOperator<Optional<RecordDecoding>> change(InputStream in) throws IOException {
         if (!decode.orElse(true)) {

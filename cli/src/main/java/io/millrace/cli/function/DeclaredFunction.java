@@ -76,6 +76,12 @@ final class DeclaredFunction extends Resource {
                         + Differences.command("function", "delete", name) + ".")) {
             return;
         }
+        if (!lookups.removesProtections()
+                && DecodeOptions.ofDroppedPassword(all, wanted.decoding(), present.decoding())
+                        .ofDroppedSecret("--authorization-file", wanted.authorization(), present.authorization())
+                        .leave(Lookups.PROTECTED + ".")) {
+            return;
+        }
         Runnable update = () -> functions.update(
                 name, before -> wanted.toBuilder().start(present.start().orElse(null)));
         DecodeOptions.compare(all, wanted.decoding(), present.decoding(), update);

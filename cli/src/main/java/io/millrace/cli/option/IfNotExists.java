@@ -87,7 +87,7 @@ public final class IfNotExists {
         connection.remark(resource.title() + " already exists and was not changed.");
         Differences all = new Differences();
         try {
-            resource.compare(new Lookups(connection, cluster, new Declarations()), all);
+            resource.compare(new Lookups(connection, cluster, new Declarations(), true), all);
         } catch (CommandFailure | MillraceException e) {
             connection.warn(resource.title() + " was not compared: " + e.getMessage());
             return;

@@ -83,6 +83,11 @@ public final class Differences {
         return ofHidden(option, wanted.isEmpty(), present.isEmpty());
     }
 
+    /** Finds a stored secret that is not wanted. Nobody can read it back, so it may be the only copy. */
+    public Differences ofDroppedSecret(String option, String wanted, String present) {
+        return wanted.isEmpty() && !present.isEmpty() ? needs("remove the secret of " + option) : this;
+    }
+
     /** Compares a URL, of which the servers may reveal only the host. */
     public Differences ofUrl(String option, String wanted, String present, Runnable sending) {
         if (!wanted.equals(present)

@@ -15,16 +15,24 @@ import java.util.function.Supplier;
 /** What resources consult during one run. Not thread-safe. */
 public final class Lookups {
 
+    public static final String REMOVE_PROTECTIONS = "--remove-protections";
+
+    /** Says what to do about something that stays unless {@link #removesProtections}. */
+    public static final String PROTECTED =
+            "To keep it, declare it. To remove it, run the files once with " + REMOVE_PROTECTIONS;
+
     private final ConnectionOptions connection;
     private final Cluster cluster;
     private final Declarations files;
+    private final boolean removesProtections;
     private final Map<Class<?>, Object> shared = new HashMap<>();
     private final Set<Resource> pending = new HashSet<>();
 
-    public Lookups(ConnectionOptions connection, Cluster cluster, Declarations files) {
+    public Lookups(ConnectionOptions connection, Cluster cluster, Declarations files, boolean removesProtections) {
         this.connection = connection;
         this.cluster = cluster;
         this.files = files;
+        this.removesProtections = removesProtections;
     }
 
     public ConnectionOptions connection() {
@@ -37,6 +45,11 @@ public final class Lookups {
 
     public Declarations files() {
         return files;
+    }
+
+    /** Returns whether the run may remove undeclared Denies, secrets, and tags that policies use. */
+    public boolean removesProtections() {
+        return removesProtections;
     }
 
     /** Returns the run's only object of a class, such as a list that many resources need. */

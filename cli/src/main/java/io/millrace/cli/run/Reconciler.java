@@ -69,7 +69,8 @@ final class Reconciler {
             if (isDue) {
                 reconcile(resource);
             }
-            states.put(resource, isDue ? State.DONE : State.POSTPONED);
+            State reached = problems.contains(resource) ? State.FAILED : State.DONE;
+            states.put(resource, isDue ? reached : State.POSTPONED);
         } catch (CommandFailure | MillraceException e) {
             if (e instanceof MillraceException failure && ConnectionOptions.isUnanswered(failure)) {
                 throw e;

@@ -66,6 +66,11 @@ public final class RunCommand implements Callable<Integer> {
                     "Only show what a run would change. Exits with 1 if that includes a change that it would not make.")
     private boolean diffOnly;
 
+    @Option(
+            names = Lookups.REMOVE_PROTECTIONS,
+            description = "Also remove undeclared Denies, secrets, and tags that policies use.")
+    private boolean removesProtections;
+
     private final LineParser parser;
 
     public RunCommand(CommandContext context, LineParser parser) {
@@ -85,7 +90,8 @@ public final class RunCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         return connection.run(cluster -> {
-            Reconciler.Result result = new Reconciler(new Lookups(connection, cluster, files), !diffOnly).run();
+            Reconciler.Result result =
+                    new Reconciler(new Lookups(connection, cluster, files, removesProtections), !diffOnly).run();
             String changes = (diffOnly ? "A run would make " : "Made ") + Human.count(result.changes(), "change") + ".";
             if (result.problems() > 0) {
                 throw CommandFailure.refused(changes + " " + Human.count(result.problems(), "resource")

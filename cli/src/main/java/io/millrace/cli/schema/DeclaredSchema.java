@@ -41,7 +41,16 @@ final class DeclaredSchema extends Resource {
     record Version(String file, SchemaSource source, int id, Optional<UUID> guid, int number) {}
 
     /** The settings are those that the lines above it declare for the subject and for the registry. */
-    private record Line(Version version, Choice own, Choice inherited) {}
+    private record Line(Version version, Choice own, Choice inherited) {
+
+        RegistryMode mode() {
+            return inherited
+                    .then(own)
+                    .mode()
+                    .filter(it -> it.getNumber() != 0)
+                    .orElse(RegistryMode.REGISTRY_MODE_READWRITE);
+        }
+    }
 
     private final String name;
     private final List<Line> lines = new ArrayList<>();
@@ -144,6 +153,7 @@ final class DeclaredSchema extends Resource {
 
     private void compareVersions(Lookups lookups, Differences all) {
         Cluster cluster = lookups.cluster();
+        compareLeftovers(lookups, all);
         List<OptionalInt> numbers =
                 lines.stream().map(line -> find(lookups, line.version())).toList();
         for (int i = 0; i < lines.size(); i++) {
@@ -173,6 +183,31 @@ final class DeclaredSchema extends Resource {
                     .leave("It is version " + numbers.getLast().getAsInt() + ", and producers may use the later ones."
                             + " To delete those, which keeps their records readable, run "
                             + String.join(" and ", deletions) + ".");
+        }
+    }
+
+    /** Finds what {@link #store} has set for the subject if it was killed, unless the subject's own lines correct that. */
+    private void compareLeftovers(Lookups lookups, Differences all) {
+        Choice registry = DeclaredSettings.declared(lookups.files(), "");
+        Choice declared = DeclaredSettings.declared(lookups.files(), name);
+        if (registry.equals(Choice.NONE)) {
+            return;
+        }
+        Choice own = Choice.of(DeclaredSettings.read(lookups.cluster(), name).getOwn());
+        Choice reset = Choice.RESET;
+        boolean hasLevel = declared.level().isEmpty()
+                && !own.level().equals(reset.level())
+                && !own.level().equals(registry.level())
+                && lines.stream().anyMatch(line -> line.inherited().level().equals(own.level()));
+        boolean hasMode = declared.mode().isEmpty()
+                && registry.mode().isPresent()
+                && !own.mode().equals(registry.mode())
+                && !own.isReadOnly()
+                && lines.stream().anyMatch(line -> Optional.of(line.mode()).equals(own.mode()));
+        if (hasLevel || hasMode) {
+            Choice wanted = new Choice((hasLevel ? reset : own).level(), (hasMode ? reset : own).mode(), true);
+            all.needs("follow the settings of the registry again")
+                    .applyWith(() -> DeclaredSettings.write(lookups.cluster(), name, wanted));
         }
     }
 
@@ -233,12 +268,8 @@ final class DeclaredSchema extends Resource {
                 .level()
                 .or(() -> line.inherited().level().filter(it -> config.getOwn().getCompatibilityValue() == 0))
                 .filter(it -> it.getNumber() != 0 && it != config.getEffective().getCompatibility());
-        Optional<RegistryMode> mode = line.inherited()
-                .then(line.own())
-                .mode()
-                .filter(it -> it.getNumber() != 0)
-                .or(() -> Optional.of(RegistryMode.REGISTRY_MODE_READWRITE)
-                        .filter(it -> last.mode().isPresent()))
+        Optional<RegistryMode> mode = last.mode()
+                .map(_ -> line.mode())
                 .filter(it -> it != config.getEffective().getMode());
         if (level.isEmpty() && mode.isEmpty()) {
             storing.run();

@@ -118,8 +118,8 @@ public final class DeclaredConfigs {
                 words.addAll(List.of("--config", config + "=" + wanted.value(config)));
             }
         }
-        all.leave("That may delete records. To accept that, run " + Differences.command(words.toArray(String[]::new))
-                + ".");
+        all.leave("That may delete records, or move their keys. To accept that, run "
+                + Differences.command(words.toArray(String[]::new)) + ".");
     }
 
     /** The cleanup policy comes last, because it is harmless or not depending on the limits. */
@@ -140,7 +140,7 @@ public final class DeclaredConfigs {
         return harmless;
     }
 
-    /** Returns whether the second settings may remove a stored record that the first ones keep. */
+    /** Returns whether the second settings may remove a stored record that the first ones keep, or misplace its key. */
     private static boolean deletes(TopicInfo before, TopicInfo after, StoredRecords records) {
         // Without a limit, the size is -1, which is the largest unsigned number.
         boolean expiresSooner = TopicConfigs.retention(after).compareTo(TopicConfigs.retention(before)) < 0
@@ -149,7 +149,10 @@ public final class DeclaredConfigs {
                 && (!before.isCompacted()
                         || after.minCompactionLagMillis() < before.minCompactionLagMillis()
                         || after.deleteRetentionMillis() < before.deleteRetentionMillis());
-        return (expiresSooner && records.mayExist()) || (compactsSooner && records.mayBeCompactedAway());
+        boolean movesKeys = !after.value(TopicConfigs.KEY_PLACEMENT).equals(before.value(TopicConfigs.KEY_PLACEMENT));
+        return (movesKeys && records.mayHaveKeys())
+                || (expiresSooner && records.mayExist())
+                || (compactsSooner && records.mayBeCompactedAway());
     }
 
     private static Object meaning(TopicInfo topic, String config) {

@@ -2,6 +2,7 @@ package io.millrace.cli.topic;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.millrace.cli.access.Denies;
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.option.Waiting;
 import io.millrace.cli.resource.Declarations;
@@ -10,6 +11,7 @@ import io.millrace.cli.resource.Lookups;
 import io.millrace.cli.resource.Ranges;
 import io.millrace.cli.resource.Resource;
 import io.millrace.cli.terminal.CommandFailure;
+import io.millrace.client.AdminClient;
 import io.millrace.client.NewStream;
 import io.millrace.client.StreamDescription;
 import io.millrace.client.TopicClient;
@@ -23,9 +25,11 @@ import io.millrace.common.metadata.TopicConfigs;
 import io.millrace.common.queue.Queues;
 import io.millrace.controller.topic.command.TopicHandlers;
 import io.millrace.mirror.ClusterCalls;
+import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DescribeDeliveryRequest;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
+import io.millrace.proto.api.v1.GetResourcePolicyRequest;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.StreamLayout;
 import java.util.Map;
@@ -167,7 +171,7 @@ public final class DeclaredStream extends Resource {
         maxRecordKib.ifPresent(wanted -> all.of("--max-record", wanted, present.maxRecordKib())
                 .applyWith(() -> cluster.admin().updateMaxRecordSize(name, wanted)));
         configs.compare(cluster, topic, maxRecordKib.map(it -> present.maxRecordKib()), records, all);
-        compareTags(cluster, all);
+        compareTags(lookups, all);
         compareCapacity(lookups, present, topic, records, all);
     }
 
@@ -221,25 +225,31 @@ public final class DeclaredStream extends Resource {
         }
     }
 
-    private void compareTags(Cluster cluster, Differences all) {
+    private void compareTags(Lookups lookups, Differences all) {
         if (stream.isEmpty() && addedTags.isEmpty()) {
             return;
         }
-        Map<String, String> present = cluster.admin().listTags(name);
-        Map<String, String> wanted = tags(present);
-        all.ofTags(wanted, present).applyWith(() -> {
+        AdminClient admin = lookups.cluster().admin();
+        Map<String, String> present = admin.listTags(name);
+        Denies.compareTags(lookups, tags(present), present, () -> policy(lookups.cluster()), all, wanted -> {
+            Map<String, String> added =
+                    Maps.filterEntries(wanted, tag -> !present.entrySet().contains(tag));
             Set<String> removed = Sets.difference(present.keySet(), wanted.keySet());
-            if (!present.entrySet().containsAll(wanted.entrySet())) {
-                cluster.admin()
-                        .tagStream(
-                                name,
-                                Maps.filterEntries(
-                                        wanted, tag -> !present.entrySet().contains(tag)));
+            if (!added.isEmpty()) {
+                admin.tagStream(name, added);
             }
             if (!removed.isEmpty()) {
-                cluster.admin().untagStream(name, removed);
+                admin.untagStream(name, removed);
             }
         });
+    }
+
+    private String policy(Cluster cluster) {
+        GetResourcePolicyRequest.Builder request = GetResourcePolicyRequest.newBuilder();
+        request.getResourceBuilder().setStreamName(name);
+        return ClusterCalls.of(cluster.client())
+                .call(AdminServiceGrpc.getGetResourcePolicyMethod(), request.build())
+                .getPolicy();
     }
 
     /** Only an elastic stream can be scaled or be in on-demand mode, and only a provisioned one can be fixed or grow. */
@@ -255,18 +265,30 @@ public final class DeclaredStream extends Resource {
             all.of("partitioning", wanted, topic.partitioning())
                     .applyWith(step(lookups, () -> cluster.topics().makeElastic(name)));
         }
-        mode().ifPresent(it -> all.of("--mode", it, present.mode())
-                .applyWith(step(lookups, () -> cluster.admin().updateStreamMode(name, it))));
+        if (mode().isPresent()) {
+            all.of("--mode", mode().get(), present.mode());
+            if (mode.isEmpty()
+                    && mode().get() == StreamMode.PROVISIONED
+                    && present.mode() == StreamMode.ON_DEMAND
+                    && records.mayExist()) {
+                all.leave("It would no longer follow its load. Add a line `stream mode " + name + " on-demand`, or run "
+                        + Differences.command("stream", "mode", name, "provisioned") + ".");
+                return;
+            }
+            all.applyWith(step(lookups, () -> cluster.admin().updateStreamMode(name, mode().orElseThrow())));
+        }
         boolean scalesItself = mode().orElse(present.mode()) == StreamMode.ON_DEMAND
                 || stream.filter(it -> it.mode() == StreamMode.ON_DEMAND).isPresent();
         if (minPartitions > 0 || (isTopic && count > 0 && wanted == Partitioning.FIXED)) {
             comparePartitions(lookups, topic.partitions().size(), records, all);
         } else if (stream.isPresent() && count > 0 && !scalesItself) {
             all.of("--shards", count, present.openShards());
-
             if (topic.partitioning() == Partitioning.FIXED && wanted == Partitioning.FIXED) {
                 all.leave("It is fixed, because Kafka clients may write to it. Declare the present number, or add"
                         + " partitions with a line `topic add-partitions`.");
+            } else if (count < present.openShards() && records.mayExist()) {
+                all.leave("Fewer shards may throttle its writers. Declare the present number, omit --shards, or run "
+                        + Differences.command("stream", "scale", name, String.valueOf(count)) + ".");
             } else {
                 all.applyWith(() -> scale(lookups, present.openShards()));
             }

@@ -176,6 +176,9 @@ class RandomEditsIT {
         if (output.contains("Partitions cannot be removed")) {
             assertThat(millrace(cluster, "topic delete t --yes")).startsWith("0: ");
         }
+        if (output.contains("--remove-protections")) {
+            millrace(cluster, "run DIR --remove-protections");
+        }
         for (MatchResult advice : ADVICE.matcher(output).results().toList()) {
             millrace(
                     cluster,

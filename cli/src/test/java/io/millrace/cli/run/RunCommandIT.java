@@ -251,7 +251,8 @@ class RunCommandIT {
             "acl create --principal rev --operation Read --topic e --deny"
         };
 
-        assertThat(run(lines))
+        write(lines);
+        assertThat(millrace("run " + directory + " --remove-protections"))
                 .startsWith("0: ")
                 .containsSubsequence(
                         "add --allow --operation Read --topic a",
@@ -268,6 +269,121 @@ class RunCommandIT {
                 .startsWith("1: ")
                 .contains("skipped, because user/rev failed");
         assertThat(millrace("acl list --principal rev")).doesNotContain("ALLOW").contains("DENY");
+    }
+
+    @Test
+    void aDenyThatNoLineDeclaresStays() throws IOException {
+        Files.writeString(directory.resolve("deny.json"), """
+                {"Version": "2012-10-17", "Statement": {"Effect": "Deny", "Action": "kinesis:Get*", "Resource": "*",
+                  "Condition": {"StringEquals": {"aws:ResourceTag/Class": "secret"}}}}""");
+        for (String command : List.of(
+                "policy put barred " + directory.resolve("deny.json"),
+                "user create group/barred --policy barred",
+                "user create group/muted",
+                "acl create --principal Group:muted --operation Write --topic a --deny",
+                "user create leaker --policy Administrator,barred --group barred,muted",
+                "acl create --principal leaker --operation Read --topic a --deny",
+                "acl create --principal other --operation Read --topic a --deny",
+                "stream create classified --tag Class=secret --tag cost=1")) {
+            assertThat(millrace(command)).startsWith("0: ");
+        }
+
+        assertThat(run(
+                        "user create leaker --policy ReadOnly",
+                        "policy put barred ./policy.json",
+                        "acl create --principal other --operation Read --topic a",
+                        "stream create classified"))
+                .startsWith("1: ")
+                .contains(
+                        "from Administrator,barred to ReadOnly,barred",
+                        "cannot remove barred",
+                        "cannot remove group/barred",
+                        "cannot remove group/muted",
+                        "cannot remove --deny --operation Read --topic a",
+                        "cannot remove the tag Class",
+                        "Policy 'barred': skipped");
+        assertThat(cluster.client().admin().listTags("classified")).containsOnlyKeys("Class");
+        assertThat(millrace("acl list --principal leaker")).contains("DENY");
+        assertThat(millrace("acl list --principal other")).contains("DENY");
+
+        assertThat(millrace("run " + directory + " --remove-protections")).startsWith("0: ");
+        assertThat(millrace("run " + directory)).startsWith("0: ").contains("Made 0 changes");
+        assertThat(cluster.client().admin().listTags("classified")).isEmpty();
+    }
+
+    @Test
+    void capacityKeysAndSecretsThatWereSetByHandStay() throws IOException {
+        String secret = directory.resolve("secrets/shop/password").toString();
+        String[] lines = {
+            "stream create scaled --shards 1",
+            "stream create growing --shards 1",
+            "topic create hashed -p 2",
+            "queue create calls",
+            "function create caller --queue calls --url http://PORT",
+            "delivery create indexer --stream scaled --bucket failed --opensearch http://PORT --no-wait"
+        };
+        assertThat(run(lines)).startsWith("0: ");
+        for (String command : List.of(
+                "stream scale scaled 2",
+                "stream mode growing on-demand",
+                "topic configure hashed -c key.placement=md5",
+                "put scaled record --key k",
+                "put growing record --key k",
+                "put hashed record --key k",
+                "function update caller --authorization-file " + secret,
+                "delivery update indexer --no-wait --access-key-file " + secret)) {
+            assertThat(millrace(command)).as(command).startsWith("0: ");
+        }
+
+        assertThat(run(lines))
+                .startsWith("1: ")
+                .contains(
+                        "`millrace stream scale scaled 1`",
+                        "`millrace stream mode growing provisioned`",
+                        "cannot change key.placement",
+                        "cannot remove the secret of --authorization-file",
+                        "cannot remove the secret of --access-key-file",
+                        "Made 0 changes");
+
+        assertThat(millrace("run " + directory + " --remove-protections"))
+                .startsWith("1: ")
+                .contains("Made 2 changes");
+        millrace("delivery delete indexer --yes");
+    }
+
+    @Test
+    void aRunClosesASubjectThatAKilledRunLeftOpen() throws IOException {
+        String[] lines = {
+            "schema config --compatibility none",
+            "schema put killed-value ./order.avsc",
+            "schema config --compatibility full --mode readonly"
+        };
+        try {
+            assertThat(run(lines)).startsWith("0: ");
+            // A run sets these while it stores a version.
+            assertThat(millrace("schema config killed-value --compatibility none --mode readwrite"))
+                    .startsWith("0: ");
+
+            assertThat(run(lines)).startsWith("0: ");
+            assertThat(millrace("schema config killed-value")).contains("readonly", "full");
+            assertThat(run(lines)).startsWith("0: ").contains("Made 0 changes");
+        } finally {
+            assertThat(run("schema config --reset")).startsWith("0: ");
+        }
+    }
+
+    @Test
+    void aSchemaFollowsTheOneThatItRefersTo() throws IOException {
+        Files.writeString(directory.resolve("cart.avsc"), """
+                {"type": "record", "name": "Cart", "fields": [{"name": "order", "type": "Order"}]}""");
+        String[] lines = {"schema put cart ./cart.avsc --reference Order=part", "schema put part ./order.avsc"};
+        assertThat(run(lines)).startsWith("0: ").contains("Made 2 changes");
+        assertThat(run(lines)).startsWith("0: ").contains("Made 0 changes");
+
+        Files.writeString(directory.resolve("order.avsc"), """
+                {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}, {"name": "n", "type": "int", "default": 0}]}""");
+        assertThat(run(lines)).startsWith("0: ").contains("Made 2 changes");
+        assertThat(run(lines)).startsWith("0: ").contains("Made 0 changes");
     }
 
     @Test
@@ -372,12 +488,13 @@ class RunCommandIT {
                                         "r3 --redshift redshift://PORT/shop --user a --iam-role arn:aws:iam::000000000000:role/a"
                                                 + key,
                                         "r4 --iceberg a.b --catalog http://PORT --schema sent-value --partition-by id",
-                                        "r5 --schema sent-value")
+                                        "r5 --schema sent-value",
+                                        "r6 --iceberg a.c --catalog http://PORT --schema sent-value --primary-key id")
                                 .map(options ->
                                         "delivery create " + options + " --stream sent --bucket lake --no-wait"))
                 .toArray(String[]::new);
 
-        assertThat(run(lines)).startsWith("0: ").contains("Made 8 changes");
+        assertThat(run(lines)).startsWith("0: ").contains("Made 9 changes");
         assertThat(run(lines)).startsWith("0: ").contains("Made 0 changes");
     }
 

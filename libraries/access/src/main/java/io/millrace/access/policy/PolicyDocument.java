@@ -95,6 +95,16 @@ public final class PolicyDocument {
                                 .isPresent());
     }
 
+    public boolean hasDeny() {
+        return statements.stream().anyMatch(statement -> statement.effect() == Statement.Effect.DENY);
+    }
+
+    /** Returns whether a statement depends on a tag of the accessed resource. */
+    public boolean usesTag(String key) {
+        String conditionKey = ConditionKeys.RESOURCE_TAG + key.toLowerCase(Locale.ROOT);
+        return statements.stream().flatMap(Statement::keys).anyMatch(conditionKey::equals);
+    }
+
     /** Returns whether a Principal element names an identity such as {@code user/alice}, in any account. */
     public boolean names(String identity) {
         return statements.stream()
