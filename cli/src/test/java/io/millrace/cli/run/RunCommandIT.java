@@ -217,6 +217,20 @@ class RunCommandIT {
     }
 
     @Test
+    void theRecordsOfClosedShardsCount() throws IOException {
+        millrace("stream create split --shards 2 --retention 7d");
+        for (String key : List.of("a", "b", "c", "d")) {
+            millrace("put split record --key " + key);
+        }
+        for (int shards : List.of(4, 2, 1)) {
+            assertThat(millrace("stream scale split " + shards)).startsWith("0: ");
+            assertThat(run("stream create split --retention 2d"))
+                    .startsWith("1: ")
+                    .contains("cannot change --retention");
+        }
+    }
+
+    @Test
     void somethingElseWithTheNameIsNoMatch() throws IOException {
         millrace("queue create inner");
         millrace("stream create plain");
