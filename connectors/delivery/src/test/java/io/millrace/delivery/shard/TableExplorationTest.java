@@ -33,6 +33,19 @@ class TableExplorationTest extends ExplorationTest {
         }
     }
 
+    /** A holder wakes up after its records have been delivered and merged. A third one follows a restore and a split. */
+    private static final String ALL_EVENTS = "holder1: commit #1=freeze; holder2: commit #1=lose-response;"
+            + " round 0 #1=file-operation:merge; round 0 #2=file-operation; round 0 #3=resume; round 0 #4=restore;"
+            + " round 0 #5=reshard; round 1 #1=file-operation:merge";
+
+    private static final String[] THEIR_EFFECTS = {
+        "holder2: commits with status 200",
+        "merger1: merges files",
+        "cleaner1: deletes",
+        "holder1: commits with status 409",
+        "holder3: commits with status 200"
+    };
+
     @Override
     protected Exploration exploration() {
         return new Exploration(
@@ -49,6 +62,8 @@ class TableExplorationTest extends ExplorationTest {
                 .replays(
                         Worlds.ICEBERG,
                         "holder1: take #2=cut; holder1: take #3=cut; retry1: read #4=recreate; retry1: read #15=freeze")
+                .replays(Worlds.KEYED, ALL_EVENTS, THEIR_EFFECTS)
+                .replays(Worlds.KEYED_VERSION_3, ALL_EVENTS, THEIR_EFFECTS)
                 .lacks("A store and a catalog sync before they answer.", Event.POWER_LOSS)
                 .finds(PlantedBug.in(
                                 Worlds.WAREHOUSE,

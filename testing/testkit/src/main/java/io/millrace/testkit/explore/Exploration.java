@@ -10,7 +10,7 @@ public final class Exploration {
     /** How much of a world the regular run tries. It counts schedules and not seconds, so that every run tries the same ones. */
     record Search(Enum<?> world, int depth, int randomSchedules) {}
 
-    record Replay(Enum<?> world, String schedule) {}
+    record Replay(Enum<?> world, String schedule, List<String> notes) {}
 
     final List<Class<?>> movers;
     final List<Replay> replays = new ArrayList<>();
@@ -38,9 +38,13 @@ public final class Exploration {
         return this;
     }
 
-    /** Adds the schedule of a former fault, which the regular search is too short to reach. */
-    public <W extends Enum<W> & World> Exploration replays(W world, String schedule) {
-        replays.add(new Replay(world, schedule));
+    /**
+     * Adds a schedule that the regular search is too short to reach, such as that of a former fault.
+     *
+     * @param notes what its trace must contain, in this order, to show that the events had an effect
+     */
+    public <W extends Enum<W> & World> Exploration replays(W world, String schedule, String... notes) {
+        replays.add(new Replay(world, schedule, List.of(notes)));
         return this;
     }
 

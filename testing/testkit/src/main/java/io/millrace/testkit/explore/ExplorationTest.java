@@ -67,7 +67,7 @@ public abstract class ExplorationTest {
                     inWorld(loader, world, () -> {
                         exploration.replays.stream()
                                 .filter(replay -> replay.world().equals(it.world()))
-                                .forEach(replay -> play(world, replay.schedule()));
+                                .forEach(replay -> replay(world, replay));
                         search(world, it, each);
                     });
                 }));
@@ -101,6 +101,13 @@ public abstract class ExplorationTest {
                         .map(it -> describe(search.world(), it))
                         .collect(Collectors.joining("\n\n")))
                 .isEmpty();
+    }
+
+    private static void replay(World world, Exploration.Replay replay) {
+        String trace = String.join("\n", play(world, replay.schedule()));
+        if (!replay.notes().isEmpty()) {
+            assertThat(trace).containsSubsequence(replay.notes());
+        }
     }
 
     /** Returns the trace of a schedule that holds. */
