@@ -51,26 +51,21 @@ public final class QuotaCommand {
                             paramLabel = "RATE",
                             converter = ByteCountConverter.class,
                             description = "Bytes written per second, such as 5MiB/s.")
-                    @Nullable
-                    Double write,
+                    @Nullable Double write,
             @Option(
                             names = "--read",
                             paramLabel = "RATE",
                             converter = ByteCountConverter.class,
                             description = "Bytes read per second, such as 20MiB/s.")
-                    @Nullable
-                    Double read,
+                    @Nullable Double read,
             @Option(names = "--connections", paramLabel = "N", description = "Open connections to each server.")
-                    @Nullable
-                    Long connections,
-            @Option(names = "--streams", paramLabel = "N", description = "Streams that the user has created.") @Nullable
-                    Long streams,
+                    @Nullable Long connections,
+            @Option(names = "--streams", paramLabel = "N", description = "Streams that the user has created.") @Nullable Long streams,
             @Option(
                             names = "--groups",
                             paramLabel = "N",
                             description = "Groups and lease tables that the user has created.")
-                    @Nullable
-                    Long groups)
+                    @Nullable Long groups)
             throws IOException {
         if (write == null && read == null && connections == null && streams == null && groups == null) {
             throw CommandFailure.usage(

@@ -94,8 +94,7 @@ public final class SchemaCommand {
                             paramLabel = "UUID",
                             description =
                                     "Also find the schema by this GUID of another registry, or version ID of AWS Glue. Compatibility is not checked.")
-                    @Nullable
-                    UUID guid,
+                    @Nullable UUID guid,
             @Option(
                             names = "--import-version",
                             paramLabel = "N",
@@ -248,16 +247,14 @@ public final class SchemaCommand {
                             names = "--id",
                             paramLabel = "ID",
                             description = "Print the schema with the ID that a record carries.")
-                    @Nullable
-                    Integer id,
+                    @Nullable Integer id,
             @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = NAME) @Nullable String name,
             @Parameters(
                             index = "1",
                             arity = "0..1",
                             paramLabel = "VERSION",
                             description = "Version (default: the latest).")
-                    @Nullable
-                    Integer version)
+                    @Nullable Integer version)
             throws IOException {
         if (id != null && name == null) {
             return connection.run(cluster -> {
@@ -317,15 +314,13 @@ public final class SchemaCommand {
                             arity = "0..1",
                             paramLabel = "FROM",
                             description = "First version (default: the one before the latest).")
-                    @Nullable
-                    Integer from,
+                    @Nullable Integer from,
             @Parameters(
                             index = "2",
                             arity = "0..1",
                             paramLabel = "TO",
                             description = "Second version (default: the latest).")
-                    @Nullable
-                    Integer to)
+                    @Nullable Integer to)
             throws IOException {
         return connection.run(cluster -> {
             RegistryClient registry = cluster.registry();
@@ -370,19 +365,16 @@ public final class SchemaCommand {
                             paramLabel = "LEVEL",
                             description =
                                     "none, backward, forward or full. Add -transitive to check against all versions.")
-                    @Nullable
-                    String level,
+                    @Nullable String level,
             @Option(
                             names = "--mode",
                             paramLabel = "MODE",
                             description = "readwrite, readonly, readonly-override or import.")
-                    @Nullable
-                    String mode,
+                    @Nullable String mode,
             @Option(names = "--force", description = "Allow the mode import although schemas exist.") boolean force,
             @Option(names = "--reset", description = "Return to the defaults first.") boolean reset,
             @Parameters(arity = "0..1", paramLabel = "NAME", description = "Name of the schema (default: all).")
-                    @Nullable
-                    String name)
+                    @Nullable String name)
             throws IOException {
         String subject = name == null ? "" : name;
         Optional<CompatibilityLevel> newLevel =
@@ -434,8 +426,7 @@ public final class SchemaCommand {
                     boolean permanent,
             @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
             @Parameters(index = "1", arity = "0..1", paramLabel = "VERSION", description = "Version (default: all).")
-                    @Nullable
-                    Integer version)
+                    @Nullable Integer version)
             throws IOException {
         if (version != null && version < 1) {
             throw CommandFailure.usage("The version must be at least 1, but is " + version + ".");

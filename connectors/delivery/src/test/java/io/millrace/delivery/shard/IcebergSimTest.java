@@ -128,8 +128,7 @@ class IcebergSimTest {
 
         boolean isClosed;
 
-        @Nullable
-        Holder holder;
+        @Nullable Holder holder;
 
         /** Each restore has continued in another of the sections into which the offsets are divided. */
         final Set<Long> sections = new HashSet<>();
@@ -242,8 +241,7 @@ class IcebergSimTest {
             boolean isFrozen;
             boolean isDead;
 
-            @Nullable
-            JsonNode oldProperties;
+            @Nullable JsonNode oldProperties;
 
             boolean hasConflict;
 

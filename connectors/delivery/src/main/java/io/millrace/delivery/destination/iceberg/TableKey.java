@@ -85,8 +85,7 @@ record TableKey(List<NestedField> fields) {
     }
 
     /** Returns the value of a key for what Parquet stores in its columns, or null if one of them is null. */
-    @Nullable
-    Object value(@Nullable Object[] stored) {
+    @Nullable Object value(@Nullable Object[] stored) {
         if (stored.length == 1) {
             return part(0, stored[0]);
         }
