@@ -14,6 +14,8 @@ public final class SparkReader {
     public static void main(String[] arguments) throws Exception {
         try (SparkSession spark = SparkSession.builder()
                 .master("local[2]")
+                // On Java 25, the Arrow and the Netty in Iceberg's runtime do not work together.
+                .config("spark.sql.iceberg.vectorization.enabled", false)
                 .config("spark.ui.enabled", false)
                 .config("spark.driver.host", "127.0.0.1")
                 .config("spark.driver.bindAddress", "127.0.0.1")
