@@ -228,7 +228,7 @@ public final class DeliveryEngine implements AutoCloseable {
             List<Delivery> deliveries = cluster.deliveries().get();
             stalls.update(deliveries, name -> decodings.stall(name).or(() -> workers.stall(name)));
             losses.update(deliveries);
-            tables.update(deliveries);
+            tables.update();
         });
         reconciler = new PeriodicTask("millrace-delivery-", environment.timers(), INTERVAL, failure, this::reconcile);
     }
@@ -261,6 +261,7 @@ public final class DeliveryEngine implements AutoCloseable {
         }
         workers.reconcile(active);
         lastWork.keySet().retainAll(active.keySet());
+        tables.retain(active.keySet());
         decodings.retain(cluster.deliveries().get());
         unchecked.forEach(delivery -> workers.check(delivery.getName(), writers, () -> check(delivery)));
         for (Delivery delivery : cluster.deliveries().get()) {

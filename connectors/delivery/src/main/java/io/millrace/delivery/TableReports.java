@@ -5,22 +5,23 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.delivery.metrics.DeliveryMetrics;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryProgress;
-import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.ReportDeliveryRequest;
 import io.millrace.proto.api.v1.TableReport;
 import java.time.Duration;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows the state of the deliveries' Iceberg tables in metrics, and tells it to the controllers. Thread-safe. */
+/**
+ * Shows the state of the deliveries' Iceberg tables in metrics, and tells it to the controllers. The thread that starts and stops the
+ * workers decides which tables are watched, because only it knows whether a short pause has ended a worker. One other thread updates.
+ */
 final class TableReports {
 
     private static final Logger LOG = LoggerFactory.getLogger(TableReports.class);
@@ -28,13 +29,17 @@ final class TableReports {
     /** The controllers keep a report in memory for three times as long. */
     private static final Duration REPETITION = Duration.ofSeconds(20);
 
-    private record Watched(
-            Delivery delivery, Supplier<Optional<TableReport>> source, TableReport sent, long sentNanos) {}
+    private record Watched(Delivery delivery, Supplier<Optional<TableReport>> source) {}
+
+    private record Shown(String id, DeliveryMetrics.Series series, TableReport sent, long sentNanos) {}
 
     private final Consumer<ReportDeliveryRequest> controllers;
     private final DeliveryMetrics metrics;
     private final TimeSource time;
-    private final Map<String, Watched> byId = new ConcurrentHashMap<>();
+
+    // Both are by the delivery's name.
+    private final Map<String, Watched> watched = new ConcurrentHashMap<>();
+    private final Map<String, Shown> shown = new HashMap<>();
 
     TableReports(Consumer<ReportDeliveryRequest> controllers, DeliveryMetrics metrics, TimeSource time) {
         this.controllers = controllers;
@@ -44,36 +49,40 @@ final class TableReports {
 
     /** Replaces the source of a delivery's reports. */
     void watch(Delivery delivery, Supplier<Optional<TableReport>> source) {
-        byId.put(delivery.getId(), new Watched(delivery, source, TableReport.getDefaultInstance(), 0));
+        watched.put(delivery.getName(), new Watched(delivery, source));
     }
 
-    /** Reports on the active ones among all deliveries, and waits for the controllers. */
-    void update(List<Delivery> deliveries) {
-        Set<String> active = deliveries.stream()
-                .filter(it -> it.getStatus() == DeliveryStatus.DELIVERY_ACTIVE)
-                .map(Delivery::getId)
-                .collect(Collectors.toSet());
-        byId.forEach((id, watched) -> {
-            Delivery delivery = watched.delivery();
-            DeliveryMetrics.Series series =
-                    metrics.of(delivery.getName(), delivery.getSpec().getStreamName());
-            if (!active.contains(id)) {
-                byId.remove(id, watched);
-                series.noTable();
-                return;
+    /** Stops watching all deliveries but those with these names. */
+    void retain(Set<String> names) {
+        watched.keySet().retainAll(names);
+    }
+
+    /** Reports on the watched deliveries, and waits for the controllers. */
+    void update() {
+        Map<String, Watched> current = Map.copyOf(watched);
+        Map.copyOf(shown).forEach((name, it) -> {
+            Watched now = current.get(name);
+            if (now == null || !now.delivery().getId().equals(it.id())) {
+                shown.remove(name);
+                it.series().noTable();
             }
-            watched.source().get().ifPresent(report -> {
-                series.table(
-                        report.getDataFiles(),
-                        report.getDeleteFiles(),
-                        !report.getCompactionFailure().isEmpty());
-                if (!report.equals(watched.sent())
-                        || time.monotonicNanos() - watched.sentNanos() > REPETITION.toNanos()) {
-                    byId.replace(id, watched, new Watched(delivery, watched.source(), report, time.monotonicNanos()));
-                    send(delivery, report);
-                }
-            });
         });
+        current.values().forEach(it -> it.source().get().ifPresent(report -> show(it.delivery(), report)));
+    }
+
+    private void show(Delivery delivery, TableReport report) {
+        DeliveryMetrics.Series series =
+                metrics.of(delivery.getName(), delivery.getSpec().getStreamName());
+        series.table(
+                report.getDataFiles(),
+                report.getDeleteFiles(),
+                !report.getCompactionFailure().isEmpty());
+        Shown last = shown.get(delivery.getName());
+        long now = time.monotonicNanos();
+        if (last == null || !report.equals(last.sent()) || now - last.sentNanos() > REPETITION.toNanos()) {
+            shown.put(delivery.getName(), new Shown(delivery.getId(), series, report, now));
+            send(delivery, report);
+        }
     }
 
     private void send(Delivery delivery, TableReport report) {

@@ -192,18 +192,38 @@ class LostCommitsIT {
         put("{'op':'d','source':{},'before':{'id':3}}");
         resume();
         deliver(0, 3);
+        pause();
+        assertThat(rows()).isEqualTo(3);
+    }
 
+    /** A description keeps the last report for a minute, so it says nothing about the metrics of a resumed delivery. */
+    @Test
+    void theFilesOfAnIcebergTableAreShownAgainAfterAPause() {
+        create(Kind.ICEBERG, " --primary-key id");
+        deliver(2, 2);
+        deliver(3, 3);
         Pattern files = Pattern.compile("(?s)dataFiles +[1-9].*deleteFiles +[1-9]");
         Await.until(
                 "the files in the description",
                 () -> files.matcher(run("delivery describe " + name)).find(),
                 () -> run("delivery describe " + name));
-        assertThat(cluster.metrics(0))
-                .containsPattern("delivery_table_data_files\\{delivery=\"" + name + "\".*} [1-9]")
-                .containsPattern("delivery_table_delete_files\\{delivery=\"" + name + "\".*} [1-9]")
-                .containsPattern("delivery_compaction_failing\\{delivery=\"" + name + "\".*} 0");
         pause();
-        assertThat(rows()).isEqualTo(3);
+        Await.until("no metrics of the table", () -> !hasMetric("table_data_files", ""));
+
+        resume();
+        deliver(4, 4);
+        Await.until(
+                "the files in the metrics",
+                () -> hasMetric("table_data_files", "[1-9]")
+                        && hasMetric("table_delete_files", "[1-9]")
+                        && hasMetric("compaction_failing", "0"),
+                () -> cluster.metrics(0));
+    }
+
+    private boolean hasMetric(String metric, String valuePattern) {
+        return Pattern.compile("delivery_" + metric + "\\{delivery=\"" + name + "\".*} " + valuePattern)
+                .matcher(cluster.metrics(0))
+                .find();
     }
 
     @Test
