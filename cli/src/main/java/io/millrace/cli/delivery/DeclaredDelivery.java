@@ -28,6 +28,7 @@ import io.millrace.client.SplunkDestination;
 import io.millrace.client.internal.admin.DeliveryMessages;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.NotFound;
 import io.millrace.controller.delivery.DeliveryRequests;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
@@ -128,7 +129,7 @@ final class DeclaredDelivery extends Resource {
     public void compare(Lookups lookups, Differences all) {
         Cluster cluster = lookups.cluster();
         DeliveryClient deliveries = cluster.deliveries();
-        Optional<DeliveryDescription> found = Lookups.find(() -> deliveries.describe(name));
+        Optional<DeliveryDescription> found = NotFound.asEmpty(() -> deliveries.describe(name));
         if (found.isEmpty()) {
             NewDelivery wanted = changed(creation.orElseThrow(
                     () -> CommandFailure.refused("it does not exist; add a line with `delivery create`")));
@@ -271,7 +272,7 @@ final class DeclaredDelivery extends Resource {
     private NewDelivery withImpliedDecoding(Cluster cluster, NewDelivery given) {
         boolean decodes = !isDecided
                 && !given.schema().isEmpty()
-                && Lookups.find(() -> cluster.schemas().describe(given.schema()))
+                && NotFound.asEmpty(() -> cluster.schemas().describe(given.schema()))
                         .isEmpty();
         return decodes ? given.withDecoding(RecordDecoding.BUILT_IN) : given;
     }

@@ -12,6 +12,7 @@ import io.millrace.client.FunctionDescription;
 import io.millrace.client.FunctionDescription.Status;
 import io.millrace.client.FunctionSettings;
 import io.millrace.client.internal.admin.FunctionMessages;
+import io.millrace.common.error.NotFound;
 import io.millrace.controller.delivery.FunctionSpecs;
 import io.millrace.proto.api.v1.FunctionSpec;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class DeclaredFunction extends Resource {
     @Override
     public void compare(Lookups lookups, Differences all) {
         FunctionClient functions = lookups.cluster().functions();
-        Optional<FunctionDescription> found = Lookups.find(() -> functions.describe(name));
+        Optional<FunctionDescription> found = NotFound.asEmpty(() -> functions.describe(name));
         if (found.isEmpty()) {
             FunctionSettings wanted = wanted(creation.orElseThrow(
                     () -> CommandFailure.refused("it does not exist; add a line with `function create`")));

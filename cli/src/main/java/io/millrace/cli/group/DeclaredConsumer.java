@@ -8,6 +8,7 @@ import io.millrace.cli.resource.Resource;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.client.AdminClient;
 import io.millrace.client.ConsumerDescription;
+import io.millrace.common.error.NotFound;
 import java.util.Optional;
 
 /** A registered consumer in resource files. */
@@ -38,7 +39,7 @@ final class DeclaredConsumer extends Resource {
     @Override
     public void compare(Lookups lookups, Differences all) {
         AdminClient admin = lookups.cluster().admin();
-        Optional<ConsumerDescription> present = Lookups.find(() -> admin.describeConsumer(stream, name));
+        Optional<ConsumerDescription> present = NotFound.asEmpty(() -> admin.describeConsumer(stream, name));
         if (present.isEmpty()) {
             all.needs("register it").applyWith(() -> admin.registerConsumer(stream, name));
         } else if (present.get().status().equals("DELETING")) {

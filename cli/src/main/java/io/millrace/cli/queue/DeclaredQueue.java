@@ -11,8 +11,12 @@ import io.millrace.client.QueueDescription;
 import io.millrace.client.QueueSettings;
 import io.millrace.client.QueueStats;
 import io.millrace.client.StartPosition;
+import io.millrace.client.internal.queue.QueueMessages;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.NotFound;
 import io.millrace.common.queue.Queues;
+import io.millrace.controller.queue.QueueRequests;
+import io.millrace.proto.api.v1.QueueSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +29,12 @@ public final class DeclaredQueue extends Resource {
     private static final int MAX_NAME = 128;
 
     /** @param stream empty for a standalone queue */
-    private record Creation(String stream, StartPosition start, QueueSettings settings) {}
+    private record Creation(String stream, StartPosition start, QueueSettings settings) {
+        QueueSpec spec() {
+            return QueueRequests.created(
+                    QueueMessages.spec(settings).setStreamName(stream).build());
+        }
+    }
 
     private final String name;
     private final List<QueueSettings> updates = new ArrayList<>();
@@ -53,41 +62,35 @@ public final class DeclaredQueue extends Resource {
     @Override
     public void check(Declarations files) {
         Ranges.checkName(name, MAX_NAME);
-        QueueSettings wanted = wanted(QueueSettings.defaults());
-        wanted.visibilityTimeout()
+        lines().forEach(DeclaredQueue::checkRanges);
+        creation.ifPresent(it -> updated(it.spec()));
+    }
+
+    /** The servers would name their fields instead of the options. */
+    private static void checkRanges(QueueSettings line) {
+        line.visibilityTimeout()
                 .ifPresent(it -> Ranges.checkSeconds("--visibility-timeout", it, 0, Queues.MAX_VISIBILITY_SECONDS));
-        wanted.maxReceiveCount().ifPresent(it -> Ranges.check("--max-receives", it, 0, Queues.MAX_RECEIVE_COUNT));
-        wanted.receiveWait().ifPresent(it -> Ranges.checkSeconds("--receive-wait", it, 0, Queues.MAX_WAIT_SECONDS));
-        wanted.delay().ifPresent(it -> Ranges.checkSeconds("--delay", it, 0, Queues.MAX_DELAY_SECONDS));
-        wanted.retention()
+        line.maxReceiveCount().ifPresent(it -> Ranges.check("--max-receives", it, 0, Queues.MAX_RECEIVE_COUNT));
+        line.receiveWait().ifPresent(it -> Ranges.checkSeconds("--receive-wait", it, 0, Queues.MAX_WAIT_SECONDS));
+        line.delay().ifPresent(it -> Ranges.checkSeconds("--delay", it, 0, Queues.MAX_DELAY_SECONDS));
+        line.retention()
                 .ifPresent(it -> Ranges.checkSeconds(
                         "--retention", it, Queues.MIN_RETENTION_SECONDS, Queues.MAX_RETENTION_SECONDS));
-        if (creation.isEmpty()) {
-            return;
-        }
-        if (!creation.get().stream().isEmpty()
-                && Stream.of(
-                                wanted.deadLetterQueue(),
-                                wanted.delay(),
-                                wanted.retention(),
-                                wanted.contentBasedDeduplication())
-                        .anyMatch(Optional::isPresent)) {
-            throw CommandFailure.usage(
-                    "--dead-letter-queue, --delay, --retention and --content-deduplication apply only"
-                            + " to standalone queues; remove them or --stream");
-        }
-        if (!wanted.ordered() && wanted.contentBasedDeduplication().orElse(false)) {
-            throw CommandFailure.usage("--content-deduplication needs --ordered");
-        }
+    }
+
+    private Stream<QueueSettings> lines() {
+        return Stream.concat(creation.map(Creation::settings).stream(), updates.stream());
     }
 
     /** A dead-letter queue must exist first. */
     @Override
     public List<? extends Resource> prerequisites(Lookups lookups) {
-        return wanted(QueueSettings.defaults())
-                .deadLetterQueue()
+        return lines()
+                .flatMap(it -> it.deadLetterQueue().stream())
+                .reduce((earlier, later) -> later)
                 .flatMap(target -> lookups.files().find(DeclaredQueue.class, target))
-                .filter(target -> Lookups.find(() -> lookups.cluster().queues().describe(target.name))
+                .filter(target -> NotFound.asEmpty(
+                                () -> lookups.cluster().queues().describe(target.name))
                         .isEmpty())
                 .stream()
                 .toList();
@@ -96,18 +99,20 @@ public final class DeclaredQueue extends Resource {
     @Override
     public void compare(Lookups lookups, Differences all) {
         QueueClient queues = lookups.cluster().queues();
-        Optional<QueueDescription> found = Lookups.find(() -> queues.describe(name));
+        Optional<QueueDescription> found = NotFound.asEmpty(() -> queues.describe(name));
         if (found.isEmpty()) {
             Creation wanted = creation.orElseThrow(
                     () -> CommandFailure.refused("it does not exist; add a line with `queue create`"));
             all.needs("create it")
-                    .applyWith(() -> create(queues, name, wanted.stream(), wanted.start(), wanted(wanted.settings())));
+                    .applyWith(() -> create(queues, name, wanted.stream(), wanted.start(), updated(wanted.spec())));
             return;
         }
         QueueSettings present = found.get().settings();
-        QueueSettings wanted = wanted(present);
-        creation.ifPresent(
-                it -> all.of("--stream", it.stream(), found.get().stream().orElse("")));
+        String stream = found.get().stream().orElse("");
+        QueueSettings wanted = updated(creation.map(Creation::spec)
+                .orElseGet(
+                        () -> QueueMessages.spec(present).setStreamName(stream).build()));
+        creation.ifPresent(it -> all.of("--stream", it.stream(), stream));
         if (all.of("--ordered", wanted.ordered(), present.ordered())
                 .leave("That is fixed at the creation. Choose another name, or delete the queue and its messages with "
                         + Differences.command("queue", "delete", name) + ".")) {
@@ -155,45 +160,11 @@ public final class DeclaredQueue extends Resource {
         }
     }
 
-    /** @param present counts only if no line creates the queue */
-    private QueueSettings wanted(QueueSettings present) {
-        QueueSettings wanted =
-                creation.map(it -> changed(defaults(it), it.settings())).orElse(present);
-        for (QueueSettings update : updates) {
-            wanted = changed(wanted, update);
-        }
-        return wanted;
-    }
-
-    private static QueueSettings defaults(Creation creation) {
-        QueueSettings common = QueueSettings.defaults()
-                .withOrdered(creation.settings().ordered())
-                .withVisibilityTimeout(Duration.ofSeconds(Queues.DEFAULT_VISIBILITY_SECONDS))
-                .withMaxReceiveCount(0)
-                .withReceiveWait(Duration.ZERO);
-        if (!creation.stream().isEmpty()) {
-            return common;
-        }
-        QueueSettings standalone = common.withDeadLetterQueue("")
-                .withDelay(Duration.ZERO)
-                .withRetention(Duration.ofSeconds(Queues.DEFAULT_RETENTION_SECONDS));
-        return common.ordered() ? standalone.withContentBasedDeduplication(false) : standalone;
-    }
-
-    /** Returns what the servers make of an update. */
-    private static QueueSettings changed(QueueSettings before, QueueSettings change) {
-        boolean getsLimit = !change.deadLetterQueue().orElse("").isEmpty()
-                && before.deadLetterQueue().orElse("").isEmpty()
-                && before.maxReceiveCount().orElse(0) == 0;
-        QueueSettings it = getsLimit ? before.withMaxReceiveCount(Queues.RECEIVES_WITH_DEAD_LETTER_QUEUE) : before;
-        it = change.visibilityTimeout().map(it::withVisibilityTimeout).orElse(it);
-        it = change.maxReceiveCount().map(it::withMaxReceiveCount).orElse(it);
-        it = change.deadLetterQueue().map(it::withDeadLetterQueue).orElse(it);
-        it = change.receiveWait().map(it::withReceiveWait).orElse(it);
-        it = change.delay().map(it::withDelay).orElse(it);
-        it = change.retention().map(it::withRetention).orElse(it);
-        return change.contentBasedDeduplication()
-                .map(it::withContentBasedDeduplication)
-                .orElse(it);
+    /** Returns what the servers make of the updates, or throws their rejection. */
+    private QueueSettings updated(QueueSpec before) {
+        QueueSpec.Builder spec = before.toBuilder();
+        updates.forEach(it ->
+                spec.mergeFrom(QueueRequests.changes(QueueMessages.spec(it).build(), spec.build())));
+        return QueueMessages.settings(spec.build());
     }
 }

@@ -2,15 +2,11 @@ package io.millrace.cli.resource;
 
 import io.millrace.cli.connection.Cluster;
 import io.millrace.cli.connection.ConnectionOptions;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** What resources consult during one run. Not thread-safe. */
 public final class Lookups {
@@ -64,17 +60,5 @@ public final class Lookups {
 
     public boolean isPending(Resource resource) {
         return pending.contains(resource);
-    }
-
-    /** Returns empty if the resource does not exist. Any other failure, such as a denial, is thrown. */
-    public static <T> Optional<T> find(Supplier<T> lookup) {
-        try {
-            return Optional.of(lookup.get());
-        } catch (MillraceException e) {
-            if (e.code() != ErrorCode.RESOURCE_NOT_FOUND) {
-                throw e;
-            }
-            return Optional.empty();
-        }
     }
 }

@@ -26,7 +26,7 @@ public final class Ranges {
 
     /** Checks the name of a stream, a queue or a similar resource. */
     public static void checkName(String name, int maxLength) {
-        if (!name.matches("[a-zA-Z0-9_.-]{1," + maxLength + "}")) {
+        if (name.length() > maxLength || !Rules.hasNameCharacters(name)) {
             throw CommandFailure.usage(
                     "'" + name + "' is not a name; use 1 to " + maxLength + " letters, digits, '_', '.' and '-'");
         }

@@ -12,6 +12,7 @@ import io.millrace.client.SchemaClient;
 import io.millrace.client.SchemaDescription;
 import io.millrace.client.registry.SchemaReference;
 import io.millrace.client.registry.SchemaSource;
+import io.millrace.common.error.NotFound;
 import io.millrace.controller.registry.Subjects;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
@@ -144,7 +145,8 @@ final class DeclaredSchema extends Resource {
             compareVersions(lookups, all);
             return;
         }
-        Optional<String> present = Lookups.find(() -> schemas.describe(name)).map(SchemaDescription::columns);
+        Optional<String> present =
+                NotFound.asEmpty(() -> schemas.describe(name)).map(SchemaDescription::columns);
         if (!present.equals(columns)) {
             all.needs(present.isEmpty() ? "create it" : "replace its columns")
                     .applyWith(() -> schemas.put(name, columns.orElseThrow()));

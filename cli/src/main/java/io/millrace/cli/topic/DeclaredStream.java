@@ -18,6 +18,7 @@ import io.millrace.client.TopicClient;
 import io.millrace.client.TopicDescription;
 import io.millrace.client.TopicDescription.Partitioning;
 import io.millrace.common.delivery.Deliveries;
+import io.millrace.common.error.NotFound;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.common.metadata.StreamMode;
 import io.millrace.common.metadata.StreamStatus;
@@ -144,7 +145,8 @@ public final class DeclaredStream extends Resource {
     @Override
     public void compare(Lookups lookups, Differences all) {
         Cluster cluster = lookups.cluster();
-        Optional<StreamDescription> found = Lookups.find(() -> cluster.admin().describeStream(name));
+        Optional<StreamDescription> found =
+                NotFound.asEmpty(() -> cluster.admin().describeStream(name));
         if (found.isEmpty()) {
             if (!isCreated()) {
                 throw CommandFailure.refused("it does not exist; add a line with `stream create` or `topic create`");
@@ -197,7 +199,7 @@ public final class DeclaredStream extends Resource {
         }
         ClusterCalls calls = ClusterCalls.of(cluster.client());
         Optional<String> owner = suffix(Queues.OWN_STREAM_PREFIX)
-                .flatMap(it -> Lookups.find(() -> cluster.queues().describe(it)))
+                .flatMap(it -> NotFound.asEmpty(() -> cluster.queues().describe(it)))
                 .filter(queue -> queue.stream().isEmpty())
                 .map(queue -> "queue " + queue.name())
                 .or(() -> suffix(Deliveries.OWN_STREAM_PREFIX)

@@ -587,6 +587,7 @@ class RunCommandIT {
                         "topic configure e --reset retension.ms             | retension.ms",
                         "queue create f --visibility-timeout 13h            | --visibility-timeout is 13 h",
                         "queue create g --stream a --delay 1s               | only to standalone queues",
+                        "queue create p --content-deduplication             | Only FIFO queues",
                         "schema put h ./policy.json --format avro           | policy.json",
                         "schema put i ./order.avsc --format protobuf        | order.avsc",
                         "policy put ReadOnly ./policy.json                  | built in",

@@ -31,7 +31,8 @@ class TableReportsTest {
                         .setId(id)
                         .setSpec(DeliverySpec.newBuilder().setStreamName(stream))
                         .build(),
-                () -> Optional.of(TableReport.newBuilder().setDataFiles(dataFiles).build()));
+                () -> Optional.of(
+                        TableReport.newBuilder().setDataFiles(dataFiles).build()));
     }
 
     private void run(int seconds) {

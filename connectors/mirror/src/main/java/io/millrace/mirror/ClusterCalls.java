@@ -7,6 +7,7 @@ import io.millrace.client.internal.net.UnaryCalls;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.ExponentialBackoff;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.NotFound;
 import io.millrace.common.error.Retry;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.CommitOffsetsRequest;
@@ -18,12 +19,15 @@ import io.millrace.proto.api.v1.KafkaOffset;
 import io.millrace.proto.api.v1.ListStreamsRequest;
 import io.millrace.proto.api.v1.ListStreamsResponse;
 import io.millrace.proto.api.v1.StreamLayout;
+import io.millrace.proto.api.v1.StreamSummary;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Calls the public gRPC API of a cluster through the connections and credentials of a client. Thread-safe; calls block. */
 public final class ClusterCalls {
@@ -82,31 +86,31 @@ public final class ClusterCalls {
 
     /** Like {@link #call}, but returns empty if the resource does not exist. */
     public <Q, A> Optional<A> find(MethodDescriptor<Q, A> method, Q request) {
-        try {
-            return Optional.of(call(method, request));
-        } catch (MillraceException e) {
-            if (e.code() != ErrorCode.RESOURCE_NOT_FOUND) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return NotFound.asEmpty(() -> call(method, request));
     }
 
     /** Returns the names of the selected streams. */
     public NavigableSet<String> streams(Predicate<String> selected) {
-        NavigableSet<String> names = new TreeSet<>();
+        return allStreams().stream()
+                .map(StreamSummary::getStreamName)
+                .filter(selected)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    public List<StreamSummary> allStreams() {
+        List<StreamSummary> all = new ArrayList<>();
         ListStreamsResponse page;
         do {
             page = call(
                     AdminServiceGrpc.getListStreamsMethod(),
                     ListStreamsRequest.newBuilder()
                             .setLimit(1000)
-                            .setExclusiveStartStreamName(names.isEmpty() ? "" : names.last())
+                            .setExclusiveStartStreamName(
+                                    all.isEmpty() ? "" : all.getLast().getStreamName())
                             .build());
-            page.getStreamsList().forEach(stream -> names.add(stream.getStreamName()));
+            all.addAll(page.getStreamsList());
         } while (page.getHasMoreStreams());
-        names.removeIf(selected.negate());
-        return names;
+        return all;
     }
 
     /** Waits on the client's clock. */

@@ -33,11 +33,16 @@ public final class Rules {
             return Optional.of(
                     CommandRefusals.constraint(value, path, "have length less than or equal to " + MAX_NAME));
         }
-        if (!NAME.matcher(value).matches()) {
+        if (!hasNameCharacters(value)) {
             return Optional.of(
                     CommandRefusals.constraint(value, path, "satisfy regular expression pattern: " + NAME_PATTERN));
         }
         return Optional.empty();
+    }
+
+    /** Returns whether a text has at least one character, and only those that names may have. */
+    public static boolean hasNameCharacters(String value) {
+        return NAME.matcher(value).matches();
     }
 
     public static Optional<Refused> retention(Duration retention, Quotas quotas) {

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Validates the settings of queues and turns requests into commands. Rules that need the metadata are in the commands' handler. Pure. */
-final class QueueRequests {
+public final class QueueRequests {
 
     private static final int MIN_MESSAGE_BYTES = 1024;
     private static final int MAX_DEAD_LETTER_SOURCES = 10;
@@ -42,7 +42,17 @@ final class QueueRequests {
     private QueueRequests() {}
 
     static MetadataEntry create(CreateQueueRequest request, String id, ClusterInfo cluster) {
-        QueueSpec given = withDefaultLimit(request.getSpec(), QueueSpec.getDefaultInstance());
+        return entry(QueueCommand.newBuilder()
+                .setName(request.getName())
+                .setId(id)
+                .setReleaseHold(request.getExpireDeadLetters() && cluster.allows(FeatureLevels.HELD_QUEUES))
+                .putAllTags(request.getTagsMap())
+                .setCreate(created(request.getSpec()).toByteString()));
+    }
+
+    /** Checks the settings of a new queue, and returns them with their defaults. */
+    public static QueueSpec created(QueueSpec requested) {
+        QueueSpec given = withDefaultLimit(requested, QueueSpec.getDefaultInstance());
         check(given, given);
         boolean standalone = given.getStreamName().isEmpty();
         checkStart(given, standalone);
@@ -63,16 +73,19 @@ final class QueueRequests {
         if (standalone && given.getOrdered()) {
             spec.setContentBasedDeduplication(false).setDeduplicatePerGroup(false);
         }
-        return entry(QueueCommand.newBuilder()
-                .setName(request.getName())
-                .setId(id)
-                .setReleaseHold(request.getExpireDeadLetters() && cluster.allows(FeatureLevels.HELD_QUEUES))
-                .putAllTags(request.getTagsMap())
-                .setCreate(spec.mergeFrom(given).build().toByteString()));
+        return spec.mergeFrom(given).build();
     }
 
     static MetadataEntry update(UpdateQueueRequest request, QueueSpec present, ClusterInfo cluster) {
-        QueueSpec given = withDefaultLimit(request.getSpec(), present);
+        return entry(QueueCommand.newBuilder()
+                .setName(request.getName())
+                .setReleaseHold(request.getExpireDeadLetters() && cluster.allows(FeatureLevels.HELD_QUEUES))
+                .setUpdate(changes(request.getSpec(), present).toByteString()));
+    }
+
+    /** Checks an update, and returns the settings that it changes. */
+    public static QueueSpec changes(QueueSpec requested, QueueSpec present) {
+        QueueSpec given = withDefaultLimit(requested, present);
         fixed(
                 "stream_name",
                 given.getStreamName().isEmpty() || given.getStreamName().equals(present.getStreamName()));
@@ -80,10 +93,7 @@ final class QueueRequests {
         fixed("start", given.getStartValue() == 0 || given.getStartValue() == present.getStartValue());
         fixed("start_millis", given.getStartMillis() == 0 || given.getStartMillis() == present.getStartMillis());
         check(given, present);
-        return entry(QueueCommand.newBuilder()
-                .setName(request.getName())
-                .setReleaseHold(request.getExpireDeadLetters() && cluster.allows(FeatureLevels.HELD_QUEUES))
-                .setUpdate(given.toByteString()));
+        return given;
     }
 
     /** An outage can exhaust any receive limit, so a queue gets one without asking only when it gets a dead-letter queue. */

@@ -1,8 +1,7 @@
 package io.millrace.console;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.NotFound;
 import io.millrace.formats.compatibility.SchemaText;
 import io.millrace.proto.api.v1.DescribeSubjectRequest;
 import io.millrace.proto.api.v1.GetSchemaVersionRequest;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The data of the pages about Avro, Protobuf and JSON schemas. */
@@ -29,7 +27,7 @@ final class SubjectPages {
 
     /** Returns the first page of the subjects that begin with a prefix. */
     static ObjectNode list(Visible visible, String prefix) {
-        ListSubjectsResponse page = ifPresent(() -> visible.look(
+        ListSubjectsResponse page = NotFound.asEmpty(() -> visible.look(
                         RegistryServiceGrpc.getListSubjectsMethod(),
                         ListSubjectsRequest.newBuilder().setPrefix(prefix).build()))
                 .orElse(ListSubjectsResponse.getDefaultInstance());
@@ -44,7 +42,7 @@ final class SubjectPages {
      * @param parameters may name the {@code version}, and the one to compare it {@code with}
      */
     static Optional<ObjectNode> subject(Visible visible, String name, Map<String, String> parameters) {
-        return ifPresent(() -> visible.look(
+        return NotFound.asEmpty(() -> visible.look(
                         RegistryServiceGrpc.getDescribeSubjectMethod(),
                         DescribeSubjectRequest.newBuilder().setSubject(name).build()))
                 .map(subject -> page(visible, subject, parameters));
@@ -130,16 +128,5 @@ final class SubjectPages {
                 .replaceFirst("^(SCHEMA_TYPE|COMPATIBILITY_LEVEL|REGISTRY_MODE)_", "")
                 .toLowerCase(Locale.ROOT)
                 .replace('_', '-');
-    }
-
-    private static <T> Optional<T> ifPresent(Supplier<T> call) {
-        try {
-            return Optional.of(call.get());
-        } catch (MillraceException e) {
-            if (e.code() == ErrorCode.RESOURCE_NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
     }
 }

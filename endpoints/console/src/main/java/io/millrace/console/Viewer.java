@@ -9,6 +9,7 @@ import io.grpc.stub.ClientCalls;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.NotFound;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.formats.search.ShardCalls;
 import io.millrace.proto.api.v1.Caller;
@@ -44,14 +45,7 @@ record Viewer(Caller caller, Channel channel, Guard guard) {
 
     /** As {@link #call}; empty when there is no such thing. */
     <Q extends Message, A> Optional<A> ifFound(MethodDescriptor<Q, A> method, Q request) {
-        try {
-            return Optional.of(call(method, request));
-        } catch (MillraceException e) {
-            if (e.code() == ErrorCode.RESOURCE_NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return NotFound.asEmpty(() -> call(method, request));
     }
 
     /** Many calls of one method, some at a time; answers in the order of the requests, empty for those that failed. */

@@ -6,6 +6,7 @@ import io.millrace.client.StreamDescription;
 import io.millrace.client.internal.net.BlockingCalls;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.error.NotFound;
 import io.millrace.common.metadata.StreamStatus;
 import java.time.Duration;
 import java.util.Optional;
@@ -60,14 +61,7 @@ final class StreamWaits {
     }
 
     private Optional<StreamDescription> find(String name) {
-        try {
-            return Optional.of(admin.describeStream(name));
-        } catch (MillraceException e) {
-            if (e.code() == ErrorCode.RESOURCE_NOT_FOUND) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return NotFound.asEmpty(() -> admin.describeStream(name));
     }
 
     private void until(BooleanSupplier isDone, Duration limit, Supplier<String> late) {

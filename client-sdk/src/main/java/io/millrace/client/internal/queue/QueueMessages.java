@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Converts between the SDK's types for queues and the messages of the API. */
-final class QueueMessages {
+public final class QueueMessages {
 
     private QueueMessages() {}
 
@@ -42,7 +42,8 @@ final class QueueMessages {
         return value;
     }
 
-    static QueueSpec.Builder spec(QueueSettings settings) {
+    /** Returns a specification with only the settings that are present. */
+    public static QueueSpec.Builder spec(QueueSettings settings) {
         QueueSpec.Builder spec = QueueSpec.newBuilder().setOrdered(settings.ordered());
         settings.visibilityTimeout().map(QueueMessages::seconds).ifPresent(spec::setVisibilityTimeoutSeconds);
         settings.maxReceiveCount().ifPresent(spec::setMaxReceiveCount);
@@ -54,8 +55,8 @@ final class QueueMessages {
         return spec;
     }
 
-    static QueueDescription description(Queue queue) {
-        QueueSpec spec = queue.getSpec();
+    /** Returns all settings that apply to the queue's kind. */
+    public static QueueSettings settings(QueueSpec spec) {
         QueueSettings settings = QueueSettings.defaults()
                 .withOrdered(spec.getOrdered())
                 .withVisibilityTimeout(Duration.ofSeconds(spec.getVisibilityTimeoutSeconds()))
@@ -69,12 +70,16 @@ final class QueueMessages {
                 settings = settings.withContentBasedDeduplication(spec.getContentBasedDeduplication());
             }
         }
+        return settings;
+    }
+
+    static QueueDescription description(Queue queue) {
         return new QueueDescription(
                 queue.getName(),
                 queue.getId(),
                 Instant.ofEpochMilli(queue.getCreatedMillis()),
-                present(spec.getStreamName()),
-                settings,
+                present(queue.getSpec().getStreamName()),
+                settings(queue.getSpec()),
                 Map.copyOf(queue.getTagsMap()));
     }
 

@@ -5,12 +5,9 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Imports;
-import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.DescribeLayoutRequest;
 import io.millrace.proto.api.v1.ListDeletedStreamsRequest;
 import io.millrace.proto.api.v1.ListDeletedStreamsResponse;
-import io.millrace.proto.api.v1.ListStreamsRequest;
-import io.millrace.proto.api.v1.ListStreamsResponse;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
 import io.millrace.proto.api.v1.OperationsServiceGrpc;
 import io.millrace.proto.api.v1.StreamLayout;
@@ -133,18 +130,7 @@ record Successors(
     }
 
     private List<StreamSummary> existing() {
-        List<StreamSummary> all = new ArrayList<>();
-        ListStreamsResponse page;
-        do {
-            page = calls.call(
-                    AdminServiceGrpc.getListStreamsMethod(),
-                    ListStreamsRequest.newBuilder()
-                            .setExclusiveStartStreamName(
-                                    all.isEmpty() ? "" : all.getLast().getStreamName())
-                            .build());
-            all.addAll(page.getStreamsList());
-        } while (page.getHasMoreStreams());
-        return all.stream()
+        return calls.allStreams().stream()
                 .filter(it -> it.getStreamUid() >= originalUid && it.getStreamUid() != restoredUid)
                 .toList();
     }
