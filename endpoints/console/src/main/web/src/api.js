@@ -7,25 +7,31 @@ class Refusal extends Error {
     this.code = code;
     this.provider = provider;
   }
+
+  /** Whether the request may have taken effect, although it failed. */
+  get isUncertain() {
+    return ['UNREACHABLE', 'TIMEOUT', 'OUTCOME_UNKNOWN', 'UNAVAILABLE', 'INTERNAL'].includes(this.code);
+  }
+
+  /** Whether the same request is likely to succeed in a moment, as after the election of a leader. */
+  get isTransient() {
+    return ['UNREACHABLE', 'TIMEOUT', 'OUTCOME_UNKNOWN', 'UNAVAILABLE', 'NO_LEADER', 'NOT_LEADER', 'OVERLOADED', 'THROUGHPUT_EXCEEDED'].includes(this.code);
+  }
 }
 
-/** Called with who looks, which comes with each page, and when the servers want to know that. */
-export const session = { onPage: () => {}, onEnd: () => {} };
+/** Called with who looks, which comes with each page; when a request fails; and when the servers want to know who looks. */
+export const session = { onPage: () => {}, onFailure: () => {}, onEnd: () => {} };
 
 async function ask(path, options) {
-  let answer;
-  try {
-    answer = await fetch(path, options);
-  } catch {
-    throw new Refusal('UNREACHABLE', 'The server is not responding.');
-  }
-  const body = await answer.json().catch(() => ({}));
-  if (answer.ok) {
-    if (body.me) session.onPage(body.me);
-    return body;
-  }
-  const refusal = new Refusal(body.code ?? 'UNREACHABLE', body.message ?? `The server responded with status ${answer.status}.`, body.provider);
-  if (refusal.code === 'UNAUTHENTICATED' && !path.startsWith('/api/sign-in')) session.onEnd(refusal);
+  const answer = await fetch(path, options).catch(() => undefined);
+  // The connection can also break in the middle of a successful response.
+  const body = await answer?.json().catch(() => undefined);
+  if (body?.me) session.onPage(body.me);
+  if (body && answer.ok) return body;
+  const silence = answer && !answer.ok ? `The server responded with status ${answer.status}.` : 'The server is not responding.';
+  const refusal = new Refusal(body?.code ?? 'UNREACHABLE', body?.message ?? silence, body?.provider);
+  if (refusal.code !== 'UNAUTHENTICATED') session.onFailure();
+  else if (!path.startsWith('/api/sign-in')) session.onEnd(refusal);
   throw refusal;
 }
 
@@ -61,7 +67,8 @@ export function usePoll(path, parameters, seconds = 5) {
       return data.isOld;
     } catch (error) {
       // What was there stays: a moment without a server is no reason for an empty page.
-      if (latest.current === key) setState((before) => ({ data: before.key === key ? before.data : undefined, error, key }));
+      const isGone = error.code === 'RESOURCE_NOT_FOUND' || error.code === 'ACCESS_DENIED';
+      if (latest.current === key) setState((before) => ({ data: before.key === key && !isGone ? before.data : undefined, error, key }));
       return false;
     }
   }, [key]);

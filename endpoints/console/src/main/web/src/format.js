@@ -82,4 +82,7 @@ export const options = (values) =>
 
 export const plural = (value, one, many = `${one}s`) => `${count(value)} ${value === 1 ? one : many}`;
 
+/** Ends a message of the servers with a period, so that another sentence can follow. */
+export const sentence = (text) => (/[.?!]$/.test(text) ? text : `${text}.`);
+
 export const shardId = (shard) => `shardId-${String(shard).padStart(12, '0')}`;

@@ -1,6 +1,6 @@
 import { render } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
-import { post, session } from './api.js';
+import { useEffect, useErrorBoundary, useLayoutEffect, useState } from 'preact/hooks';
+import { get, post, session } from './api.js';
 import { word } from './format.js';
 import { useLocation } from './router.jsx';
 import { Me, Page } from './ui.jsx';
@@ -41,10 +41,31 @@ function place([area = '', name, part], parameters) {
   if (area === 'queues') return name ? <Queue key={name} name={name} /> : <Queues />;
   if (area === 'balance') return <Balance />;
   if (area === 'access') return <Access />;
+  return <NotFound />;
+}
+
+function NotFound() {
+  useEffect(() => void get('me').catch(() => {}), []);
   return (
     <Page title="Page not found">
       <p>
         There is no such page. <a href="/">Go to the overview</a>.
+      </p>
+    </Page>
+  );
+}
+
+/** A page that cannot be drawn leaves the navigation in place. */
+function Boundary({ children }) {
+  const [error] = useErrorBoundary((thrown) => {
+    session.onFailure();
+    reportError(thrown);
+  });
+  if (!error) return children;
+  return (
+    <Page title="This page cannot be shown">
+      <p class="notice bad" role="alert">
+        The console has failed: {error.message}. <a href={location.pathname}>Open the page again</a>.
       </p>
     </Page>
   );
@@ -68,11 +89,13 @@ const WithoutPolicies = ({ me }) => (
 );
 
 function App() {
-  const { parts, parameters } = useLocation();
+  const { parts, parameters, visit } = useLocation();
   const [me, setMe] = useState();
   const [refusal, setRefusal] = useState();
-  useEffect(() => {
+  const [hasFailed, setFailed] = useState(false);
+  useLayoutEffect(() => {
     session.onPage = (now) => setMe((before) => (JSON.stringify(before) === JSON.stringify(now) ? before : now));
+    session.onFailure = () => setFailed(true);
     session.onEnd = setRefusal;
   }, []);
   const [area = ''] = parts;
@@ -83,7 +106,7 @@ function App() {
       <a class="skip" href="#main">
         Skip to content
       </a>
-      <header class="top" style={{ visibility: me ? 'visible' : 'hidden' }}>
+      <header class="top" style={{ visibility: me || hasFailed ? 'visible' : 'hidden' }}>
         <a class="brand" href="/">
           <img src="/icon.svg" alt="" width="22" height="22" />
           Millrace
@@ -95,22 +118,20 @@ function App() {
             </a>
           ))}
         </nav>
-        {me && (
-          <div class="who">
-            <span title={`Version ${me.version}`}>{me.cluster}</span>
-            {me.principal !== 'anonymous' && (
-              <>
-                <b title={me.principal}>{me.principal.split('/').pop()}</b>
-                <button type="button" class="small" onClick={leave}>
-                  Sign out
-                </button>
-              </>
-            )}
-          </div>
-        )}
+        <div class="who">
+          {me && <span title={`Version ${me.version}`}>{me.cluster}</span>}
+          {me?.principal !== 'anonymous' && (
+            <>
+              {me && <b title={me.principal}>{me.principal.split('/').pop()}</b>}
+              <button type="button" class="small" onClick={leave}>
+                Sign out
+              </button>
+            </>
+          )}
+        </div>
       </header>
       {me && !me.hasPolicies && <WithoutPolicies me={me} />}
-      {place(parts, parameters)}
+      <Boundary key={visit}>{place(parts, parameters)}</Boundary>
     </Me.Provider>
   );
 }

@@ -4,14 +4,18 @@ const changed = 'millrace-navigated';
 
 export function navigate(path, { replace = false } = {}) {
   history[replace ? 'replaceState' : 'pushState'](null, '', path);
-  dispatchEvent(new Event(changed));
+  dispatchEvent(new CustomEvent(changed, { detail: { replace } }));
 }
 
-/** The address as it is now: path without its parts' encoding, and parameters. */
+/** The address as it is now: path without its parts' encoding, and parameters. `visit` changes unless a page has replaced its own address. */
 export function useLocation() {
-  const [place, setPlace] = useState(location.href);
+  const [{ place, visit }, setPlace] = useState({ place: location.href, visit: 0 });
   useEffect(() => {
-    const update = () => setPlace(location.href);
+    const update = ({ detail }) =>
+      setPlace((before) => {
+        const isSame = detail?.replace || (!detail && before.place.split('#')[0] === location.href.split('#')[0]);
+        return { place: location.href, visit: before.visit + (isSame ? 0 : 1) };
+      });
     const click = (event) => {
       const link = event.target.closest?.('a[href^="/"]');
       const isPlain = event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey && !event.altKey;
@@ -31,7 +35,7 @@ export function useLocation() {
     };
   }, []);
   const url = new URL(place);
-  return { parts: url.pathname.split('/').filter(Boolean).map(decoded), parameters: url.searchParams };
+  return { parts: url.pathname.split('/').filter(Boolean).map(decoded), parameters: url.searchParams, visit };
 }
 
 /** People type addresses too. */

@@ -7,6 +7,8 @@ import { navigate } from './router.jsx';
 import { Field } from './ui.jsx';
 
 const SCHEME = 'MILLRACE-HMAC-SHA256';
+/** See CallSignature.java. */
+const ID = /^[!-9;-~]{1,256}$/;
 
 /**
  * What proves that somebody knows the secret, without telling it. Not with the browser's own cryptography: that is missing on pages that
@@ -65,6 +67,10 @@ export function SignIn({ refusal: { message: why, provider, isNews }, onDone }) 
   const [error, setError] = useState(isNews ? why : undefined);
   const enter = async (event) => {
     event.preventDefault();
+    if (!ID.test(id.trim())) {
+      setError('This is not the ID of an access key. An ID has no spaces, colons or accents, and its secret belongs in the second field.');
+      return;
+    }
     try {
       await post('sign-in', { signature: signature(id.trim(), secret.trim()) });
       onDone();

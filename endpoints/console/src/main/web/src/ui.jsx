@@ -1,7 +1,7 @@
 import { createContext } from 'preact';
 import { useContext, useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { call } from './api.js';
-import { percent } from './format.js';
+import { percent, sentence } from './format.js';
 
 /** Who looks, and at which cluster. */
 export const Me = createContext({});
@@ -80,16 +80,25 @@ function columnClass(title) {
   return [title.includes('>') && 'number', title.startsWith('-') && 'extra'].filter(Boolean).join(' ') || undefined;
 }
 
-/** A table that scrolls by itself where the window is narrow. */
-export function Table({ label, head, children }) {
+const columnTitle = (title) => title.replace(/^-?>?/, '');
+
+/** A table that scrolls by itself where the window is narrow. With `cards`, its rows wrap there instead, and each cell has its title. */
+export function Table({ label, head, cards, children }) {
+  const ref = useRef();
+  useLayoutEffect(() => {
+    if (!cards) return;
+    for (const row of ref.current.tBodies[0].rows) {
+      for (const cell of row.cells) cell.dataset.title = columnTitle(head[cell.cellIndex] ?? '');
+    }
+  });
   return (
     <div class="scroll" tabIndex={0} role="group" aria-label={label}>
-      <table>
+      <table ref={ref} class={cards ? 'cards' : undefined}>
         <thead>
           <tr>
             {head.map((title) => (
               <th key={title} scope="col" class={columnClass(title)}>
-                {title.replace(/^-?>?/, '')}
+                {columnTitle(title)}
               </th>
             ))}
           </tr>
@@ -176,13 +185,16 @@ export function Field({ label, hint, children }) {
   );
 }
 
+const UNCERTAIN = 'The change may have been made. Check that before you try again.';
+
 /**
  * A window that does one thing. `fields` are { name, label, value, type, options, hint }, with `when` only for some values of the others;
  * `request` and `command` make the call and the command line, or several of them, from their values; so may `run`, for the name of the call. With `destroys`, that name has to be
  * typed. `via` sends the request instead of `run`. With `Preview`, which gets the `values` and reports through `onReady` whether it shows
- * what they do, nothing is sent before it does.
+ * what they do, nothing is sent before it does. `text` and `destroys` may also be functions of the values. `uncertain` follows an error
+ * after which the request may have taken effect.
  */
-function Dialog({ title, text, fields = [], destroys, submit, run, via, Preview, request, command, onDone, onClose }) {
+function Dialog({ title, fields = [], submit, run, via, Preview, request, command, uncertain = UNCERTAIN, onDone, onClose, ...varying }) {
   const [isPreviewed, setPreviewed] = useState(!Preview);
   const ref = useRef();
   const [values, setValues] = useState(Object.fromEntries(fields.map((field) => [field.name, field.value ?? ''])));
@@ -190,13 +202,15 @@ function Dialog({ title, text, fields = [], destroys, submit, run, via, Preview,
   const [error, setError] = useState();
   const [isBusy, setBusy] = useState(false);
   const id = useId();
+  const given = (value) => (typeof value === 'function' ? value(values) : value);
+  const [text, destroys] = [given(varying.text), given(varying.destroys)];
   useEffect(() => ref.current.showModal(), []);
   const send = async (event) => {
     event.preventDefault();
     setBusy(true);
     setError(undefined);
     try {
-      const answer = await (via ? via(await request(values)) : call(typeof run === 'function' ? run(values) : run, await request(values)));
+      const answer = await (via ? via(await request(values)) : call(given(run), await request(values)));
       onDone?.(answer, values);
       onClose();
     } catch (refusal) {
@@ -253,7 +267,7 @@ function Dialog({ title, text, fields = [], destroys, submit, run, via, Preview,
         )}
         {error && (
           <p class="notice bad" role="alert">
-            {error.message}
+            {error.isUncertain ? `${sentence(error.message)} ${uncertain}` : error.message}
           </p>
         )}
         <footer>
@@ -269,16 +283,24 @@ function Dialog({ title, text, fields = [], destroys, submit, run, via, Preview,
   );
 }
 
-/** A button that opens a dialog; nothing where the viewer may not do it. */
-export function Action({ may, label, kind = '', ...dialog }) {
-  const [isOpen, setOpen] = useState(false);
-  if (!may) return null;
+/**
+ * A button that opens a dialog; nothing where the viewer may not do it. With `keepsTarget`, an open dialog stays as it was opened,
+ * whatever the page learns meanwhile.
+ */
+export function Action({ may, label, kind = '', keepsTarget, onOpen, ...dialog }) {
+  const [opened, setOpened] = useState();
+  const open = () => {
+    setOpened(dialog);
+    onOpen?.();
+  };
   return (
     <>
-      <button type="button" class={kind} onClick={() => setOpen(true)}>
-        {label}
-      </button>
-      {isOpen && <Dialog {...dialog} onClose={() => setOpen(false)} />}
+      {Boolean(may) && (
+        <button type="button" class={kind} onClick={open}>
+          {label}
+        </button>
+      )}
+      {opened && <Dialog {...(keepsTarget ? opened : dialog)} onClose={() => setOpened(undefined)} />}
     </>
   );
 }

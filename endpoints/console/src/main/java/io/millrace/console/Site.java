@@ -120,18 +120,24 @@ final class Site {
     }
 
     private Answer api(Request request) {
+        Optional<Viewer> viewer = Optional.empty();
         try {
             if (!request.method().equals("GET")) {
                 origins.requireOwnPage(request);
             }
-            return SignIn.isFor(request) ? session(request) : route(request, viewer(request));
+            if (SignIn.isFor(request)) {
+                return session(request);
+            }
+            viewer = Optional.of(viewer(request));
+            return route(request, viewer.get());
         } catch (MillraceException e) {
-            return refusal(request, e);
+            return refusal(request, e, viewer);
         } catch (RuntimeException e) {
             LOG.warn("The console failed to handle {}", request.path(), e);
             return refusal(
                     request,
-                    new MillraceException(ErrorCode.INTERNAL, "an internal error occurred; see the server's log", e));
+                    new MillraceException(ErrorCode.INTERNAL, "an internal error occurred; see the server's log", e),
+                    viewer);
         }
     }
 
@@ -188,6 +194,7 @@ final class Site {
             return download(request, viewer, visible);
         }
         ObjectNode page = switch (request.path().substring(API.length())) {
+            case "me" -> Json.object();
             case "overview" -> OverviewPage.json(visible, samples);
             case "streams" ->
                 StreamPages.list(visible, samples, text, parameters.getOrDefault("sort", "name"), number(parameters));
@@ -293,7 +300,13 @@ final class Site {
     }
 
     private Answer refusal(Request request, MillraceException e) {
-        ObjectNode json = Json.object().put("code", e.code().name()).put("message", String.valueOf(e.getMessage()));
+        return refusal(request, e, Optional.empty());
+    }
+
+    /** Names the viewer, so that a page whose first request fails still has its frame. */
+    private Answer refusal(Request request, MillraceException e, Optional<Viewer> viewer) {
+        ObjectNode json = Json.object().put("code", e.code().name()).put("message", Wording.of(e));
+        viewer.ifPresent(known -> json.set("me", me(known)));
         if (e.code() == ErrorCode.UNAUTHENTICATED || SignIn.isFor(request)) {
             guard.provider().ifPresent(provider -> json.put("provider", provider.name()));
         }
