@@ -321,6 +321,12 @@ tests:
         alertname: MillraceThrottled
         exp_alerts: []
       - eval_time: 20m
+        alertname: MillraceUnderPressure
+        exp_alerts: []
+      - eval_time: 60m
+        alertname: MillraceUnderPressure
+        exp_alerts: []
+      - eval_time: 20m
         alertname: MillraceConsumerBehind
         exp_alerts: []
       - eval_time: 60m
@@ -755,6 +761,24 @@ tests:
             exp_annotations:
               summary: "25% of the Kinesis calls fail with a server error"
               runbook: docs/operate/alerts.md#millracegatewayerrors
+  - name: MillraceUnderPressure
+    interval: 15s
+    input_series:
+      - series: 'millrace_pressure_total{instance="a",resource="transfer-memory"}'
+        values: '0+1x100'
+      - series: 'millrace_pressure_total{instance="b",resource="transfer-memory"}'
+        values: '0+500x8 4000x92'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: MillraceUnderPressure
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: MillraceUnderPressure
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a, resource: transfer-memory}
+            exp_annotations:
+              summary: "the clients of a keep filling its resource transfer-memory; run: millrace cluster status"
+              runbook: docs/operate/alerts.md#millraceunderpressure
   - name: MillraceThrottled
     interval: 15s
     input_series:

@@ -39,7 +39,7 @@ groups:
       # Every kind of finding, including future ones, except those that other alerts cover completely.
       # The gauge moves with the leading controller, so the last minute bridges an election.
       - alert: MillraceStatusNeedsAttention
-        expr: max by (kind) (max_over_time(millrace_status_findings{level!="note",kind!~"backup|early-purge|heap|held-records|metadata-memory|rejected-writes"}[1m])) > 0
+        expr: max by (kind) (max_over_time(millrace_status_findings{level!="note",kind!~"backup|early-purge|heap|held-records|metadata-memory|pressure|rejected-writes"}[1m])) > 0
         for: 15m
         labels: {severity: ticket}
         annotations:
@@ -193,6 +193,13 @@ groups:
         annotations:
           summary: "{{ $labels.stream }} rejects {{ $value }} {{ $labels.direction }} calls per second"
           runbook: docs/operate/alerts.md#millracethrottled
+      - alert: MillraceUnderPressure
+        expr: increase(millrace_pressure_total[2m]) > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "the clients of {{ $labels.instance }} keep filling its resource {{ $labels.resource }}; run: millrace cluster status"
+          runbook: docs/operate/alerts.md#millraceunderpressure
       - alert: MillraceConsumerBehind
         expr: max by (stream, consumer) (millrace_subscription_lag_seconds) > 300
         for: 10m

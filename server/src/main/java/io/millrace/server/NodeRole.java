@@ -183,6 +183,7 @@ final class NodeRole implements AutoCloseable {
                 () -> tier.report(dataPlane.tierProblems()),
                 certificates::report,
                 heap::warning,
+                context.pressures(),
                 environment);
         raft.watchController(heartbeats::silence);
         readiness = new NodeReadiness(

@@ -28,6 +28,7 @@ import io.millrace.server.grpc.StandardServices;
 import io.millrace.server.health.AdminHttp;
 import io.millrace.server.health.DiagnosticsApi;
 import io.millrace.server.health.HeapWatch;
+import io.millrace.server.health.PressureMetrics;
 import io.millrace.server.health.Readiness;
 import io.millrace.server.health.StartProgress;
 import io.millrace.server.identity.CallCheck;
@@ -152,6 +153,7 @@ public final class Server implements AutoCloseable {
         config.warnings().forEach(warning -> LOG.warn("{}", SafeText.of(warning)));
         context.metrics().register(new ClockMetrics(context.environment().time()));
         context.metrics().register(heap);
+        context.metrics().register(new PressureMetrics(context.pressures()));
         closing.push(context.environment().timers().every(HeapWatch.PERIOD, heap::sample)::cancel);
         DataDirectory directory =
                 DataDirectory.open(config.data().dir(), config.node().id());

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.common.encryption.Keyring;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Environment;
+import io.millrace.common.limits.Pressures;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.raft.FatalHandler;
 import io.prometheus.client.CollectorRegistry;
@@ -15,13 +16,25 @@ import io.prometheus.client.CollectorRegistry;
  * @param fatal ends the process
  * @param remoteBlocks has the records that are not on the replicas' disks
  * @param passphraseIterations the count with which passphrases are stretched; only tests lower it
+ * @param pressures counts how often the resources that clients share were full
  */
 public record ServerContext(
         ClusterEnvironment environment,
         CollectorRegistry metrics,
         FatalHandler fatal,
         RemoteBlocks remoteBlocks,
-        int passphraseIterations) {
+        int passphraseIterations,
+        Pressures pressures) {
+
+    /** Creates the context of a server that has not been under pressure yet. */
+    public ServerContext(
+            ClusterEnvironment environment,
+            CollectorRegistry metrics,
+            FatalHandler fatal,
+            RemoteBlocks remoteBlocks,
+            int passphraseIterations) {
+        this(environment, metrics, fatal, remoteBlocks, passphraseIterations, new Pressures(environment.time()));
+    }
 
     /** Creates the context of a server whose records are all on its disks. */
     public ServerContext(ClusterEnvironment environment, CollectorRegistry metrics, FatalHandler fatal) {

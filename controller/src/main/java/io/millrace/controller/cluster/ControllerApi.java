@@ -282,6 +282,7 @@ public final class ControllerApi extends ControllerServiceGrpc.ControllerService
         if (!request.getHeapWarning().isEmpty()) {
             findings.add(Finding.Kind.HEAP.of(request.getHeapWarning()));
         }
+        findings.addAll(Finding.Kind.PRESSURE.ofAll(request.getPressuresList()));
         return findings;
     }
 

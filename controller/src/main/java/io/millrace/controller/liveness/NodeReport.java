@@ -30,7 +30,7 @@ import java.util.Set;
  * @param drainedGrowths the processes that add partitions, and need not wait for the producers on its Kafka port
  * @param jobStalls a sentence for everything else that makes no progress there
  * @param tier what it knows of the tier; empty when it has not looked yet, or its version has no tier
- * @param findings what is wrong with its certificates and its heap
+ * @param findings what is wrong with its certificates and its heap, and what its clients have filled
  */
 public record NodeReport(
         NodeId node,

@@ -46,6 +46,7 @@ public record Finding(Kind kind, String text) {
         HELD_RECORDS(Level.WARNING),
         CERTIFICATE(Level.WARNING),
         HEAP(Level.WARNING),
+        PRESSURE(Level.WARNING),
         BALANCER(Level.WARNING),
         PLACEMENT(Level.WARNING),
         EARLY_PURGE(Level.WARNING),

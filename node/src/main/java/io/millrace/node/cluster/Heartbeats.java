@@ -13,6 +13,7 @@ import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.log.LogStatus;
 import io.millrace.common.metadata.Growth;
@@ -77,6 +78,7 @@ public final class Heartbeats implements AutoCloseable {
     private final Supplier<NodeTierReport> tier;
     private final Supplier<CertificateReport> certificates;
     private final Supplier<Optional<String>> heapWarning;
+    private final Pressures pressures;
     private final AtomicBoolean underWay = new AtomicBoolean();
     private final Set<GroupId> transferring = ConcurrentHashMap.newKeySet();
     private long loadReported;
@@ -102,6 +104,7 @@ public final class Heartbeats implements AutoCloseable {
             Supplier<NodeTierReport> tier,
             Supplier<CertificateReport> certificates,
             Supplier<Optional<String>> heapWarning,
+            Pressures pressures,
             ClusterEnvironment env) {
         this.self = self;
         this.identity = identity;
@@ -117,6 +120,7 @@ public final class Heartbeats implements AutoCloseable {
         this.tier = tier;
         this.certificates = certificates;
         this.heapWarning = heapWarning;
+        this.pressures = pressures;
         this.env = env;
         clock = env.time();
         answeredNanos = clock.monotonicNanos();
@@ -266,6 +270,7 @@ public final class Heartbeats implements AutoCloseable {
                 .setTier(tier.get())
                 .setCertificates(certificates.get())
                 .setHeapWarning(heapWarning.get().orElse(""))
+                .addAllPressures(pressures.warnings())
                 .setCores(self.cores())
                 .putAllKafkaAddresses(self.kafkaAddresses());
         cluster.replicas().forEach(replica -> request.addReplicas(report(replica)));
