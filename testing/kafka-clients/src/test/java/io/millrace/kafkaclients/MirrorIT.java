@@ -811,6 +811,21 @@ class MirrorIT {
                 .containsExactly("never copied", "stale");
     }
 
+    /** To the mirror, a cluster that has deleted the stream looks like a third one that never had it. */
+    @Test
+    void aCopyIsNotCopiedAndTheRunSaysSo() {
+        east.streams().create("secondhand");
+        assertThat(toWest("run", "secondhand", "--once")).startsWith("0:");
+        assertThat(toEast("run", "secondhand", "--once")).startsWith("0:");
+        east.streams().delete("secondhand");
+
+        assertThat(toEast("run", "secondhand", "--once"))
+                .startsWith("1:")
+                .contains("a read-only copy that belongs to mirror secondhand", "--from the cluster that writes it");
+
+        assertThat(ClusterCalls.of(east.client()).streams("secondhand"::equals)).isEmpty();
+    }
+
     @Test
     void stopsAndSaysSoIfTheSourceHasDeletedRecordsOrTheStream() throws Exception {
         east.streams().create("trimmed");

@@ -1,6 +1,7 @@
 package io.millrace.mirror.cluster;
 
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.mirror.ClusterCalls;
 import io.millrace.mirror.Parallel;
 import io.millrace.proto.api.v1.MirrorStreamServiceGrpc;
@@ -193,6 +194,12 @@ public final class MirrorRun {
             Optional<StreamLayout> copy = mirror.destination.find(stream);
             StreamLayout original = mirror.original(stream);
             if (!mirror.follows(original, copy)) {
+                if (copy.isEmpty() && !original.getOwner().equals(MirrorStreams.RESTORE_OWNER)) {
+                    throw new MirrorException(
+                            "At the source, it is a read-only copy that belongs to " + original.getOwner()
+                                    + ". Give --from the cluster that writes it, or exclude it with --streams. If it was deleted here on"
+                                    + " purpose, delete that copy too.");
+                }
                 if (copy.map(StreamLayout::getSuccessor).orElse("").isEmpty()) {
                     return Optional.empty();
                 }
