@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import io.millrace.controller.registry.RegistryHost;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -69,7 +70,6 @@ import io.millrace.controller.publish.ImagePublisher;
 import io.millrace.controller.queue.QueueAdminApi;
 import io.millrace.controller.registry.RegistryApi;
 import io.millrace.controller.registry.SchemaApi;
-import io.millrace.controller.registry.SubjectAccess;
 import io.millrace.controller.sharegroup.ShareGroupApi;
 import io.millrace.controller.status.Finding;
 import io.millrace.controller.status.OverdueBackup;
@@ -127,7 +127,7 @@ public final class Controller implements AutoCloseable {
     /** Only the state machine's listener uses this. */
     private volatile boolean wasBelowFloor;
 
-    private volatile SubjectAccess subjectAccess = SubjectAccess.WITHOUT_POLICIES;
+    private volatile RegistryHost registryHost = RegistryHost.NONE;
 
     /** The components that exist once the log is available. */
     private record Running(
@@ -201,9 +201,9 @@ public final class Controller implements AutoCloseable {
                 GrpcShardEnds.ofSealed(channels, new GroupEndpoints(this::image, this::groupLeader)));
     }
 
-    /** Sets who may get the schemas of a subject by their IDs. Until then, no user may. Thread-safe. */
-    public void useSubjectAccess(SubjectAccess access) {
-        subjectAccess = access;
+    /** Connects the registry to its server. Until then, no user may get a schema by its ID. Thread-safe. */
+    public void useRegistryHost(RegistryHost host) {
+        registryHost = host;
     }
 
     private Quotas quotas() {
@@ -370,7 +370,7 @@ public final class Controller implements AutoCloseable {
                         face,
                         calls,
                         stateMachine::registry,
-                        (caller, subject) -> subjectAccess.mayDescribe(caller, subject),
+                        () -> registryHost,
                         threads.registry(),
                         env.time()),
                 new EncryptionApi(face, calls, encryption, keys, commands),

@@ -1,5 +1,6 @@
 package io.millrace.controller;
 
+import io.millrace.controller.registry.RegistryApi;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.id.NodeId;
 import java.util.concurrent.Executor;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * @param processes runs processes and duties, one task at a time
  * @param publisher sends to followers, one task at a time
  * @param groups coordinates consumer groups, one task at a time
- * @param registry parses and checks schemas, one task at a time
+ * @param registry parses and checks schemas, one task of each of the registry's queues at a time
  * @param stop ends the threads
  */
 record ControllerThreads(Executor processes, Executor publisher, Executor groups, Executor registry, Runnable stop) {
@@ -24,7 +25,7 @@ record ControllerThreads(Executor processes, Executor publisher, Executor groups
         ExecutorService processes = single("millrace-controller-" + self);
         ExecutorService publisher = single("millrace-image-" + self);
         ExecutorService groups = single("millrace-groups-" + self);
-        ExecutorService registry = single("millrace-registry-" + self);
+        ExecutorService registry = pool("millrace-registry-" + self, RegistryApi.THREADS);
         return new ControllerThreads(processes, publisher, groups, registry, () -> {
             processes.shutdown();
             publisher.shutdown();
@@ -38,9 +39,13 @@ record ControllerThreads(Executor processes, Executor publisher, Executor groups
     }
 
     private static ExecutorService single(String name) {
+        return pool(name, 1);
+    }
+
+    private static ExecutorService pool(String name, int threads) {
         return new ThreadPoolExecutor(
-                1,
-                1,
+                threads,
+                threads,
                 0,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),

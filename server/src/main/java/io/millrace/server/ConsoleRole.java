@@ -61,7 +61,8 @@ final class ConsoleRole implements AutoCloseable {
                     endpoint.channel(),
                     channels,
                     visitors,
-                    context.environment());
+                    context.environment(),
+context.pressures());
         } catch (IOException e) {
             endpoint.close();
             throw new IOException(

@@ -1,5 +1,8 @@
 package io.millrace.server;
 
+import io.millrace.common.limits.Pressures;
+import io.millrace.common.limits.Pressure;
+import io.millrace.controller.registry.RegistryHost;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.access.ArnScope;
 import io.millrace.common.encryption.MasterKeys;
@@ -102,8 +105,8 @@ final class ControllerRole implements AutoCloseable {
         authors = Optional.of(AuthorWatch.start(controller.backend(), denials, timers));
     }
 
-    void useSubjectAccess(SubjectAccess access) {
-        controller.useSubjectAccess(access);
+    void useSubjectAccess(SubjectAccess access, Pressures pressures) {
+        controller.useRegistryHost(new RegistryHost(access, () -> pressures.note(Pressure.SCHEMA_REGISTRY)));
     }
 
     /** Services for everybody. */

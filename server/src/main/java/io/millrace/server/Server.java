@@ -224,7 +224,7 @@ public final class Server implements AutoCloseable {
         PublicServices.verify(open, this::serves);
         CallerGuard guard = new CallerGuard(config, context, live, roles.usableImage(cluster));
         closing.push(guard::close);
-        roles.controller().ifPresent(role -> role.useSubjectAccess(guard.subjectAccess()));
+        roles.controller().ifPresent(role -> role.useSubjectAccess(guard.subjectAccess(), context.pressures()));
         roles.controller()
                 .ifPresent(role -> role.useDenials(
                         guard.readDenials(), context.environment().timers()));

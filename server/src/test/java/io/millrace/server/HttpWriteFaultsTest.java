@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import io.millrace.common.limits.Pressures;
+import io.millrace.common.limits.Pressure;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -75,7 +77,9 @@ class HttpWriteFaultsTest {
             {"records": [{"key": "YQ==", "value": ""}, {"key": "Yg==", "value": ""}, {"key": "YQ==", "value": ""}]}""";
 
     private final List<Append> appends = new CopyOnWriteArrayList<>();
-    private final List<AutoCloseable> opened = new ArrayList<>();
+    private final SystemEnvironment environment = new SystemEnvironment();
+    private final Pressures pressures = new Pressures(environment.time());
+    private final List<AutoCloseable> opened = new ArrayList<>(List.of(environment));
     private final CollectorRegistry metrics = new CollectorRegistry();
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger dryRuns = new AtomicInteger();
@@ -222,22 +226,34 @@ class HttpWriteFaultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1018", "1000000, 32"})
-    void stalledWritesAreBoundedAndLookupsGoOn(int bytes, int room) throws IOException {
+    @CsvSource({"1, 509", "1000000, 16"})
+    void stalledWritesAreBoundedAndOtherRequestsGoOn(int bytes, int room) throws IOException {
         start(WriteAccess.ANONYMOUS);
         String body = "x".repeat(bytes);
         for (int i = 0; i < room; i++) {
             post("/topics/s", body);
+            // A write reserves in two steps, so the number that fit depends on their order.
+            if (bytes > 1 || i >= room - 10) {
+                append(i);
+            }
         }
-        append(room - 1);
 
         assertThat(response(post("/topics/s", body))).startsWith("HTTP/1.1 429");
         assertThat(connections).hasValue(room);
+        assertThat(pressures.warnings()).containsExactly(Pressure.HTTP_WRITES.sentences());
         assertLookupsSucceed();
+        assertThat(response(post("/topics/absent", body))).startsWith("HTTP/1.1 404");
 
         appends.forEach(append -> append.respond(""));
         Await.until("all is released", () -> metrics.getSampleValue("millrace_registry_write_bytes_in_flight") == 0);
         assertThat(connections).hasValue(0);
+    }
+
+    @Test
+    void schemasAreListedOneByOneIfTheControllerKnowsNoOtherWay() throws IOException {
+        start(WriteAccess.DISABLED);
+
+        assertThat(response(send("GET /schemas HTTP/1.1\r\nHost: h\r\n\r\n"))).startsWith("HTTP/1.1 200").endsWith("[]");
     }
 
     @Test
@@ -357,8 +373,6 @@ class HttpWriteFaultsTest {
         InProcessEndpoint endpoint = new InProcessEndpoint(
                 "writes-" + port, List.of(shards.bindService(), emptyRegistry()), List.of(), Runnable::run);
         opened.add(endpoint);
-        SystemEnvironment environment = new SystemEnvironment();
-        opened.add(environment);
         RegistryPort registry = new RegistryPort(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                 Optional.empty(),
@@ -367,15 +381,16 @@ class HttpWriteFaultsTest {
                 new Anybody(),
                 new WriteContext(access, () -> image, Counted::new),
                 environment,
+                pressures,
                 metrics);
         opened.add(registry);
         return registry;
     }
 
-    /** Gives every call an empty response. */
+    /** Gives every call of version 0.2 an empty response. */
     private static ServerServiceDefinition emptyRegistry() {
         ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(RegistryServiceGrpc.SERVICE_NAME);
-        RegistryServiceGrpc.getServiceDescriptor().getMethods().forEach(method -> addEmpty(service, method));
+        RegistryServiceGrpc.getServiceDescriptor().getMethods().stream().filter(method -> !method.equals(RegistryServiceGrpc.getListSchemaVersionsMethod())).forEach(method -> addEmpty(service, method));
         return service.build();
     }
 

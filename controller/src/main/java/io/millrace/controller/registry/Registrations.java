@@ -52,24 +52,46 @@ final class Registrations {
         this.time = time;
     }
 
-    Decision<SchemaVersion> register(RegistryState state, RegisterSchemaRequest request) {
-        String subject = request.getSubject();
-        Subjects.validate(subject);
+    /** Returns the version that a registration would find, without any check of compatibility. */
+    Optional<SchemaVersion> registered(RegistryState state, RegisterSchemaRequest request) {
+        return existing(state, request, candidate(state, request));
+    }
+
+    private Candidate candidate(RegistryState state, RegisterSchemaRequest request) {
+        Subjects.validate(request.getSubject());
         if (request.getId() < 0 || request.getVersion() < 0) {
             throw RegistryError.INVALID_VERSION.exception("IDs and versions cannot exceed " + Integer.MAX_VALUE + ".");
         }
-        RegistrySettings settings = Settings.effective(state, subject);
-        boolean importing = settings.getMode() == RegistryMode.REGISTRY_MODE_IMPORT;
-        boolean normalize = request.getNormalize() || (settings.getNormalize() && !importing);
-        Candidate candidate = compiler.compile(state, request.getSource(), normalize);
-        Optional<StoredVersion> existing = matches(state, subject, candidate, normalize)
-                .filter(version -> !version.getDeleted() || (importing && request.getVersion() != 0))
+        return compiler.compile(state, request.getSource(), normalizes(state, request));
+    }
+
+    private static boolean imports(RegistryState state, RegisterSchemaRequest request) {
+        return Settings.effective(state, request.getSubject()).getMode() == RegistryMode.REGISTRY_MODE_IMPORT;
+    }
+
+    private static boolean normalizes(RegistryState state, RegisterSchemaRequest request) {
+        return request.getNormalize()
+                || (Settings.effective(state, request.getSubject()).getNormalize() && !imports(state, request));
+    }
+
+    private Optional<SchemaVersion> existing(RegistryState state, RegisterSchemaRequest request, Candidate candidate) {
+        return matches(state, request.getSubject(), candidate, normalizes(state, request))
+                .filter(version -> !version.getDeleted() || (imports(state, request) && request.getVersion() != 0))
                 .filter(version -> request.getId() == 0 || request.getId() == version.getId())
                 .filter(version -> request.getVersion() == 0 || request.getVersion() == version.getVersion())
-                .findFirst();
+                .findFirst()
+                .map(version -> RegistryViews.version(state, version));
+    }
+
+    Decision<SchemaVersion> register(RegistryState state, RegisterSchemaRequest request) {
+        Candidate candidate = candidate(state, request);
+        Optional<SchemaVersion> existing = existing(state, request, candidate);
         if (existing.isPresent()) {
-            return new Decision<>(List.of(), RegistryViews.version(state, existing.get()));
+            return new Decision<>(List.of(), existing.get());
         }
+        String subject = request.getSubject();
+        RegistrySettings settings = Settings.effective(state, subject);
+        boolean importing = imports(state, request);
         Settings.requireWritable(state, subject);
         int number = versionNumber(state, request, importing);
         int id = importing ? importedId(state, request, candidate) : id(state, request, candidate);

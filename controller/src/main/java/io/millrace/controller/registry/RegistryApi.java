@@ -1,10 +1,19 @@
 package io.millrace.controller.registry;
 
+import io.millrace.proto.api.v1.ListSchemaVersionsResponse;
+import io.millrace.proto.api.v1.ListSchemaVersionsRequest;
+import io.millrace.proto.api.v1.CheckSchemaRequest;
+import io.millrace.proto.api.v1.FindSchemaVersionRequest;
+import io.millrace.proto.api.v1.UpdateRegistryConfigRequest;
+import io.millrace.controller.registry.RegistryQueue.Tools;
+import io.millrace.controller.registry.RegistryQueue.Ticket;
+import io.millrace.controller.calls.ServiceBinder;
+import io.grpc.MethodDescriptor;
+import java.util.Optional;
 import com.google.protobuf.Message;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
-import io.millrace.common.auth.Callers;
 import io.millrace.common.delivery.Schemas;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
@@ -45,10 +54,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * RegistryService on a controller. The leader parses, checks and decides on the registry's thread, and logs only the result, so
- * replicas never depend on a parser's version. Handlers do not block.
+ * RegistryService on a controller. The leader parses, checks and decides on the registry's threads, and logs only the result, so
+ * replicas never depend on a parser's version. Lookups, checks and changes have a queue each, and never wait for each other. Handlers do not block.
  */
 public final class RegistryApi implements BindableService {
+
+    /** The number of threads that the service needs. */
+    public static final int THREADS = 3;
 
     private static final int MAX_LISTED_VERSIONS = 10_000;
     private static final Comparator<StoredVersion> OLDEST_LIVE =
@@ -58,50 +70,54 @@ public final class RegistryApi implements BindableService {
     private final AdminCalls calls;
     private final Supplier<RegistryState> state;
     private final SubjectAccess access;
-    private final Executor thread;
-    private final RegistryQueue queue;
+    private final Executor threads;
+    private final RegistryQueue lookups;
+    private final RegistryQueue checks;
+    private final RegistryQueue changes;
 
-    // Both are used only on the registry's thread.
-    private final SchemaCompiler compiler = new SchemaCompiler();
-    private final Registrations registrations;
+    /** Computes a result from the latest state when its request has its turn. */
+    private interface Step<Q, A> {
+        A apply(Tools tools, RegistryState now, Q request);
+    }
 
     /**
      * Creates the service.
      *
      * @param state the latest state that this controller has applied
-     * @param thread runs one task at a time
+     * @param threads runs {@link #THREADS} tasks at once
      */
     public RegistryApi(
             AdminBackend backend,
             AdminCalls calls,
             Supplier<RegistryState> state,
-            SubjectAccess access,
-            Executor thread,
+            Supplier<RegistryHost> host,
+            Executor threads,
             TimeSource time) {
         this.backend = backend;
         this.calls = calls;
         this.state = state;
-        this.access = access;
-        this.thread = thread;
-        queue = new RegistryQueue(thread);
-        registrations = new Registrations(compiler, time);
+        this.threads = threads;
+        access = (caller, subject) -> host.get().access().mayDescribe(caller, subject);
+        Runnable onPressure = () -> host.get().onPressure().run();
+        lookups = new RegistryQueue("lookups", threads, time, onPressure);
+        checks = new RegistryQueue("compatibility checks", threads, time, onPressure);
+        changes = new RegistryQueue("changes", threads, time, onPressure);
     }
 
     @Override
     public ServerServiceDefinition bindService() {
-        return calls.bind(RegistryServiceGrpc.getServiceDescriptor())
-                .readLater(RegistryServiceGrpc.getRegisterSchemaMethod(), deciding(this::register))
-                .readLater(RegistryServiceGrpc.getImportSchemaGuidMethod(), deciding(this::importGuid))
-                .readLater(RegistryServiceGrpc.getDeleteSubjectMethod(), deciding(this::delete))
-                .readLater(RegistryServiceGrpc.getUpdateRegistryConfigMethod(), deciding(Settings::update))
-                .readLater(
-                        RegistryServiceGrpc.getFindSchemaVersionMethod(),
-                        parsing((now, request) ->
-                                version(now, registrations.find(now, request), request.getSerialized())))
-                .readLater(RegistryServiceGrpc.getCheckSchemaMethod(), parsing(registrations::check))
-                .readLater(RegistryServiceGrpc.getGetSchemaVersionMethod(), this::schemaVersion)
-                .local(RegistryServiceGrpc.getGetRegisteredSchemaMethod(), this::getRegisteredSchema)
-                .readLater(RegistryServiceGrpc.getListSubjectsMethod(), parsing(RegistryViews::list))
+        ServiceBinder service = calls.bind(RegistryServiceGrpc.getServiceDescriptor());
+        bind(service, RegistryServiceGrpc.getRegisterSchemaMethod(), RegisterSchemaRequest::getSubject, this::register);
+        bind(service, RegistryServiceGrpc.getImportSchemaGuidMethod(), ImportSchemaGuidRequest::getSubject, changing(this::importGuid));
+        bind(service, RegistryServiceGrpc.getDeleteSubjectMethod(), DeleteSubjectRequest::getSubject, changing((_, now, request) -> delete(now, request)));
+        bind(service, RegistryServiceGrpc.getUpdateRegistryConfigMethod(), UpdateRegistryConfigRequest::getSubject, changing((_, now, request) -> Settings.update(now, request)));
+        bind(service, RegistryServiceGrpc.getFindSchemaVersionMethod(), FindSchemaVersionRequest::getSubject, reading(lookups, RegistryApi::find));
+        bind(service, RegistryServiceGrpc.getCheckSchemaMethod(), CheckSchemaRequest::getSubject,
+                reading(checks, (tools, now, request) -> tools.registrations().check(now, request)));
+        bind(service, RegistryServiceGrpc.getGetSchemaVersionMethod(), GetSchemaVersionRequest::getSubject, this::schemaVersion);
+        bind(service, RegistryServiceGrpc.getListSubjectsMethod(), _ -> "", reading(lookups, (_, now, request) -> RegistryViews.list(now, request)));
+        bind(service, RegistryServiceGrpc.getListSchemaVersionsMethod(), _ -> "", this::listVersions);
+        return service.local(RegistryServiceGrpc.getGetRegisteredSchemaMethod(), this::getRegisteredSchema)
                 .read(
                         RegistryServiceGrpc.getDescribeSubjectMethod(),
                         request -> RegistryViews.describe(state.get(), request))
@@ -109,7 +125,37 @@ public final class RegistryApi implements BindableService {
                 .build();
     }
 
-    private Decision<SchemaVersion> register(RegistryState now, RegisterSchemaRequest request) {
+    /** The ticket is made at once, because the handler runs on a thread that does not know the caller. */
+    private <Q extends Message, A> void bind(
+            ServiceBinder service,
+            MethodDescriptor<Q, A> method,
+            Function<Q, String> subject,
+            BiFunction<Ticket, Q, CompletableFuture<A>> handler) {
+        service.local(method, (request, caller) -> {
+            Ticket ticket = Ticket.current(subject.apply(request), request);
+            calls.readLater(method, request, caller, it -> handler.apply(ticket, it));
+        });
+    }
+
+    /** Every producer registers its schema when it starts, so most registrations are lookups. */
+    private CompletableFuture<SchemaVersion> register(Ticket ticket, RegisterSchemaRequest request) {
+        return lookups.supply(ticket, tools -> {
+                    RegistryState now = state.get();
+                    requireName(now, request);
+                    return request.getCompatibilityValue() == 0
+                            ? tools.registrations().registered(now, request)
+                            : Optional.<SchemaVersion>empty();
+                })
+                .thenCompose(known -> known.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> changing(this::addVersion).apply(ticket, request)));
+    }
+
+    private Decision<SchemaVersion> addVersion(Tools tools, RegistryState now, RegisterSchemaRequest request) {
+        requireName(now, request);
+        return Settings.withLevel(now, request, tools.registrations().register(now, request));
+    }
+
+    private void requireName(RegistryState now, RegisterSchemaRequest request) {
         String subject = request.getSubject();
         if (request.getOnlyNew() && now.isLive(subject)) {
             throw new MillraceException(
@@ -117,12 +163,11 @@ public final class RegistryApi implements BindableService {
                     "The schema " + subject + " already exists. Choose another name, or change it.");
         }
         requireNoColumnList(now, subject);
-        return Settings.withLevel(now, request, registrations.register(now, request));
     }
 
-    private Decision<SchemaVersion> importGuid(RegistryState now, ImportSchemaGuidRequest request) {
+    private Decision<SchemaVersion> importGuid(Tools tools, RegistryState now, ImportSchemaGuidRequest request) {
         requireNoColumnList(now, request.getSubject());
-        return registrations.importGuid(now, request);
+        return tools.registrations().importGuid(now, request);
     }
 
     private void requireNoColumnList(RegistryState now, String subject) {
@@ -145,22 +190,35 @@ public final class RegistryApi implements BindableService {
         return decision;
     }
 
-    private CompletableFuture<SchemaVersion> schemaVersion(GetSchemaVersionRequest request) {
-        return request.getSerialized()
-                ? parsing(this::requestedVersion).apply(request)
-                : CompletableFuture.completedFuture(requestedVersion(state.get(), request));
+    private static SchemaVersion find(Tools tools, RegistryState now, FindSchemaVersionRequest request) {
+        SchemaVersion found = RegistryViews.version(now, tools.registrations().find(now, request));
+        return request.getSerialized() ? serialized(tools, now, found) : found;
     }
 
-    private SchemaVersion requestedVersion(RegistryState now, GetSchemaVersionRequest request) {
-        return version(
-                now,
-                Subjects.version(now, request.getSubject(), request.getVersion(), request.getIncludeDeleted()),
-                request.getSerialized());
+    private CompletableFuture<SchemaVersion> schemaVersion(Ticket ticket, GetSchemaVersionRequest request) {
+        RegistryState now = state.get();
+        SchemaVersion found = RegistryViews.version(
+                now, Subjects.version(now, request.getSubject(), request.getVersion(), request.getIncludeDeleted()));
+        return request.getSerialized()
+                ? lookups.supply(ticket, tools -> serialized(tools, now, found))
+                : CompletableFuture.completedFuture(found);
+    }
+
+    private CompletableFuture<ListSchemaVersionsResponse> listVersions(Ticket ticket, ListSchemaVersionsRequest request) {
+        return lookups.supply(ticket, tools -> {
+            RegistryState now = state.get();
+            return RegistryViews.list(
+                    now,
+                    request,
+                    subject -> access.mayDescribe(ticket.caller(), subject),
+                    version -> request.getSerialized() ? serialized(tools, now, version) : version);
+        });
     }
 
     /** An ID always means the same schema, so a controller that has it responds even without a leader. */
     private void getRegisteredSchema(GetRegisteredSchemaRequest request, StreamObserver<RegisteredSchema> caller) {
-        Caller asking = Callers.current();
+        Ticket ticket = Ticket.current(request.getId() + " " + request.getGuid(), request);
+        Caller asking = ticket.caller();
         RegistryState known = state.get();
         if ((request.getIncludeVersions() && !request.getOnlyFirstVersion())
                 || visible(known, request, asking).isEmpty()) {
@@ -168,11 +226,11 @@ public final class RegistryApi implements BindableService {
                     RegistryServiceGrpc.getGetRegisteredSchemaMethod(),
                     request,
                     caller,
-                    parsing((now, it) -> schema(now, it, asking)));
+                    it -> queuedSchema(ticket, state.get(), it));
             return;
         }
         CompletableFuture<RegisteredSchema> response = request.getSerialized()
-                ? queue.submit(0, () -> CompletableFuture.completedFuture(schema(known, request, asking)))
+                ? queuedSchema(ticket, known, request)
                 : CompletableFuture.completedFuture(schema(known, request, asking));
         var unused = response.whenComplete((schema, failure) -> {
             if (failure == null) {
@@ -181,6 +239,13 @@ public final class RegistryApi implements BindableService {
             } else {
                 caller.onError(GrpcErrors.toStatus(failure));
             }
+        });
+    }
+
+    private CompletableFuture<RegisteredSchema> queuedSchema(Ticket ticket, RegistryState now, GetRegisteredSchemaRequest request) {
+        return lookups.supply(ticket, tools -> {
+            RegisteredSchema schema = schema(now, request, ticket.caller());
+            return request.getSerialized() ? serialized(tools, now, schema) : schema;
         });
     }
 
@@ -226,7 +291,7 @@ public final class RegistryApi implements BindableService {
                         ErrorCode.ACCESS_DENIED,
                         asking.getPrincipal() + " needs millrace:DescribeSchema on a subject that has schema " + name
                                 + "."));
-        RegisteredSchema.Builder response = shown(now, schema, request.getSerialized()).toBuilder();
+        RegisteredSchema.Builder response = RegistryViews.schema(schema).toBuilder();
         String guid = request.getGuid().toLowerCase(Locale.ROOT);
         if (request.hasGuid()) {
             // Clients cache a schema under the GUID of the response.
@@ -248,19 +313,18 @@ public final class RegistryApi implements BindableService {
         return response.build();
     }
 
-    private SchemaVersion version(RegistryState now, StoredVersion version, boolean serialized) {
-        return RegistryViews.version(now, version).toBuilder()
-                .setSchema(shown(now, now.schemaOf(version), serialized))
-                .build();
+    private static SchemaVersion serialized(Tools tools, RegistryState now, SchemaVersion version) {
+        return version.toBuilder().setSchema(serialized(tools, now, version.getSchema())).build();
     }
 
-    private RegisteredSchema shown(RegistryState now, StoredSchema schema, boolean serialized) {
-        RegisteredSchema.Builder shown = RegistryViews.schema(schema).toBuilder();
-        if (serialized && RegistryViews.type(schema) == SchemaType.SCHEMA_TYPE_PROTOBUF) {
-            shown.getSourceBuilder().setText(((ProtobufSchema) compiler.parsed(now, schema)).base64());
-            compiler.trim();
+    /** Replaces the text of a Protobuf schema with its descriptor. */
+    private static RegisteredSchema serialized(Tools tools, RegistryState now, RegisteredSchema schema) {
+        if (schema.getSource().getType() != SchemaType.SCHEMA_TYPE_PROTOBUF) {
+            return schema;
         }
-        return shown.build();
+        tools.compiler().trim();
+        ProtobufSchema parsed = (ProtobufSchema) tools.compiler().parsed(now, now.schema(schema.getId()).orElseThrow());
+        return schema.toBuilder().setSource(schema.getSource().toBuilder().setText(parsed.base64())).build();
     }
 
     private RegistryConfig getRegistryConfig(GetRegistryConfigRequest request) {
@@ -271,23 +335,18 @@ public final class RegistryApi implements BindableService {
     }
 
     /** Returns the handler of a read that takes too long for the controller's main thread. */
-    private <Q extends Message, A> Function<Q, CompletableFuture<A>> parsing(BiFunction<RegistryState, Q, A> response) {
-        return deciding((now, request) -> new Decision<>(List.of(), response.apply(now, request)));
+    private <Q, A> BiFunction<Ticket, Q, CompletableFuture<A>> reading(RegistryQueue queue, Step<Q, A> response) {
+        return (ticket, request) -> queue.supply(ticket, tools -> response.apply(tools, state.get(), request));
     }
 
-    private <Q extends Message, A> Function<Q, CompletableFuture<A>> deciding(
-            BiFunction<RegistryState, Q, Decision<A>> decider) {
-        return request -> queue.submit(request.getSerializedSize(), () -> commit(now -> decider.apply(now, request)));
+    private <Q, A> BiFunction<Ticket, Q, CompletableFuture<A>> changing(Step<Q, Decision<A>> decider) {
+        return (ticket, request) -> changes.submit(ticket, tools -> {
+            RegistryState now = state.get();
+            return commit(now, decider.apply(tools, now, request));
+        });
     }
 
-    private <A> CompletableFuture<A> commit(Function<RegistryState, Decision<A>> decider) {
-        RegistryState now = state.get();
-        Decision<A> decision;
-        try {
-            decision = decider.apply(now);
-        } finally {
-            compiler.trim();
-        }
+    private <A> CompletableFuture<A> commit(RegistryState now, Decision<A> decision) {
         if (decision.records().isEmpty()) {
             return CompletableFuture.completedFuture(decision.response());
         }
@@ -298,6 +357,6 @@ public final class RegistryApi implements BindableService {
                         .addAllRecords(decision.records()))
                 .build();
         // The response may be large, so it is not sent by the log's thread.
-        return backend.propose(entry).thenApplyAsync(done -> decision.response(), thread);
+        return backend.propose(entry).thenApplyAsync(done -> decision.response(), threads);
     }
 }

@@ -1,5 +1,12 @@
 package io.millrace.controller.registry;
 
+import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
+import java.util.NavigableMap;
+import java.util.Iterator;
+import io.millrace.proto.api.v1.ListSchemaVersionsResponse;
+import io.millrace.proto.api.v1.ListSchemaVersionsRequest;
 import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.proto.api.v1.DescribeSubjectRequest;
 import io.millrace.proto.api.v1.ListSubjectsRequest;
@@ -21,6 +28,9 @@ import java.util.Objects;
 final class RegistryViews {
 
     private static final int PAGE_SIZE = 2_000;
+
+    /** A page of versions ends once it has this size. */
+    private static final int PAGE_BYTES = 1 << 20;
 
     private RegistryViews() {}
 
@@ -57,9 +67,7 @@ final class RegistryViews {
     }
 
     static ListSubjectsResponse list(RegistryState state, ListSubjectsRequest request) {
-        String first = request.getAfter().compareTo(request.getPrefix()) > 0 ? request.getAfter() : request.getPrefix();
-        List<String> names = state.subjectsFrom(first)
-                .takeWhile(name -> name.startsWith(request.getPrefix()))
+        List<String> names = subjects(state, request.getPrefix(), request.getAfter())
                 .filter(name -> !name.equals(request.getAfter()))
                 .filter(name -> request.getIncludeDeleted() || state.isLive(name))
                 .limit(PAGE_SIZE + 1)
@@ -71,6 +79,45 @@ final class RegistryViews {
                         .toList())
                 .setHasMore(names.size() > PAGE_SIZE)
                 .build();
+    }
+
+    /**
+     * Returns a page of versions.
+     *
+     * @param visible selects the subjects
+     * @param shown gives each version its final form
+     */
+    static ListSchemaVersionsResponse list(
+            RegistryState state, ListSchemaVersionsRequest request, Predicate<String> visible, UnaryOperator<SchemaVersion> shown) {
+        Iterator<StoredVersion> versions = subjects(state, request.getPrefix(), request.getAfterSubject())
+                .filter(visible)
+                .flatMap(subject -> listed(state, subject, request))
+                .skip(Integer.toUnsignedLong(request.getSkip()))
+                .iterator();
+        int limit = request.getLimit() > 0 ? Math.min(request.getLimit(), PAGE_SIZE) : PAGE_SIZE;
+        ListSchemaVersionsResponse.Builder page = ListSchemaVersionsResponse.newBuilder();
+        long bytes = 0;
+        while (versions.hasNext() && page.getVersionsCount() < limit && bytes < PAGE_BYTES) {
+            SchemaVersion version = shown.apply(version(state, versions.next()));
+            page.addVersions(version);
+            bytes += version.getSerializedSize();
+        }
+        return page.setHasMore(versions.hasNext()).build();
+    }
+
+    private static Stream<StoredVersion> listed(RegistryState state, String subject, ListSchemaVersionsRequest request) {
+        NavigableMap<Integer, StoredVersion> all = state.versions(subject);
+        if (subject.equals(request.getAfterSubject())) {
+            all = all.tailMap(request.getAfterVersion(), false);
+        }
+        return (request.getLatestOnly() ? all.descendingMap() : all).values().stream()
+                .filter(version -> request.getIncludeDeleted() || !version.getDeleted())
+                .limit(request.getLatestOnly() ? 1 : Long.MAX_VALUE);
+    }
+
+    /** Returns the subjects that have a prefix, from a name on. */
+    private static Stream<String> subjects(RegistryState state, String prefix, String first) {
+        return state.subjectsFrom(first.compareTo(prefix) > 0 ? first : prefix).takeWhile(name -> name.startsWith(prefix));
     }
 
     static SubjectDescription describe(RegistryState state, DescribeSubjectRequest request) {

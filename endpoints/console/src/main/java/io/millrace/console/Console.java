@@ -1,5 +1,10 @@
 package io.millrace.console;
 
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import io.millrace.common.concurrent.FairQueue;
+import io.millrace.common.limits.Pressures;
+import io.millrace.common.limits.Pressure;
 import io.grpc.Channel;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.DaemonThreads;
@@ -7,22 +12,18 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.grpc.Channels;
 import io.millrace.web.WebServer;
 import java.io.IOException;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** The console of one server. Thread-safe. */
 public final class Console implements AutoCloseable {
 
-    private static final int THREADS = 8;
-    private static final int WAITING = 64;
-    private static final long IDLE_SECONDS = 60;
+    private static final FairQueue.Size REQUESTS =
+ new FairQueue.Size(8, 144, "the console is handling too many requests; try again");
 
     private final WebServer web;
     private final Samples samples;
-    private final ThreadPoolExecutor executor;
+    private final ExecutorService executor;
 
-    private Console(WebServer web, Samples samples, ThreadPoolExecutor executor) {
+    private Console(WebServer web, Samples samples, ExecutorService executor) {
         this.web = web;
         this.samples = samples;
         this.executor = executor;
@@ -36,19 +37,14 @@ public final class Console implements AutoCloseable {
      * @throws IOException when the port cannot be opened
      */
     public static Console start(
-            ConsoleSettings settings, Channel services, Channels nodes, Guard guard, Environment environment)
+            ConsoleSettings settings, Channel services, Channels nodes, Guard guard, Environment environment, Pressures pressures)
             throws IOException {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(WAITING),
-                DaemonThreads.numbered("millrace-console-"));
-        executor.allowCoreThreadTimeOut(true);
+        // The queue's slots, and the one renewal of the samples, limit the number of threads.
+        ExecutorService executor = Executors.newCachedThreadPool(DaemonThreads.numbered("millrace-console-"));
+        FairQueue requests = new FairQueue(REQUESTS, executor, environment.time(), () -> pressures.note(Pressure.CONSOLE));
         Viewer server = Viewer.of(Callers.AS_SERVER, services, guard);
         Samples samples = new Samples(server, nodes, environment, executor);
-        Site site = new Site(settings, services, guard, environment, executor, server, samples);
+        Site site = new Site(settings, services, guard, environment, requests, server, samples);
         try {
             WebServer web = WebServer.start(
                     "millrace-console-http",

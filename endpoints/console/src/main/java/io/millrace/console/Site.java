@@ -1,5 +1,8 @@
 package io.millrace.console;
 
+import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.concurrent.FairQueue;
+import io.millrace.common.limits.Lane;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Channel;
 import io.millrace.common.auth.Callers;
@@ -17,8 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +36,7 @@ final class Site {
     private final Channel services;
     private final Guard guard;
     private final Environment environment;
-    private final Executor executor;
+    private final FairQueue requests;
     private final Sessions sessions;
     private final Origins origins;
     private final SignIn signIn;
@@ -48,7 +49,7 @@ final class Site {
      * Creates the site.
      *
      * @param services the public API, which trusts the caller identity that the site passes
-     * @param executor runs the calls, which block on the cluster
+     * @param requests runs the calls, which block on the cluster
      * @param server makes calls with the identity of a server of the cluster
      */
     Site(
@@ -56,14 +57,14 @@ final class Site {
             Channel services,
             Guard guard,
             Environment environment,
-            Executor executor,
+            FairQueue requests,
             Viewer server,
             Samples samples) {
         this.settings = settings;
         this.services = services;
         this.guard = guard;
         this.environment = environment;
-        this.executor = executor;
+        this.requests = requests;
         this.server = server;
         this.samples = samples;
         EndedSessions ended =
@@ -78,15 +79,11 @@ final class Site {
         if (!request.path().startsWith(API)) {
             return CompletableFuture.completedFuture(file(request));
         }
-        try {
-            return CompletableFuture.supplyAsync(() -> api(request), executor)
-                    .thenCompose(answer -> answer.status() == 401 ? later(request, answer) : now(answer));
-        } catch (RejectedExecutionException e) {
-            return now(refusal(
-                    request,
-                    new MillraceException(
-                            ErrorCode.OVERLOADED, "the console is handling too many requests; try again")));
-        }
+        // Behind a proxy, only the cookie tells visitors apart.
+        Lane lane = new Lane(request.address() + " " + request.headers().apply("cookie").orElse(""), request.path());
+        return requests.supply(lane, 1, () -> api(request))
+                .exceptionally(failure -> refusal(request, GrpcErrors.fromStatus(GrpcErrors.unwrap(failure))))
+                .thenCompose(answer -> answer.status() == 401 ? later(request, answer) : now(answer));
     }
 
     private static CompletionStage<Answer> now(Answer answer) {

@@ -103,10 +103,16 @@ record Exchange(Request request, List<String> variables, Calls calls) {
 
     /** Applies the parameters {@code offset} and {@code limit}. A negative limit means none. */
     <T> List<T> page(Stream<T> all) {
+        return all.skip(offset()).limit(limit()).toList();
+    }
+
+    int offset() {
+        return Math.max(0, number(parameter("offset")));
+    }
+
+    int limit() {
         int limit = number(parameter("limit"));
-        return all.skip(Math.max(0, number(parameter("offset"))))
-                .limit(limit < 0 ? Long.MAX_VALUE : limit)
-                .toList();
+        return limit < 0 ? Integer.MAX_VALUE : limit;
     }
 
     JsonNode body() {

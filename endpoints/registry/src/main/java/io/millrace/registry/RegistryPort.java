@@ -1,5 +1,11 @@
 package io.millrace.registry;
 
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import io.millrace.common.concurrent.FairQueue;
+import io.millrace.common.limits.Lane;
+import io.millrace.common.limits.Pressures;
+import io.millrace.common.limits.Pressure;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.millrace.common.auth.Callers;
@@ -20,7 +26,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -42,16 +47,26 @@ public final class RegistryPort implements AutoCloseable {
     private static final String PRODUCE = "Produce";
     private static final int THREADS = 8;
     private static final int MAX_WAITING = 4096;
+    private static final String FULL = "Too many requests are waiting. Try again later.";
+    private static final FairQueue.Size READS = new FairQueue.Size(2 * THREADS, MAX_WAITING, FULL);
+    private static final FairQueue.Size CHECKS = new FairQueue.Size(THREADS, MAX_WAITING, FULL);
+
+    /** Only the controller can tell a repeated registration from one that needs a check, so many must reach it. */
+    private static final FairQueue.Size CHANGES = new FairQueue.Size(128, MAX_WAITING, FULL);
 
     private final Channel services;
     private final Authenticator authenticator;
     private final Environment environment;
     private final Counter requests;
 
-    /** Consumers need only GET requests, which therefore do not wait behind slow checks. */
-    private final ThreadPoolExecutor readers = pool("millrace-registry-get-");
+    /** The slots of the three queues limit the number of threads. */
+    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.numbered("millrace-registry-call-"));
 
-    private final ThreadPoolExecutor writers = pool("millrace-registry-post-");
+    // Consumers need only the first, and producers the first two.
+    private final FairQueue reads;
+    private final FairQueue changes;
+    private final FairQueue checks;
+
     private final ThreadPoolExecutor producers = pool("millrace-registry-produce-");
     private final Writes writes;
     private final WebServer web;
@@ -72,6 +87,7 @@ public final class RegistryPort implements AutoCloseable {
             Authenticator authenticator,
             WriteContext writeContext,
             Environment environment,
+            Pressures pressures,
             CollectorRegistry metrics)
             throws IOException {
         this.services = services;
@@ -84,7 +100,11 @@ public final class RegistryPort implements AutoCloseable {
                 .register(metrics);
         WebServer.Limits limits =
                 idleTimeout.compareTo(LIMITS.idleTimeout()) > 0 ? LIMITS.withIdleTimeout(idleTimeout) : LIMITS;
-        writes = new Writes(writeContext, services, environment, producers, metrics);
+        Runnable onPressure = () -> pressures.note(Pressure.SCHEMA_REGISTRY);
+        reads = new FairQueue(READS, threads, environment.time(), onPressure);
+        changes = new FairQueue(CHANGES, threads, environment.time(), onPressure);
+        checks = new FairQueue(CHECKS, threads, environment.time(), onPressure);
+        writes = new Writes(writeContext, services, environment, producers, pressures, metrics);
         web = WebServer.start("millrace-registry-http", address, keys, this::accept, limits, Optional.of(new Bodies()));
     }
 
@@ -127,26 +147,28 @@ public final class RegistryPort implements AutoCloseable {
         }
         long deadline = environment.time().monotonicNanos() + Calls.TIMEOUT.toNanos();
         Routes.Match route = Routes.find(request);
-        Executor pool = request.method().equals("GET") ? readers : writers;
         Function<Caller, Answer> handler = caller -> {
             Calls calls = new Calls(Callers.callFor(caller, services), environment, deadline);
             return route.handler().apply(new Exchange(request, route.variables(), calls));
         };
-        CompletableFuture<Answer> response;
-        try {
-            response = CompletableFuture.completedFuture(request)
-                    .thenComposeAsync(it -> serve(it, anonymous, handler, pool), pool);
-        } catch (RejectedExecutionException e) {
-            response = CompletableFuture.failedFuture(e);
-        }
+        FairQueue queue = queue(request, route);
+        Lane lane = new Lane(request.address(), route.target());
+        // No thread waits for a password, because a few wrong ones would then hold up all other callers.
+        CompletableFuture<Answer> response = queue.supply(lane, 1, () -> {
+                    CompletableFuture<Caller> caller = identify(request, anonymous);
+                    return caller.isDone()
+                            ? caller.thenApply(handler)
+                            : caller.thenCompose(known -> queue.supply(lane, 1, () -> handler.apply(known)));
+                })
+                .thenCompose(Function.identity());
         return respond(route.operation(), anonymous, response, Responses::error);
     }
 
-    private CompletableFuture<Answer> serve(
-            Request request, Caller anonymous, Function<Caller, Answer> handler, Executor pool) {
-        CompletableFuture<Caller> caller = identify(request, anonymous);
-        // No thread waits for a password, because a few wrong ones would then hold up all other callers.
-        return caller.isDone() ? caller.thenApply(handler) : caller.thenApplyAsync(handler, pool);
+    private FairQueue queue(Request request, Routes.Match route) {
+        if (request.method().equals("GET")) {
+            return reads;
+        }
+        return route.operation().equals(Routes.CHECK) ? checks : changes;
     }
 
     private CompletableFuture<Caller> identify(Request request, Caller anonymous) {
@@ -190,7 +212,7 @@ public final class RegistryPort implements AutoCloseable {
             return GrpcErrors.fromStatus(cause);
         }
         if (cause instanceof RejectedExecutionException) {
-            return new MillraceException(ErrorCode.OVERLOADED, "Too many requests are waiting. Try again later.");
+            return new MillraceException(ErrorCode.OVERLOADED, FULL);
         }
         LOG.error("The registry operation {} failed", operation, cause);
         return new MillraceException(ErrorCode.INTERNAL, "An internal error occurred. See the server's log.");
@@ -200,8 +222,7 @@ public final class RegistryPort implements AutoCloseable {
     public void close() {
         writes.stop();
         web.close();
-        readers.shutdownNow();
-        writers.shutdownNow();
+        threads.shutdownNow();
         producers.shutdownNow();
     }
 }

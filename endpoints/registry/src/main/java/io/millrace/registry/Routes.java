@@ -12,13 +12,22 @@ import java.util.function.Function;
 /** The table of the REST API's paths. */
 final class Routes {
 
+    /** The operation that checks compatibility. */
+    static final String CHECK = "Check";
+
     /**
      * How a request is served.
      *
      * @param operation the label in metrics
      * @param variables the segments of the path that stand for names and numbers, still encoded
      */
-    record Match(String operation, Function<Exchange, Answer> handler, List<String> variables) {}
+    record Match(String operation, Function<Exchange, Answer> handler, List<String> variables) {
+
+        /** Returns the operation with its subject or ID. */
+        String target() {
+            return variables.isEmpty() ? operation : operation + " " + variables.getFirst();
+        }
+    }
 
     private record Route(String method, List<String> pattern, String operation, Function<Exchange, Answer> handler) {
 
@@ -61,8 +70,8 @@ final class Routes {
             route("GET /subjects/*/versions/*/schema", "GetVersion", SubjectHandlers::text),
             route("GET /subjects/*/versions/*/referencedby", "GetVersion", SubjectHandlers::referencedBy),
             route("POST /subjects/*/versions/*/tags", "Unsupported", unsupported("Tags on schemas are")),
-            route("POST /compatibility/subjects/*/versions", "Check", SubjectHandlers::check),
-            route("POST /compatibility/subjects/*/versions/*", "Check", SubjectHandlers::check),
+            route("POST /compatibility/subjects/*/versions", CHECK, SubjectHandlers::check),
+            route("POST /compatibility/subjects/*/versions/*", CHECK, SubjectHandlers::check),
             route("GET /config", "GetConfig", ConfigHandlers::config),
             route("GET /config/*", "GetConfig", ConfigHandlers::config),
             route("PUT /config", "UpdateConfig", ConfigHandlers::updateConfig),

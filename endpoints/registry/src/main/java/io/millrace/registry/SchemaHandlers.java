@@ -1,5 +1,7 @@
 package io.millrace.registry;
 
+import io.millrace.proto.api.v1.ListSchemaVersionsResponse;
+import io.millrace.proto.api.v1.ListSchemaVersionsRequest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -82,6 +84,62 @@ final class SchemaHandlers {
 
     /** Lists the versions of all subjects that the caller may describe. */
     static Answer list(Exchange exchange) {
+        Listing listing = new Listing(exchange);
+        try {
+            listInPages(exchange, listing);
+        } catch (MillraceException e) {
+            if (e.code() != ErrorCode.UNSUPPORTED) {
+                throw e;
+            }
+            listing = new Listing(exchange);
+            listOneByOne(exchange, listing);
+        }
+        return Responses.json(listing.versions);
+    }
+
+    private static final class Listing {
+        private final Exchange exchange;
+        private final List<ObjectNode> versions = new ArrayList<>();
+        private long bytes;
+
+        Listing(Exchange exchange) {
+            this.exchange = exchange;
+        }
+
+        void add(SchemaVersion version) {
+            bytes += version.getSerializedSize();
+            if (bytes > MAX_LISTED_BYTES) {
+                throw new MillraceException(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "The list has more than 8 MiB. Use subjectPrefix, or offset and limit.");
+            }
+            versions.add(SchemaMessages.forClient(exchange, SchemaMessages.json(version)));
+        }
+    }
+
+    private static void listInPages(Exchange exchange, Listing listing) {
+        ListSchemaVersionsRequest.Builder request = ListSchemaVersionsRequest.newBuilder()
+                .setPrefix(exchange.subjectPrefix())
+                .setIncludeDeleted(SubjectHandlers.includesDeleted(exchange))
+                .setLatestOnly(exchange.flag("latestOnly"))
+                .setSerialized(exchange.serialized())
+                .setSkip(exchange.offset());
+        while (true) {
+            int wanted = exchange.limit() - listing.versions.size();
+            // Even a limit of zero needs the permission.
+            ListSchemaVersionsResponse page = exchange.call(
+                    RegistryServiceBlockingStub::listSchemaVersions, request.setLimit(Math.max(1, wanted)).build());
+            page.getVersionsList().stream().limit(wanted).forEach(listing::add);
+            if (!page.getHasMore() || page.getVersionsCount() >= wanted) {
+                return;
+            }
+            SchemaVersion last = page.getVersionsList().getLast();
+            request.clearSkip().setAfterSubject(last.getSubject()).setAfterVersion(last.getVersion());
+        }
+    }
+
+    /** During an upgrade, the leading controller may have version 0.2, which lists only names. */
+    private static void listOneByOne(Exchange exchange, Listing listing) {
         Stream<SubjectVersion> all = SubjectHandlers.subjects(exchange).stream().flatMap(subject -> {
             List<VersionSummary> versions = unlessHidden(() -> SubjectHandlers.versions(exchange, subject.getSubject()))
                     .orElse(List.of());
@@ -92,20 +150,9 @@ final class SchemaHandlers {
                             .setVersion(version.getVersion())
                             .build());
         });
-        List<ObjectNode> listed = new ArrayList<>();
-        long bytes = 0;
         for (SubjectVersion name : exchange.page(all)) {
-            Optional<SchemaVersion> version =
-                    unlessHidden(() -> SubjectHandlers.version(exchange, name.getSubject(), name.getVersion()));
-            bytes += version.map(SchemaVersion::getSerializedSize).orElse(0);
-            if (bytes > MAX_LISTED_BYTES) {
-                throw new MillraceException(
-                        ErrorCode.LIMIT_EXCEEDED,
-                        "The list has more than 8 MiB. Use subjectPrefix, or offset and limit.");
-            }
-            version.map(SchemaMessages::json).ifPresent(json -> listed.add(SchemaMessages.forClient(exchange, json)));
+            unlessHidden(() -> SubjectHandlers.version(exchange, name.getSubject(), name.getVersion())).ifPresent(listing::add);
         }
-        return Responses.json(listed);
     }
 
     /** Returns nothing for what the caller may not see, or what was deleted since it was listed. */

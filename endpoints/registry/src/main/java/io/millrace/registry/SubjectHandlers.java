@@ -66,7 +66,7 @@ final class SubjectHandlers {
                 .getVersionsList();
     }
 
-    private static boolean includesDeleted(Exchange exchange) {
+    static boolean includesDeleted(Exchange exchange) {
         return exchange.flag("deleted") || exchange.flag("deletedOnly");
     }
 

@@ -1,5 +1,10 @@
 package io.millrace.registry;
 
+import java.util.concurrent.atomic.AtomicLong;
+import io.millrace.common.limits.FairBudget;
+import io.millrace.common.limits.Lane;
+import io.millrace.common.limits.Pressures;
+import io.millrace.common.limits.Pressure;
 import io.grpc.Channel;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.auth.ConnectionQuota;
@@ -8,7 +13,6 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.proto.api.v1.Caller;
-import io.millrace.web.BytesInFlight;
 import io.millrace.web.WebServer.Answer;
 import io.millrace.web.WebServer.Request;
 import io.prometheus.client.CollectorRegistry;
@@ -46,7 +50,8 @@ final class Writes {
     private final Channel services;
     private final WriteCall.Parts parts;
     private final RandomSource random;
-    private final BytesInFlight memory = new BytesInFlight(MAX_BYTES);
+    private final FairBudget memory = new FairBudget(MAX_BYTES);
+    private final Pressures pressures;
     private final Counter records;
     private final Histogram latency;
     private volatile boolean stopping;
@@ -56,10 +61,12 @@ final class Writes {
             Channel services,
             Environment environment,
             Executor executor,
+            Pressures pressures,
             CollectorRegistry metrics) {
         access = context.access();
         connections = context.connections();
         this.services = services;
+        this.pressures = pressures;
         parts = new WriteCall.Parts(context.image(), environment, executor);
         random = environment.random("http-writes");
         records = Counter.build(
@@ -78,6 +85,29 @@ final class Writes {
                     }
                 })
                 .register(metrics);
+    }
+
+    /** The memory of one write. A stream that stalls, or a client that floods, gets only its share. */
+    private final class Reservation {
+        private final Lane lane;
+        private final AtomicLong taken = new AtomicLong();
+
+        Reservation(Lane lane) {
+            this.lane = lane;
+        }
+
+        boolean tryAdd(long bytes) {
+            if (!memory.tryTake(lane, bytes)) {
+                pressures.note(Pressure.HTTP_WRITES);
+                return false;
+            }
+            taken.addAndGet(bytes);
+            return true;
+        }
+
+        void release() {
+            memory.release(lane, taken.getAndSet(0));
+        }
     }
 
     /** Returns whether a path is one of those that this class serves. */
@@ -100,7 +130,7 @@ final class Writes {
         if (stopping) {
             return refused(new WriteFailure(503, "This server is stopping. Try again, or write to another one."));
         }
-        BytesInFlight.Reservation reservation = memory.reservation();
+        Reservation reservation = new Reservation(new Lane(request.address(), request.path()));
         if (!reservation.tryAdd(REQUEST_COST + (long) request.body().length)) {
             return refused(overloaded());
         }
@@ -142,7 +172,7 @@ final class Writes {
         quota.admit(caller);
     }
 
-    private CompletableFuture<Answer> write(Request http, Caller caller, BytesInFlight.Reservation reservation) {
+    private CompletableFuture<Answer> write(Request http, Caller caller, Reservation reservation) {
         WriteRequest request;
         try {
             request = WriteRequest.read(http);

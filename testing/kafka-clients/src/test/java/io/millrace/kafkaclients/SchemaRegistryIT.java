@@ -99,6 +99,7 @@ class SchemaRegistryIT {
         assertThat(FileDescriptorProto.parseFrom(Base64.getDecoder().decode(descriptor))
                         .getDependencyCount())
                 .isEqualTo(3);
+        assertThat(http.ok("GET /schemas?subjectPrefix=imports&format=serialized").at("/0/schema").asText()).isEqualTo(descriptor);
         JsonNode again = http.ok("POST /subjects/imports/versions", schema("PROTOBUF", descriptor));
         assertThat(again.get("id")).isEqualTo(registered.get("id"));
         assertThat(again.get("version")).isEqualTo(registered.get("version"));
@@ -122,6 +123,32 @@ class SchemaRegistryIT {
                 .hasToString("[{\"subject\":\"details\",\"version\":1}]");
         assertThat(http.ok("GET /schemas?subjectPrefix=:*:detail&latestOnly=true"))
                 .containsExactly(registered);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', a1 a2 a3 b1",
+        "deleted=true, a1 a2 a3 a4 b1 c1",
+        "latestOnly=true, a3 b1",
+        "latestOnly=true&deleted=true, a4 b1 c1",
+        "offset=1, a2 a3 b1",
+        "offset=1&limit=2, a2 a3",
+        "limit=3, a1 a2 a3",
+        "limit=0, ''"
+    })
+    void aListOfSchemasSpansPages(String query, String expected) {
+        if (http.ok("GET /subjects?subjectPrefix=paged-").isEmpty()) {
+            // Two of these fill a page.
+            for (String name : List.of("a1", "a2", "a3", "a4", "b1", "c1")) {
+                http.ok("POST /subjects/paged-" + name.charAt(0) + "/versions", schema("JSON", "{'title':'" + name + "x".repeat(530_000) + "'}"));
+            }
+            http.ok("DELETE /subjects/paged-a/versions/4");
+            http.ok("DELETE /subjects/paged-c");
+        }
+        assertThat(String.join(" ", http.ok("GET /schemas?subjectPrefix=paged-&" + query).valueStream()
+                        .map(it -> it.get("subject").asText().substring("paged-".length()) + it.get("version"))
+                        .toList()))
+                .isEqualTo(expected);
     }
 
     @Test

@@ -62,6 +62,12 @@ final class RegistryActions {
                     .needs("millrace:ListSchemas", (it, names) -> names.schema("*"))
                     .logs("prefix include_deleted after")
                     .routine(),
+            // The controller leaves out the subjects that the caller may not describe.
+            harmless(RegistryServiceGrpc.getListSchemaVersionsMethod())
+                    .needs("millrace:ListSchemas", (it, names) -> names.schema("*"))
+                    .needsComputed(List.of(DESCRIBE), (it, names) -> List.of())
+                    .carriesData()
+                    .logs("prefix !include_deleted !latest_only !serialized !after_subject !after_version !skip !limit"),
             harmless(RegistryServiceGrpc.getDescribeSubjectMethod())
                     .needs(DESCRIBE, (it, names) -> subject(it.getSubject(), names))
                     .logs("subject !include_deleted")

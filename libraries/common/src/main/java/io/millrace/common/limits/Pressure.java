@@ -8,6 +8,14 @@ public enum Pressure {
     TRANSFER_MEMORY(
             "Clients that have stopped reading or sending fill the memory for transfers, so the server ends their calls."
                     + " Look for frozen applications."),
+    /** The queues of the schema registry, at its port and on the leading controller. */
+    SCHEMA_REGISTRY("Requests to the schema registry wait for seconds, or are rejected. Look for clients that check"
+            + " compatibility, register incompatible schemas or list all schemas in a loop."),
+    /** The memory for writes over HTTP. */
+    HTTP_WRITES("Writes over HTTP fill their memory, so some are rejected. Look for a stream that accepts no records,"
+            + " or a client that sends hundreds of requests at once."),
+    /** The threads of the console. */
+    CONSOLE("Requests to the console wait for seconds, or are rejected. Look for scripts that call it, or many open searches."),
     ;
 
     private final String sentences;
