@@ -1,5 +1,6 @@
 package io.millrace.delivery.destination.postgres;
 
+import java.util.OptionalInt;
 import io.millrace.delivery.destination.postgres.Row.Kind;
 import io.millrace.delivery.destination.postgres.RowByRow.Outcome;
 import java.io.IOException;
@@ -21,8 +22,9 @@ import org.postgresql.PGConnection;
 import org.postgresql.copy.PGCopyOutputStream;
 
 /**
- * Applies the rows of one batch within a transaction. It tries them in bulk first. If that fails, it halves them until
- * they are few, and applies those one by one, which finds the rows that the database refuses. Not thread-safe.
+ * Applies the rows of one batch within a transaction. It tries them in bulk first. If that fails and the error names a row,
+ * it tries that row alone, and goes on in bulk. Otherwise it halves the rows until they are few, and applies those one by one. A row
+ * is rejected only if it fails alone, and the rows are always applied in their order. Not thread-safe.
  *
  * <p>Whether a failure depends on the row is found by trying, because a list of SQLSTATEs for bad rows is never complete:
  * {@code ltree} reports a syntax error, {@code hstore} an internal error, and a trigger whatever its author chose. Each
@@ -44,6 +46,9 @@ final class Loader {
     /** For fewer rows, further bulk attempts cost more than they save. */
     private static final int MAX_ROW_BY_ROW = 200;
 
+    /** Fewer rows before a bad one are not worth a {@code COPY} of their own. */
+    private static final int MIN_ROWS_PER_COPY = 8;
+
     /** Keeps a table with slow triggers within the timeout of a statement. */
     private static final int MAX_ROWS_PER_COPY = 10_000;
 
@@ -64,6 +69,9 @@ final class Loader {
 
     private final Set<Kind> accepted = EnumSet.noneOf(Kind.class);
     private boolean isProbed;
+
+    /** The row that the error of the last bulk attempt has named. This is only a hint. */
+    private OptionalInt suspect = OptionalInt.empty();
 
     Loader(Connection connection, Layout layout) throws SQLException {
         this(connection, layout, Statements.of(connection, layout));
@@ -127,6 +135,50 @@ final class Loader {
         if (!isProbed) {
             probe();
         }
+        if (suspect.isPresent()) {
+            applyAroundSuspects(rows);
+        } else {
+            halve(rows);
+        }
+    }
+
+    private void applyAroundSuspects(List<Row> rows) throws SQLException, IOException {
+        List<Row> tried = rows;
+        int done = 0;
+        int alone = 1;
+        while (suspect.isPresent()) {
+            int before = suspect.getAsInt();
+            if (before < MIN_ROWS_PER_COPY) {
+                // While bad rows follow closely on each other, more and more rows are applied one by one.
+                int count = Math.min(tried.size(), Math.max(before + 1, alone));
+                applyOneByOne(tried.subList(0, count));
+                done += count;
+                alone = Math.min(MAX_ROW_BY_ROW, 4 * alone);
+            } else {
+                // COPY finds some errors late, so an earlier row may be bad too.
+                if (!tryInBulk(tried.subList(0, before))) {
+                    halve(tried.subList(0, before));
+                }
+                applyOneByOne(tried.subList(before, before + 1));
+                done += before + 1;
+                alone = 1;
+            }
+            // All rows of an attempt are sent, however early it fails.
+            for (int size = Math.max(MAX_ROW_BY_ROW, 2 * before); ; size *= 2) {
+                if (done == rows.size()) {
+                    return;
+                }
+                tried = rows.subList(done, Math.min(rows.size(), done + size));
+                if (!tryInBulk(tried)) {
+                    break;
+                }
+                done += tried.size();
+            }
+        }
+        halve(rows.subList(done, rows.size()));
+    }
+
+    private void halve(List<Row> rows) throws SQLException, IOException {
         if (rows.size() <= MAX_ROW_BY_ROW) {
             applyOneByOne(rows);
             return;
@@ -141,6 +193,7 @@ final class Loader {
 
     /** Applies all rows or none. */
     private boolean tryInBulk(List<Row> rows) throws SQLException, IOException {
+        suspect = OptionalInt.empty();
         if (layout.isKeyed() && rows.stream().anyMatch(row -> row.kind() == Kind.MOVE || row.hasAny(Row.UNCHANGED))) {
             return false;
         }
@@ -165,7 +218,15 @@ final class Loader {
         }
         if (statements.canCopy(rows)) {
             for (int from = 0; from < rows.size(); from += MAX_ROWS_PER_COPY) {
-                copy(rows.subList(from, Math.min(rows.size(), from + MAX_ROWS_PER_COPY)));
+                try {
+                    copy(rows.subList(from, Math.min(rows.size(), from + MAX_ROWS_PER_COPY)));
+                } catch (SQLException e) {
+                    int line = CopyErrors.line(e, layout.table());
+                    if (line > 0 && line <= rows.size() - from) {
+                        suspect = OptionalInt.of(from + line - 1);
+                    }
+                    throw e;
+                }
             }
         } else {
             execute(rows, statements::write);

@@ -327,6 +327,43 @@ class PostgresRecipientIT {
     }
 
     @Test
+    void theRowsBetweenBadOnesAreCopiedInBulk() {
+        postgres.sql("CREATE TABLE sparse2 (id int CHECK (id % 100 <> 50), statement text DEFAULT current_query())");
+        String[] records = IntStream.range(0, 2000).mapToObj(id -> "{'id':" + id + "}").toArray(String[]::new);
+
+        assertThat(send(checked("sparse2", "id int"), "sparse2", records)).hasSize(20);
+
+        assertThat(postgres.sql("SELECT count(*), count(DISTINCT id), bool_and(statement LIKE 'COPY%') FROM sparse2"))
+                .isEqualTo("1980|1980|t");
+    }
+
+    /** COPY finds a failed check at once, a duplicate later, and a missing parent at the end, without its line. */
+    @ParameterizedTest
+    @CsvSource({"2, 1000", "10, 3000", "100, 3000", "5000, 24000"})
+    void eachRowIsLoadedInOrderOrRejectedOnce(int oneIn, int count) {
+        String table = "mixed" + oneIn;
+        postgres.sql("CREATE TABLE " + table + " (id int PRIMARY KEY, n int CHECK (n >= 0), parent int REFERENCES " + table
+                + " DEFERRABLE INITIALLY DEFERRED, position serial)");
+        Random random = new Random(oneIn);
+        List<String> records = new ArrayList<>();
+        List<String> good = new ArrayList<>();
+        for (int n = 0; n < count; n++) {
+            int fault = n > 0 && random.nextInt(oneIn) == 0 ? random.nextInt(3) : -1;
+            int id = fault == 0 ? Integer.parseInt(good.getLast()) : n;
+            records.add("{'id':" + id + ",'n':" + (fault == 1 ? -1 : n) + ",'parent':" + (fault == 2 ? -1 : 0) + "}");
+            if (fault < 0) {
+                good.add(String.valueOf(n));
+            }
+        }
+
+        assertThat(send(checked(table, "id int, n int, parent int"), table, records.toArray(String[]::new)))
+                .isNotEmpty()
+                .hasSize(count - good.size());
+
+        assertThat(postgres.sql("SELECT n FROM " + table + " ORDER BY position").lines().toList()).isEqualTo(good);
+    }
+
+    @Test
     void listsFillArraysAndMissingMembersLeaveDefaults() {
         postgres.sql(
                 "CREATE EXTENSION IF NOT EXISTS hstore; CREATE TABLE shapes (id int GENERATED ALWAYS AS IDENTITY,"
