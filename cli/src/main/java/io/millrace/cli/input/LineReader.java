@@ -23,6 +23,7 @@ public final class LineReader {
     private final BufferedInputStream in;
     private final Optional<Charset> stated;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream(256);
+    private final byte[] chunk = new byte[512];
     private @Nullable Charset encoding;
     private boolean lineFeedSeen;
     private long bytesRead;
@@ -63,7 +64,7 @@ public final class LineReader {
                     "is the whole input: it has carriage returns but no line feeds, as in classic Mac OS files",
                     "save it with Windows or Unix line endings");
         }
-        return Arrays.copyOf(bytes, end);
+        return end == bytes.length ? bytes : Arrays.copyOf(bytes, end);
     }
 
     /** Returns the encoding of an input, and skips its byte-order mark. It does not wait for a second line, because a person may be typing. */
@@ -91,12 +92,24 @@ public final class LineReader {
 
     /** Returns whether the line has its end. */
     private boolean readBytes() throws IOException {
-        int b = in.read();
-        while (b >= 0 && b != '\n') {
-            line.write(b);
-            b = in.read();
+        while (true) {
+            // What follows the line stays in the stream, which the caller may go on reading.
+            in.mark(chunk.length);
+            int length = in.read(chunk);
+            if (length < 0) {
+                return false;
+            }
+            int end = 0;
+            while (end < length && chunk[end] != '\n') {
+                end++;
+            }
+            line.write(chunk, 0, end);
+            if (end < length) {
+                in.reset();
+                in.skipNBytes(end + 1L);
+                return true;
+            }
         }
-        return b >= 0;
     }
 
     private boolean readUtf16(boolean littleEndian) throws IOException {

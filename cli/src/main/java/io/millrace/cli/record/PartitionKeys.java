@@ -1,5 +1,6 @@
 package io.millrace.cli.record;
 
+import java.util.HexFormat;
 import io.millrace.cli.input.BadRecordException;
 import io.millrace.cli.terminal.Human;
 import io.millrace.common.env.RandomSource;
@@ -47,7 +48,7 @@ public interface PartitionKeys {
     }
 
     static String randomKey(RandomSource random) {
-        return String.format("%016x", random.nextLong());
+        return HexFormat.of().toHexDigits(random.nextLong());
     }
 
     /**

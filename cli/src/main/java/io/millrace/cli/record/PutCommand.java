@@ -326,7 +326,7 @@ public final class PutCommand implements Callable<Integer> {
             try {
                 for (byte[] line = lines.next(); line != null; line = lines.next()) {
                     putLine(upload, number, line);
-                    progress.update(lines.bytesRead(), size, Human.count(upload.sent(), "record"));
+                    progress.update(lines.bytesRead(), size, () -> Human.count(upload.sent(), "record"));
                     number++;
                 }
             } catch (BadRecordException e) {

@@ -1,5 +1,6 @@
 package io.millrace.cli.record;
 
+import java.util.Arrays;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.millrace.cli.input.ShardIds;
 import io.millrace.cli.terminal.Json;
@@ -64,10 +65,11 @@ final class RecordPrinter {
             }
             case RAW -> {
                 byte[] data = contents.decodedValue(record).orElse(record.data());
-                out.write(data, 0, data.length);
                 if (data.length == 0 || data[data.length - 1] != '\n') {
-                    out.write('\n');
+                    data = Arrays.copyOf(data, data.length + 1);
+                    data[data.length - 1] = '\n';
                 }
+                out.write(data, 0, data.length);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.millrace.cli.input;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedInputStream;
@@ -23,6 +24,18 @@ class LineReaderTest {
         assertThat(lines("a\nb\r\n\nlast")).containsExactly("a", "b", "", "last");
         assertThat(lines("a\n")).containsExactly("a");
         assertThat(lines("")).isEmpty();
+    }
+
+    @Test
+    void readsLinesOfAnyLengthAndLeavesTheRestInTheStream() throws IOException {
+        List<String> all = IntStream.range(0, 1100).mapToObj("x"::repeat).toList();
+        BufferedInputStream in = input(String.join("\r\n", all) + "\nrest");
+        LineReader reader = new LineReader(in);
+
+        for (String line : all) {
+            assertThat(reader.next()).asString(StandardCharsets.UTF_8).isEqualTo(line);
+        }
+        assertThat(in).hasContent("rest");
     }
 
     @Test

@@ -45,8 +45,25 @@ final class EscapingStream extends PrintStream {
     /** In a subclass, {@code println}, {@code printf} and {@code append} print their text through these methods. */
     @Override
     public void print(@Nullable String text) {
-        super.print(special.matcher(String.valueOf(text))
-                .replaceAll(found -> found.group(1) == null ? escape(found) : "$1"));
+        String all = String.valueOf(text);
+        super.print(isPlain(all) ? all : special.matcher(all).replaceAll(found -> found.group(1) == null ? escape(found) : "$1"));
+    }
+
+    /** The inherited method would make a second system call for the line's end. */
+    @Override
+    public void println(@Nullable String text) {
+        print(text + System.lineSeparator());
+    }
+
+    /** A quick test that spares most lines the regular expression. */
+    private static boolean isPlain(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if ((Character.isISOControl(c) && c != '\n') || (c >= 0x2028 && c <= 0x2069)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.cli.terminal;
 
+import java.util.function.Supplier;
 import io.millrace.common.env.TimeSource;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -34,7 +35,7 @@ final class ProgressBar implements ProgressDisplay {
     }
 
     @Override
-    public synchronized void update(long done, long total, String remark) {
+    public synchronized void update(long done, long total, Supplier<String> remarks) {
         long now = time.monotonicNanos();
         if (closed || now - drawnNanos < REDRAW_NANOS) {
             return;
@@ -43,6 +44,7 @@ final class ProgressBar implements ProgressDisplay {
         isDrawn = true;
         Duration elapsed = Duration.ofNanos(now - startedNanos);
         String line = total > 0 ? measured(done, total, elapsed) : SPINNER[frames++ % SPINNER.length] + " " + label;
+        String remark = remarks.get();
         String text = EscapingStream.escaped(remark.isEmpty() ? line : line + "  " + remark);
         err.print(ERASE_LINE + (text.length() < width ? text : text.substring(0, width - 1)));
         err.flush();
