@@ -32,6 +32,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>dist/compiler.sh</source>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>dist/classes.list</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>

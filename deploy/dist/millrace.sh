@@ -50,7 +50,11 @@ cache=${XDG_CACHE_HOME:-${HOME:+$HOME/.cache}}
 . "$lib/class-archive.sh"
 use_class_archive "${1:-}" "${CACHE_DIRECTORY:-${cache:+$cache/millrace}}" "$java_home" "$lib/*" "$lib/classes.list" "$lib"/*.jar
 
-flags=
+# shellcheck source=deploy/dist/compiler.sh
+. "$lib/compiler.sh"
+choose_compiler "$@"
+
+flags=$compiler_option
 # Huge pages speed up memory access. Only JVMs for Linux know the option, and they warn if the kernel has them turned off.
 ! grep -Eqs '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled || flags="$flags -XX:+UseTransparentHugePages"
 collector=-XX:+UseSerialGC
@@ -64,8 +68,8 @@ case ${1:-} in
         case ${MILLRACE_JAVA_OPTS:-} in *-Xmx* | *-XX:MaxRAMPercentage*) ;; *) flags="$flags -Xmx256m" ;; esac
         options=${MILLRACE_JAVA_OPTS:-}
         ;;
-    *) # short commands: a quick start; the options are those of the server
-        flags="$flags -XX:TieredStopAtLevel=1 -XX:-UsePerfData"
+    *) # the options are those of the server
+        flags="$flags -XX:-UsePerfData"
         options=
         # Except for those about trust stores and proxies, without which a backup cannot reach its bucket.
         set -f

@@ -93,6 +93,7 @@ trap 'rm -rf "$context"' EXIT
 mkdir -p "$context/lib" "$context/app/agents" "$context/bin" "$context/data" "$context/licenses"
 cp "$here/Dockerfile" "$context/"
 cp "$here/millrace.sh" "$context/bin/millrace"
+cp "$home/deploy/dist/compiler.sh" "$context/bin/millrace-compiler.sh"
 cp "$jar" "$home/tools/support/src/main/resources/io/millrace/local/jvm.options" "$context/app/"
 # Huge pages speed up memory access. Only JVMs for Linux know the option.
 echo -XX:+UseTransparentHugePages >>"$context/app/jvm.options"

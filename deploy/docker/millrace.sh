@@ -1,5 +1,8 @@
 #!/bin/sh
 # The command line inside of a container: docker exec NAME millrace cluster status
+# shellcheck source=deploy/dist/compiler.sh
+. "${0%/*}/millrace-compiler.sh"
+choose_compiler "$@"
 # What the container says of the JVM is meant for the server, except for trust stores and proxies, which a restore needs too.
 set -- @/opt/millrace/app/classes.options io.millrace.server.MillraceMain "$@"
 rest=" ${JDK_JAVA_OPTIONS:-}" option='' quote=''
@@ -20,4 +23,4 @@ while [ -n "$rest" ]; do
         *) option=$character$option ;;
     esac
 done
-exec java @/opt/millrace/app/jvm.options -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData "$@"
+exec java @/opt/millrace/app/jvm.options ${compiler_option:+"$compiler_option"} -XX:+UseSerialGC -XX:-UsePerfData "$@"

@@ -1,6 +1,5 @@
 package io.millrace.controller;
 
-import io.millrace.controller.registry.RegistryHost;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -69,6 +68,7 @@ import io.millrace.controller.process.ShardEnds;
 import io.millrace.controller.publish.ImagePublisher;
 import io.millrace.controller.queue.QueueAdminApi;
 import io.millrace.controller.registry.RegistryApi;
+import io.millrace.controller.registry.RegistryHost;
 import io.millrace.controller.registry.SchemaApi;
 import io.millrace.controller.sharegroup.ShareGroupApi;
 import io.millrace.controller.status.Finding;
@@ -367,12 +367,7 @@ public final class Controller implements AutoCloseable {
                         config.sealing()),
                 new SchemaApi(face, calls, stateMachine::registry),
                 new RegistryApi(
-                        face,
-                        calls,
-                        stateMachine::registry,
-                        () -> registryHost,
-                        threads.registry(),
-                        env.time()),
+                        face, calls, stateMachine::registry, () -> registryHost, threads.registry(), env.time()),
                 new EncryptionApi(face, calls, encryption, keys, commands),
                 new FunctionApi(
                         face,

@@ -1,8 +1,8 @@
 package io.millrace.controller;
 
-import io.millrace.controller.registry.RegistryApi;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.id.NodeId;
+import io.millrace.controller.registry.RegistryApi;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;

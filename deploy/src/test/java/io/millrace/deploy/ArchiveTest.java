@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.w3c.dom.Element;
 import org.w3c.dom.Node;
@@ -169,6 +170,9 @@ class ArchiveTest {
                 List.of(root.resolve("usr").resolve(archive.program).toString(), "status"));
         assertThat(called).contains("-cp " + root.resolve("usr/bin/../share")).endsWith(" status\n");
         assertThat(called).contains(" -Djavax.net.ssl.trustStore=/ca.p12 ");
+        assertThat(called.contains("TieredStopAtLevel"))
+                .as("is a short command")
+                .isEqualTo(archive == Archive.SERVER);
         assertThat(called.contains("-Xmx9g")).as("has the service's heap").isEqualTo(archive == Archive.AGENT);
     }
 
@@ -231,6 +235,8 @@ class ArchiveTest {
     void theImagesCommandLineKeepsTheTrustStoreButNotTheHeap(@TempDir Path directory) throws IOException {
         Path java = Files.writeString(directory.resolve("java"), "#!/bin/sh\nprintf '[%s]' \"$@\" $JDK_JAVA_OPTIONS\n");
         assertThat(java.toFile().setExecutable(true)).isTrue();
+        Path launcher = Files.copy(Path.of("docker/millrace.sh"), directory.resolve("millrace"));
+        Files.copy(Path.of("dist/compiler.sh"), directory.resolve("millrace-compiler.sh"));
 
         String called = Command.run(
                 Map.of(
@@ -238,12 +244,32 @@ class ArchiveTest {
                         directory.toString(),
                         "JDK_JAVA_OPTIONS",
                         "-Djavax.net.ssl.trustStore=\"/my ca.p12\" -Xmx9g\n-Dhttp.nonProxyHosts='*.\"a'"),
-                List.of("/bin/sh", "docker/millrace.sh", "cluster", "restore"));
+                List.of("/bin/sh", launcher.toString(), "cluster", "restore"));
 
         assertThat(called)
                 .contains("[-Djavax.net.ssl.trustStore=/my ca.p12][-Dhttp.nonProxyHosts=*.\"a][@")
                 .endsWith("MillraceMain][cluster][restore]")
-                .doesNotContain("-Xmx9g");
+                .doesNotContain("-Xmx9g", "TieredStopAtLevel");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "dev, true",
+        "cluster backup s3://b, true",
+        "topic restore t, true",
+        "migrate --from x, true",
+        "mirror run, true",
+        "mirror status, false",
+        "cluster status, false",
+        "put server, false",
+        "'', false"
+    })
+    void onlyLongCommandsGetTheOptimizingCompiler(String command, boolean optimized) throws IOException {
+        assertThat(Command.run(
+                        "sh",
+                        "-euc",
+                        ". dist/compiler.sh; choose_compiler " + command + "; printf %s \"$compiler_option\""))
+                .isEqualTo(optimized ? "" : "-XX:TieredStopAtLevel=1");
     }
 
     /** Who wants to install it waits for no tests. */

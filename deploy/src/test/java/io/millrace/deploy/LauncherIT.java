@@ -98,7 +98,7 @@ class LauncherIT {
         Command.run("sh", "-euc", """
                 umask 022
                 chmod 755 "${1%/*}"
-                for file in millrace deploy/dist/class-archive.sh tools/support/src/main/resources/io/millrace/local/jvm.options; do
+                for file in millrace deploy/dist/class-archive.sh deploy/dist/compiler.sh tools/support/src/main/resources/io/millrace/local/jvm.options; do
                     mkdir -p "$(dirname "$1/$file")"
                     cp "../$file" "$1/$file"
                 done

@@ -62,7 +62,7 @@ final class ConsoleRole implements AutoCloseable {
                     channels,
                     visitors,
                     context.environment(),
-context.pressures());
+                    context.pressures());
         } catch (IOException e) {
             endpoint.close();
             throw new IOException(

@@ -1,13 +1,12 @@
 package io.millrace.server;
 
-import io.millrace.common.limits.Pressures;
-import io.millrace.common.limits.Pressure;
-import io.millrace.controller.registry.RegistryHost;
 import io.grpc.ServerServiceDefinition;
 import io.millrace.access.ArnScope;
 import io.millrace.common.encryption.MasterKeys;
 import io.millrace.common.env.Timers;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.Controller;
@@ -19,6 +18,7 @@ import io.millrace.controller.kafkagroup.state.SessionTimeouts;
 import io.millrace.controller.log.MetadataResult;
 import io.millrace.controller.memory.MemoryLimit;
 import io.millrace.controller.placement.PlacementSettings;
+import io.millrace.controller.registry.RegistryHost;
 import io.millrace.controller.registry.SubjectAccess;
 import io.millrace.controller.undelete.PurgePolicy;
 import io.millrace.node.share.ReadDenials;

@@ -52,7 +52,7 @@ final class RegistryRole implements AutoCloseable {
                     guard.registryCallers(),
                     new WriteContext(config.registry().writes(), image, guard::registryConnection),
                     context.environment(),
-context.pressures(),
+                    context.pressures(),
                     context.metrics());
         } catch (IOException e) {
             endpoint.close();

@@ -1,7 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.common.limits.Pressures;
-import io.millrace.common.limits.Pressure;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +17,8 @@ import io.millrace.common.hash.HashKey;
 import io.millrace.common.hash.HashKeyRange;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.ShardId;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.Partitioning;
@@ -253,7 +253,9 @@ class HttpWriteFaultsTest {
     void schemasAreListedOneByOneIfTheControllerKnowsNoOtherWay() throws IOException {
         start(WriteAccess.DISABLED);
 
-        assertThat(response(send("GET /schemas HTTP/1.1\r\nHost: h\r\n\r\n"))).startsWith("HTTP/1.1 200").endsWith("[]");
+        assertThat(response(send("GET /schemas HTTP/1.1\r\nHost: h\r\n\r\n")))
+                .startsWith("HTTP/1.1 200")
+                .endsWith("[]");
     }
 
     @Test
@@ -390,7 +392,9 @@ class HttpWriteFaultsTest {
     /** Gives every call of version 0.2 an empty response. */
     private static ServerServiceDefinition emptyRegistry() {
         ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(RegistryServiceGrpc.SERVICE_NAME);
-        RegistryServiceGrpc.getServiceDescriptor().getMethods().stream().filter(method -> !method.equals(RegistryServiceGrpc.getListSchemaVersionsMethod())).forEach(method -> addEmpty(service, method));
+        RegistryServiceGrpc.getServiceDescriptor().getMethods().stream()
+                .filter(method -> !method.equals(RegistryServiceGrpc.getListSchemaVersionsMethod()))
+                .forEach(method -> addEmpty(service, method));
         return service.build();
     }
 

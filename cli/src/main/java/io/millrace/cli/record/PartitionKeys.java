@@ -1,6 +1,5 @@
 package io.millrace.cli.record;
 
-import java.util.HexFormat;
 import io.millrace.cli.input.BadRecordException;
 import io.millrace.cli.terminal.Human;
 import io.millrace.common.env.RandomSource;
@@ -8,6 +7,7 @@ import io.millrace.common.file.TextFile;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,7 +35,8 @@ public interface PartitionKeys {
      * @return null for an empty row, which holds no record
      * @throws BadRecordException when the line has none
      */
-    @Nullable String keyOf(byte[] line);
+    @Nullable
+    String keyOf(byte[] line);
 
     /** The same key for every line. */
     static PartitionKeys fixed(String key) {

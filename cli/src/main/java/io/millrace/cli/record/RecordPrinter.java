@@ -1,6 +1,5 @@
 package io.millrace.cli.record;
 
-import java.util.Arrays;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.millrace.cli.input.ShardIds;
 import io.millrace.cli.terminal.Json;
@@ -16,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;

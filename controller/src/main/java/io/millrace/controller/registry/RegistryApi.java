@@ -1,17 +1,8 @@
 package io.millrace.controller.registry;
 
-import io.millrace.proto.api.v1.ListSchemaVersionsResponse;
-import io.millrace.proto.api.v1.ListSchemaVersionsRequest;
-import io.millrace.proto.api.v1.CheckSchemaRequest;
-import io.millrace.proto.api.v1.FindSchemaVersionRequest;
-import io.millrace.proto.api.v1.UpdateRegistryConfigRequest;
-import io.millrace.controller.registry.RegistryQueue.Tools;
-import io.millrace.controller.registry.RegistryQueue.Ticket;
-import io.millrace.controller.calls.ServiceBinder;
-import io.grpc.MethodDescriptor;
-import java.util.Optional;
 import com.google.protobuf.Message;
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.millrace.common.delivery.Schemas;
@@ -23,15 +14,22 @@ import io.millrace.common.registry.GlueIds;
 import io.millrace.common.registry.RegistryError;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
+import io.millrace.controller.calls.ServiceBinder;
+import io.millrace.controller.registry.RegistryQueue.Ticket;
+import io.millrace.controller.registry.RegistryQueue.Tools;
 import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.formats.schema.ProtobufSchema;
 import io.millrace.proto.api.v1.Caller;
+import io.millrace.proto.api.v1.CheckSchemaRequest;
 import io.millrace.proto.api.v1.DeleteSubjectRequest;
 import io.millrace.proto.api.v1.DeleteSubjectResponse;
+import io.millrace.proto.api.v1.FindSchemaVersionRequest;
 import io.millrace.proto.api.v1.GetRegisteredSchemaRequest;
 import io.millrace.proto.api.v1.GetRegistryConfigRequest;
 import io.millrace.proto.api.v1.GetSchemaVersionRequest;
 import io.millrace.proto.api.v1.ImportSchemaGuidRequest;
+import io.millrace.proto.api.v1.ListSchemaVersionsRequest;
+import io.millrace.proto.api.v1.ListSchemaVersionsResponse;
 import io.millrace.proto.api.v1.RegisterSchemaRequest;
 import io.millrace.proto.api.v1.RegisteredSchema;
 import io.millrace.proto.api.v1.RegistryConfig;
@@ -39,6 +37,7 @@ import io.millrace.proto.api.v1.RegistryServiceGrpc;
 import io.millrace.proto.api.v1.SchemaType;
 import io.millrace.proto.api.v1.SchemaVersion;
 import io.millrace.proto.api.v1.SubjectVersion;
+import io.millrace.proto.api.v1.UpdateRegistryConfigRequest;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.RegistryCommand;
 import io.millrace.proto.storage.v1.StoredSchema;
@@ -46,6 +45,7 @@ import io.millrace.proto.storage.v1.StoredVersion;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -108,14 +108,41 @@ public final class RegistryApi implements BindableService {
     public ServerServiceDefinition bindService() {
         ServiceBinder service = calls.bind(RegistryServiceGrpc.getServiceDescriptor());
         bind(service, RegistryServiceGrpc.getRegisterSchemaMethod(), RegisterSchemaRequest::getSubject, this::register);
-        bind(service, RegistryServiceGrpc.getImportSchemaGuidMethod(), ImportSchemaGuidRequest::getSubject, changing(this::importGuid));
-        bind(service, RegistryServiceGrpc.getDeleteSubjectMethod(), DeleteSubjectRequest::getSubject, changing((_, now, request) -> delete(now, request)));
-        bind(service, RegistryServiceGrpc.getUpdateRegistryConfigMethod(), UpdateRegistryConfigRequest::getSubject, changing((_, now, request) -> Settings.update(now, request)));
-        bind(service, RegistryServiceGrpc.getFindSchemaVersionMethod(), FindSchemaVersionRequest::getSubject, reading(lookups, RegistryApi::find));
-        bind(service, RegistryServiceGrpc.getCheckSchemaMethod(), CheckSchemaRequest::getSubject,
+        bind(
+                service,
+                RegistryServiceGrpc.getImportSchemaGuidMethod(),
+                ImportSchemaGuidRequest::getSubject,
+                changing(this::importGuid));
+        bind(
+                service,
+                RegistryServiceGrpc.getDeleteSubjectMethod(),
+                DeleteSubjectRequest::getSubject,
+                changing((_, now, request) -> delete(now, request)));
+        bind(
+                service,
+                RegistryServiceGrpc.getUpdateRegistryConfigMethod(),
+                UpdateRegistryConfigRequest::getSubject,
+                changing((_, now, request) -> Settings.update(now, request)));
+        bind(
+                service,
+                RegistryServiceGrpc.getFindSchemaVersionMethod(),
+                FindSchemaVersionRequest::getSubject,
+                reading(lookups, RegistryApi::find));
+        bind(
+                service,
+                RegistryServiceGrpc.getCheckSchemaMethod(),
+                CheckSchemaRequest::getSubject,
                 reading(checks, (tools, now, request) -> tools.registrations().check(now, request)));
-        bind(service, RegistryServiceGrpc.getGetSchemaVersionMethod(), GetSchemaVersionRequest::getSubject, this::schemaVersion);
-        bind(service, RegistryServiceGrpc.getListSubjectsMethod(), _ -> "", reading(lookups, (_, now, request) -> RegistryViews.list(now, request)));
+        bind(
+                service,
+                RegistryServiceGrpc.getGetSchemaVersionMethod(),
+                GetSchemaVersionRequest::getSubject,
+                this::schemaVersion);
+        bind(
+                service,
+                RegistryServiceGrpc.getListSubjectsMethod(),
+                _ -> "",
+                reading(lookups, (_, now, request) -> RegistryViews.list(now, request)));
         bind(service, RegistryServiceGrpc.getListSchemaVersionsMethod(), _ -> "", this::listVersions);
         return service.local(RegistryServiceGrpc.getGetRegisteredSchemaMethod(), this::getRegisteredSchema)
                 .read(
@@ -204,7 +231,8 @@ public final class RegistryApi implements BindableService {
                 : CompletableFuture.completedFuture(found);
     }
 
-    private CompletableFuture<ListSchemaVersionsResponse> listVersions(Ticket ticket, ListSchemaVersionsRequest request) {
+    private CompletableFuture<ListSchemaVersionsResponse> listVersions(
+            Ticket ticket, ListSchemaVersionsRequest request) {
         return lookups.supply(ticket, tools -> {
             RegistryState now = state.get();
             return RegistryViews.list(
@@ -242,7 +270,8 @@ public final class RegistryApi implements BindableService {
         });
     }
 
-    private CompletableFuture<RegisteredSchema> queuedSchema(Ticket ticket, RegistryState now, GetRegisteredSchemaRequest request) {
+    private CompletableFuture<RegisteredSchema> queuedSchema(
+            Ticket ticket, RegistryState now, GetRegisteredSchemaRequest request) {
         return lookups.supply(ticket, tools -> {
             RegisteredSchema schema = schema(now, request, ticket.caller());
             return request.getSerialized() ? serialized(tools, now, schema) : schema;
@@ -314,7 +343,9 @@ public final class RegistryApi implements BindableService {
     }
 
     private static SchemaVersion serialized(Tools tools, RegistryState now, SchemaVersion version) {
-        return version.toBuilder().setSchema(serialized(tools, now, version.getSchema())).build();
+        return version.toBuilder()
+                .setSchema(serialized(tools, now, version.getSchema()))
+                .build();
     }
 
     /** Replaces the text of a Protobuf schema with its descriptor. */
@@ -323,8 +354,11 @@ public final class RegistryApi implements BindableService {
             return schema;
         }
         tools.compiler().trim();
-        ProtobufSchema parsed = (ProtobufSchema) tools.compiler().parsed(now, now.schema(schema.getId()).orElseThrow());
-        return schema.toBuilder().setSource(schema.getSource().toBuilder().setText(parsed.base64())).build();
+        ProtobufSchema parsed = (ProtobufSchema)
+                tools.compiler().parsed(now, now.schema(schema.getId()).orElseThrow());
+        return schema.toBuilder()
+                .setSource(schema.getSource().toBuilder().setText(parsed.base64()))
+                .build();
     }
 
     private RegistryConfig getRegistryConfig(GetRegistryConfigRequest request) {

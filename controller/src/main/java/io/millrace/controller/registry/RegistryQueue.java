@@ -54,10 +54,12 @@ final class RegistryQueue {
 
     /** Adds a request. The result fails with OVERLOADED if too many are waiting. */
     <A> CompletableFuture<A> submit(Ticket ticket, Function<Tools, CompletableFuture<A>> task) {
-        Lane lane = new Lane(ticket.caller().getPrincipal() + " " + ticket.caller().getSourceIp(), ticket.subject());
+        Lane lane =
+                new Lane(ticket.caller().getPrincipal() + " " + ticket.caller().getSourceIp(), ticket.subject());
         return queue.submit(lane, (long) ticket.bytes() + OVERHEAD_BYTES, () -> {
             if (ticket.context().isCancelled()) {
-                throw new MillraceException(ErrorCode.TIMEOUT, "The call ended while it waited for the schema registry.");
+                throw new MillraceException(
+                        ErrorCode.TIMEOUT, "The call ended while it waited for the schema registry.");
             }
             try {
                 return task.apply(tools);

@@ -1,14 +1,9 @@
 package io.millrace.controller.registry;
 
-import java.util.stream.Stream;
-import java.util.function.UnaryOperator;
-import java.util.function.Predicate;
-import java.util.NavigableMap;
-import java.util.Iterator;
-import io.millrace.proto.api.v1.ListSchemaVersionsResponse;
-import io.millrace.proto.api.v1.ListSchemaVersionsRequest;
 import io.millrace.controller.registry.state.RegistryState;
 import io.millrace.proto.api.v1.DescribeSubjectRequest;
+import io.millrace.proto.api.v1.ListSchemaVersionsRequest;
+import io.millrace.proto.api.v1.ListSchemaVersionsResponse;
 import io.millrace.proto.api.v1.ListSubjectsRequest;
 import io.millrace.proto.api.v1.ListSubjectsResponse;
 import io.millrace.proto.api.v1.RegisteredSchema;
@@ -21,8 +16,13 @@ import io.millrace.proto.api.v1.SubjectSummary;
 import io.millrace.proto.api.v1.VersionSummary;
 import io.millrace.proto.storage.v1.StoredSchema;
 import io.millrace.proto.storage.v1.StoredVersion;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Translates the registry's state to the messages of the public API. */
 final class RegistryViews {
@@ -88,7 +88,10 @@ final class RegistryViews {
      * @param shown gives each version its final form
      */
     static ListSchemaVersionsResponse list(
-            RegistryState state, ListSchemaVersionsRequest request, Predicate<String> visible, UnaryOperator<SchemaVersion> shown) {
+            RegistryState state,
+            ListSchemaVersionsRequest request,
+            Predicate<String> visible,
+            UnaryOperator<SchemaVersion> shown) {
         Iterator<StoredVersion> versions = subjects(state, request.getPrefix(), request.getAfterSubject())
                 .filter(visible)
                 .flatMap(subject -> listed(state, subject, request))
@@ -105,19 +108,22 @@ final class RegistryViews {
         return page.setHasMore(versions.hasNext()).build();
     }
 
-    private static Stream<StoredVersion> listed(RegistryState state, String subject, ListSchemaVersionsRequest request) {
+    private static Stream<StoredVersion> listed(
+            RegistryState state, String subject, ListSchemaVersionsRequest request) {
         NavigableMap<Integer, StoredVersion> all = state.versions(subject);
         if (subject.equals(request.getAfterSubject())) {
             all = all.tailMap(request.getAfterVersion(), false);
         }
-        return (request.getLatestOnly() ? all.descendingMap() : all).values().stream()
-                .filter(version -> request.getIncludeDeleted() || !version.getDeleted())
-                .limit(request.getLatestOnly() ? 1 : Long.MAX_VALUE);
+        return (request.getLatestOnly() ? all.descendingMap() : all)
+                .values().stream()
+                        .filter(version -> request.getIncludeDeleted() || !version.getDeleted())
+                        .limit(request.getLatestOnly() ? 1 : Long.MAX_VALUE);
     }
 
     /** Returns the subjects that have a prefix, from a name on. */
     private static Stream<String> subjects(RegistryState state, String prefix, String first) {
-        return state.subjectsFrom(first.compareTo(prefix) > 0 ? first : prefix).takeWhile(name -> name.startsWith(prefix));
+        return state.subjectsFrom(first.compareTo(prefix) > 0 ? first : prefix)
+                .takeWhile(name -> name.startsWith(prefix));
     }
 
     static SubjectDescription describe(RegistryState state, DescribeSubjectRequest request) {

@@ -1,23 +1,23 @@
 package io.millrace.console;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import io.millrace.common.concurrent.FairQueue;
-import io.millrace.common.limits.Pressures;
-import io.millrace.common.limits.Pressure;
 import io.grpc.Channel;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.concurrent.FairQueue;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.env.Environment;
 import io.millrace.common.grpc.Channels;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.web.WebServer;
 import java.io.IOException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /** The console of one server. Thread-safe. */
 public final class Console implements AutoCloseable {
 
     private static final FairQueue.Size REQUESTS =
- new FairQueue.Size(8, 144, "the console is handling too many requests; try again");
+            new FairQueue.Size(8, 144, "the console is handling too many requests; try again");
 
     private final WebServer web;
     private final Samples samples;
@@ -37,11 +37,17 @@ public final class Console implements AutoCloseable {
      * @throws IOException when the port cannot be opened
      */
     public static Console start(
-            ConsoleSettings settings, Channel services, Channels nodes, Guard guard, Environment environment, Pressures pressures)
+            ConsoleSettings settings,
+            Channel services,
+            Channels nodes,
+            Guard guard,
+            Environment environment,
+            Pressures pressures)
             throws IOException {
         // The queue's slots, and the one renewal of the samples, limit the number of threads.
         ExecutorService executor = Executors.newCachedThreadPool(DaemonThreads.numbered("millrace-console-"));
-        FairQueue requests = new FairQueue(REQUESTS, executor, environment.time(), () -> pressures.note(Pressure.CONSOLE));
+        FairQueue requests =
+                new FairQueue(REQUESTS, executor, environment.time(), () -> pressures.note(Pressure.CONSOLE));
         Viewer server = Viewer.of(Callers.AS_SERVER, services, guard);
         Samples samples = new Samples(server, nodes, environment, executor);
         Site site = new Site(settings, services, guard, environment, requests, server, samples);

@@ -1,15 +1,15 @@
 package io.millrace.console;
 
-import io.millrace.common.grpc.GrpcErrors;
-import io.millrace.common.concurrent.FairQueue;
-import io.millrace.common.limits.Lane;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Channel;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.concurrent.FairQueue;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.limits.Lane;
 import io.millrace.proto.api.v1.AccessServiceGrpc;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.web.WebServer.Answer;
@@ -80,7 +80,8 @@ final class Site {
             return CompletableFuture.completedFuture(file(request));
         }
         // Behind a proxy, only the cookie tells visitors apart.
-        Lane lane = new Lane(request.address() + " " + request.headers().apply("cookie").orElse(""), request.path());
+        Lane lane = new Lane(
+                request.address() + " " + request.headers().apply("cookie").orElse(""), request.path());
         return requests.supply(lane, 1, () -> api(request))
                 .exceptionally(failure -> refusal(request, GrpcErrors.fromStatus(GrpcErrors.unwrap(failure))))
                 .thenCompose(answer -> answer.status() == 401 ? later(request, answer) : now(answer));

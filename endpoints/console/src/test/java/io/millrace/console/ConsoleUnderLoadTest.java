@@ -33,7 +33,8 @@ import org.junit.jupiter.api.Test;
 
 class ConsoleUnderLoadTest {
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     /** Never lists its streams. */
     private static final class Cluster extends AdminServiceGrpc.AdminServiceImplBase {
@@ -49,18 +50,35 @@ class ConsoleUnderLoadTest {
 
     @Test
     void aFloodOfSlowRequestsLeavesRoomForOthers() throws IOException {
-        Server server = InProcessServerBuilder.forName("flooded").addService(new Cluster()).build().start();
+        Server server = InProcessServerBuilder.forName("flooded")
+                .addService(new Cluster())
+                .build()
+                .start();
         ManagedChannel channel = InProcessChannelBuilder.forName("flooded").build();
         ConsoleSettings settings = new ConsoleSettings(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                Optional.empty(), "", "", "", "", "", "", "", Duration.ofMinutes(1));
+                Optional.empty(),
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                Duration.ofMinutes(1));
         try (SystemEnvironment environment = new SystemEnvironment()) {
             Pressures pressures = new Pressures(environment.time());
-            try (Console console = Console.start(settings, channel, endpoint -> channel, new KnownKeys(Map.of()), environment, pressures)) {
-                List<CompletableFuture<HttpResponse<String>>> flood =
-                        Stream.generate(() -> call(console, "ListStreams")).limit(160).toList();
-                Await.until("the flood's share is full", () -> flood.stream()
-                        .anyMatch(call -> call.isDone() && call.join().body().contains("too many requests")));
+            try (Console console = Console.start(
+                    settings, channel, endpoint -> channel, new KnownKeys(Map.of()), environment, pressures)) {
+                List<CompletableFuture<HttpResponse<String>>> flood = Stream.generate(
+                                () -> call(console, "ListStreams"))
+                        .limit(160)
+                        .toList();
+                Await.until(
+                        "the flood's share is full",
+                        () -> flood.stream()
+                                .anyMatch(call ->
+                                        call.isDone() && call.join().body().contains("too many requests")));
 
                 assertThat(call(console, "DescribeLimits").join().statusCode()).isEqualTo(200);
 
@@ -78,7 +96,8 @@ class ConsoleUnderLoadTest {
 
     private CompletableFuture<HttpResponse<String>> call(Console console, String method) {
         return http.sendAsync(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + console.port() + "/api/call/AdminService/" + method))
+                HttpRequest.newBuilder(
+                                URI.create("http://127.0.0.1:" + console.port() + "/api/call/AdminService/" + method))
                         .header("content-type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString("{}"))
                         .build(),

@@ -1,19 +1,17 @@
 package io.millrace.registry;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import io.millrace.common.concurrent.FairQueue;
-import io.millrace.common.limits.Lane;
-import io.millrace.common.limits.Pressures;
-import io.millrace.common.limits.Pressure;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.millrace.common.auth.Callers;
+import io.millrace.common.concurrent.FairQueue;
 import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.env.Environment;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.limits.Lane;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.web.Uploads;
 import io.millrace.web.WebServer;
@@ -26,6 +24,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -60,7 +60,8 @@ public final class RegistryPort implements AutoCloseable {
     private final Counter requests;
 
     /** The slots of the three queues limit the number of threads. */
-    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.numbered("millrace-registry-call-"));
+    private final ExecutorService threads =
+            Executors.newCachedThreadPool(DaemonThreads.numbered("millrace-registry-call-"));
 
     // Consumers need only the first, and producers the first two.
     private final FairQueue reads;

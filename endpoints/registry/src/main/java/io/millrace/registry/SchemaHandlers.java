@@ -1,12 +1,12 @@
 package io.millrace.registry;
 
-import io.millrace.proto.api.v1.ListSchemaVersionsResponse;
-import io.millrace.proto.api.v1.ListSchemaVersionsRequest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.registry.RegistryError;
 import io.millrace.proto.api.v1.GetRegisteredSchemaRequest;
+import io.millrace.proto.api.v1.ListSchemaVersionsRequest;
+import io.millrace.proto.api.v1.ListSchemaVersionsResponse;
 import io.millrace.proto.api.v1.RegisteredSchema;
 import io.millrace.proto.api.v1.RegistryServiceGrpc.RegistryServiceBlockingStub;
 import io.millrace.proto.api.v1.SchemaVersion;
@@ -128,7 +128,8 @@ final class SchemaHandlers {
             int wanted = exchange.limit() - listing.versions.size();
             // Even a limit of zero needs the permission.
             ListSchemaVersionsResponse page = exchange.call(
-                    RegistryServiceBlockingStub::listSchemaVersions, request.setLimit(Math.max(1, wanted)).build());
+                    RegistryServiceBlockingStub::listSchemaVersions,
+                    request.setLimit(Math.max(1, wanted)).build());
             page.getVersionsList().stream().limit(wanted).forEach(listing::add);
             if (!page.getHasMore() || page.getVersionsCount() >= wanted) {
                 return;
@@ -151,7 +152,8 @@ final class SchemaHandlers {
                             .build());
         });
         for (SubjectVersion name : exchange.page(all)) {
-            unlessHidden(() -> SubjectHandlers.version(exchange, name.getSubject(), name.getVersion())).ifPresent(listing::add);
+            unlessHidden(() -> SubjectHandlers.version(exchange, name.getSubject(), name.getVersion()))
+                    .ifPresent(listing::add);
         }
     }
 

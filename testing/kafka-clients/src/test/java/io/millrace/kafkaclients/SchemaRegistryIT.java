@@ -99,7 +99,10 @@ class SchemaRegistryIT {
         assertThat(FileDescriptorProto.parseFrom(Base64.getDecoder().decode(descriptor))
                         .getDependencyCount())
                 .isEqualTo(3);
-        assertThat(http.ok("GET /schemas?subjectPrefix=imports&format=serialized").at("/0/schema").asText()).isEqualTo(descriptor);
+        assertThat(http.ok("GET /schemas?subjectPrefix=imports&format=serialized")
+                        .at("/0/schema")
+                        .asText())
+                .isEqualTo(descriptor);
         JsonNode again = http.ok("POST /subjects/imports/versions", schema("PROTOBUF", descriptor));
         assertThat(again.get("id")).isEqualTo(registered.get("id"));
         assertThat(again.get("version")).isEqualTo(registered.get("version"));
@@ -140,14 +143,19 @@ class SchemaRegistryIT {
         if (http.ok("GET /subjects?subjectPrefix=paged-").isEmpty()) {
             // Two of these fill a page.
             for (String name : List.of("a1", "a2", "a3", "a4", "b1", "c1")) {
-                http.ok("POST /subjects/paged-" + name.charAt(0) + "/versions", schema("JSON", "{'title':'" + name + "x".repeat(530_000) + "'}"));
+                http.ok(
+                        "POST /subjects/paged-" + name.charAt(0) + "/versions",
+                        schema("JSON", "{'title':'" + name + "x".repeat(530_000) + "'}"));
             }
             http.ok("DELETE /subjects/paged-a/versions/4");
             http.ok("DELETE /subjects/paged-c");
         }
-        assertThat(String.join(" ", http.ok("GET /schemas?subjectPrefix=paged-&" + query).valueStream()
-                        .map(it -> it.get("subject").asText().substring("paged-".length()) + it.get("version"))
-                        .toList()))
+        assertThat(String.join(
+                        " ",
+                        http.ok("GET /schemas?subjectPrefix=paged-&" + query)
+                                .valueStream()
+                                .map(it -> it.get("subject").asText().substring("paged-".length()) + it.get("version"))
+                                .toList()))
                 .isEqualTo(expected);
     }
 

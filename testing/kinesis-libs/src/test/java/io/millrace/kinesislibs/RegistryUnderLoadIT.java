@@ -29,7 +29,8 @@ class RegistryUnderLoadIT {
     /** More than the port has threads for any kind of request. */
     private static final int CARELESS = 200;
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final AtomicInteger checked = new AtomicInteger();
     private final AtomicInteger refused = new AtomicInteger();
     private volatile boolean stopped;
@@ -38,11 +39,13 @@ class RegistryUnderLoadIT {
     @Test
     void producersGoOnWhileAnotherClientFloodsTheRegistryWithChecks(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.builder(directory).start();
-                MillraceClient client = MillraceClient.builder().endpoint(cluster.endpoint()).build();
+                MillraceClient client =
+                        MillraceClient.builder().endpoint(cluster.endpoint()).build();
                 GlueClient glue = GlueApiIT.client(cluster.gateway(0), "any", "any")) {
             url = cluster.registryUrl();
             ok("PUT", "/config/wide", "{\"compatibility\":\"NONE\"}");
-            IntStream.rangeClosed(1, VERSIONS).forEach(i -> ok("POST", "/subjects/wide/versions", body(wide(i, "int"))));
+            IntStream.rangeClosed(1, VERSIONS)
+                    .forEach(i -> ok("POST", "/subjects/wide/versions", body(wide(i, "int"))));
             ok("PUT", "/config/wide", "{\"compatibility\":\"BACKWARD_TRANSITIVE\"}");
             ok("POST", "/subjects/orders/versions", body(narrow(0)));
             work(glue, 1);
@@ -55,15 +58,18 @@ class RegistryUnderLoadIT {
             }
             try {
                 Await.until("both floods are being served", () -> checked.get() > 0 && refused.get() > 0);
-                Await.until("the status names the pressure", () -> client.admin().clusterStatus().imbalances().stream()
-                        .anyMatch(warning -> warning.contains(Pressure.SCHEMA_REGISTRY.sentences())));
+                Await.until(
+                        "the status names the pressure",
+                        () -> client.admin().clusterStatus().imbalances().stream()
+                                .anyMatch(warning -> warning.contains(Pressure.SCHEMA_REGISTRY.sentences())));
                 int checkedBefore = checked.get();
                 int refusedBefore = refused.get();
 
                 work(glue, 2);
 
                 assertThat(List.of(checked.get() - checkedBefore, refused.get() - refusedBefore))
-                        .as("the careless requests that were served meanwhile; in one line, each request would wait for all")
+                        .as(
+                                "the careless requests that were served meanwhile; in one line, each request would wait for all")
                         .allMatch(count -> count < CARELESS / 2);
             } finally {
                 stopped = true;
@@ -79,12 +85,15 @@ class RegistryUnderLoadIT {
         ok("POST", "/subjects/orders/versions", body(narrow(0)));
         ok("GET", "/schemas/ids/1?format=serialized", "");
         ok("POST", "/subjects/orders/versions", body(narrow(round)));
-        String id = glue.registerSchemaVersion(r -> r.schemaId(s -> s.schemaName("orders")).schemaDefinition(narrow(round + 10)))
+        String id = glue.registerSchemaVersion(
+                        r -> r.schemaId(s -> s.schemaName("orders")).schemaDefinition(narrow(round + 10)))
                 .schemaVersionId();
-        assertThat(glue.getSchemaByDefinition(r -> r.schemaId(s -> s.schemaName("orders")).schemaDefinition(narrow(round + 10)))
+        assertThat(glue.getSchemaByDefinition(
+                                r -> r.schemaId(s -> s.schemaName("orders")).schemaDefinition(narrow(round + 10)))
                         .schemaVersionId())
                 .isEqualTo(id);
-        assertThat(glue.registerSchemaVersion(r -> r.schemaId(s -> s.schemaName("wide")).schemaDefinition(wide(VERSIONS, "int")))
+        assertThat(glue.registerSchemaVersion(
+                                r -> r.schemaId(s -> s.schemaName("wide")).schemaDefinition(wide(VERSIONS, "int")))
                         .versionNumber())
                 .isEqualTo(VERSIONS);
     }
@@ -122,7 +131,9 @@ class RegistryUnderLoadIT {
     }
 
     private static String wide(int version, String type) {
-        return avro(IntStream.range(0, 800).mapToObj(i -> field("f" + i, "int") + ",").collect(Collectors.joining())
+        return avro(IntStream.range(0, 800)
+                        .mapToObj(i -> field("f" + i, "int") + ",")
+                        .collect(Collectors.joining())
                 + field("only" + version, type));
     }
 

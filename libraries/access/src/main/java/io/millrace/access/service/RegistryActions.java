@@ -67,7 +67,8 @@ final class RegistryActions {
                     .needs("millrace:ListSchemas", (it, names) -> names.schema("*"))
                     .needsComputed(List.of(DESCRIBE), (it, names) -> List.of())
                     .carriesData()
-                    .logs("prefix !include_deleted !latest_only !serialized !after_subject !after_version !skip !limit"),
+                    .logs(
+                            "prefix !include_deleted !latest_only !serialized !after_subject !after_version !skip !limit"),
             harmless(RegistryServiceGrpc.getDescribeSubjectMethod())
                     .needs(DESCRIBE, (it, names) -> subject(it.getSubject(), names))
                     .logs("subject !include_deleted")

@@ -1,10 +1,10 @@
 package io.millrace.common.concurrent;
 
-import io.millrace.common.limits.FairBudget;
-import io.millrace.common.limits.Lane;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.limits.FairBudget;
+import io.millrace.common.limits.Lane;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -37,7 +37,11 @@ public final class FairQueue {
     public record Size(int slots, long budget, String whenFull) {}
 
     private record Task<A>(
-            Lane lane, long cost, long arrivalNanos, Supplier<CompletableFuture<A>> work, CompletableFuture<A> result) {}
+            Lane lane,
+            long cost,
+            long arrivalNanos,
+            Supplier<CompletableFuture<A>> work,
+            CompletableFuture<A> result) {}
 
     private final Size size;
     private final Executor threads;
@@ -45,7 +49,8 @@ public final class FairQueue {
     private final Runnable onPressure;
     private final FairBudget budget;
 
-    // All guarded by this. The first client, and its first lane, have the next turn. Nothing in the maps is empty or zero.
+    // All guarded by this. The first client, and its first lane, have the next turn. Nothing in the maps is empty or
+    // zero.
     private final SequencedMap<String, SequencedMap<Lane, Deque<Task<?>>>> waiting = new LinkedHashMap<>();
     private final Map<Lane, Integer> running = new HashMap<>();
     private int usedSlots;

@@ -15,7 +15,8 @@ public enum Pressure {
     HTTP_WRITES("Writes over HTTP fill their memory, so some are rejected. Look for a stream that accepts no records,"
             + " or a client that sends hundreds of requests at once."),
     /** The threads of the console. */
-    CONSOLE("Requests to the console wait for seconds, or are rejected. Look for scripts that call it, or many open searches."),
+    CONSOLE(
+            "Requests to the console wait for seconds, or are rejected. Look for scripts that call it, or many open searches."),
     ;
 
     private final String sentences;

@@ -34,7 +34,8 @@ class FairQueueTest {
     @Test
     void clientsTakeTurnsAndSoDoTheirTargets() {
         FairQueue queue = queue(1, 100);
-        List.of("ax", "ax", "ax", "ay", "az", "bx", "bx").forEach(name -> assertThat(add(queue, name)).isNotDone());
+        List.of("ax", "ax", "ax", "ay", "az", "bx", "bx")
+                .forEach(name -> assertThat(add(queue, name)).isNotDone());
 
         runAll();
 
@@ -45,7 +46,8 @@ class FairQueueTest {
     @Test
     void aLaneGetsHalfOfTheSlots() {
         FairQueue queue = queue(4, 100);
-        List.of("ax", "ax", "ax", "ax").forEach(name -> assertThat(add(queue, name)).isNotDone());
+        List.of("ax", "ax", "ax", "ax")
+                .forEach(name -> assertThat(add(queue, name)).isNotDone());
         assertThat(threads).hasSize(2);
 
         List.of("ay", "bx", "cx").forEach(name -> assertThat(add(queue, name)).isNotDone());

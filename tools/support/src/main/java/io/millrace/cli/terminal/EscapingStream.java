@@ -46,7 +46,10 @@ final class EscapingStream extends PrintStream {
     @Override
     public void print(@Nullable String text) {
         String all = String.valueOf(text);
-        super.print(isPlain(all) ? all : special.matcher(all).replaceAll(found -> found.group(1) == null ? escape(found) : "$1"));
+        super.print(
+                isPlain(all)
+                        ? all
+                        : special.matcher(all).replaceAll(found -> found.group(1) == null ? escape(found) : "$1"));
     }
 
     /** The inherited method would make a second system call for the line's end. */

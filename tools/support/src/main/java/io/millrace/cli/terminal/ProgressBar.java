@@ -1,9 +1,9 @@
 package io.millrace.cli.terminal;
 
-import java.util.function.Supplier;
 import io.millrace.common.env.TimeSource;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /** A bar that redraws its line at most ten times a second. Guarded by its own lock. */
 final class ProgressBar implements ProgressDisplay {

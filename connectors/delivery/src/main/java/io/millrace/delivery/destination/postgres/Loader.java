@@ -1,6 +1,5 @@
 package io.millrace.delivery.destination.postgres;
 
-import java.util.OptionalInt;
 import io.millrace.delivery.destination.postgres.Row.Kind;
 import io.millrace.delivery.destination.postgres.RowByRow.Outcome;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

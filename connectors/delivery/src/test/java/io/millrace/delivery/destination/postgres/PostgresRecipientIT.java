@@ -329,7 +329,8 @@ class PostgresRecipientIT {
     @Test
     void theRowsBetweenBadOnesAreCopiedInBulk() {
         postgres.sql("CREATE TABLE sparse2 (id int CHECK (id % 100 <> 50), statement text DEFAULT current_query())");
-        String[] records = IntStream.range(0, 2000).mapToObj(id -> "{'id':" + id + "}").toArray(String[]::new);
+        String[] records =
+                IntStream.range(0, 2000).mapToObj(id -> "{'id':" + id + "}").toArray(String[]::new);
 
         assertThat(send(checked("sparse2", "id int"), "sparse2", records)).hasSize(20);
 
@@ -342,8 +343,8 @@ class PostgresRecipientIT {
     @CsvSource({"2, 1000", "10, 3000", "100, 3000", "5000, 24000"})
     void eachRowIsLoadedInOrderOrRejectedOnce(int oneIn, int count) {
         String table = "mixed" + oneIn;
-        postgres.sql("CREATE TABLE " + table + " (id int PRIMARY KEY, n int CHECK (n >= 0), parent int REFERENCES " + table
-                + " DEFERRABLE INITIALLY DEFERRED, position serial)");
+        postgres.sql("CREATE TABLE " + table + " (id int PRIMARY KEY, n int CHECK (n >= 0), parent int REFERENCES "
+                + table + " DEFERRABLE INITIALLY DEFERRED, position serial)");
         Random random = new Random(oneIn);
         List<String> records = new ArrayList<>();
         List<String> good = new ArrayList<>();
@@ -360,7 +361,10 @@ class PostgresRecipientIT {
                 .isNotEmpty()
                 .hasSize(count - good.size());
 
-        assertThat(postgres.sql("SELECT n FROM " + table + " ORDER BY position").lines().toList()).isEqualTo(good);
+        assertThat(postgres.sql("SELECT n FROM " + table + " ORDER BY position")
+                        .lines()
+                        .toList())
+                .isEqualTo(good);
     }
 
     @Test
