@@ -5,9 +5,9 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.log.Leadership;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.kafka.api.LocalNode;
+import io.millrace.node.cluster.ControllerFreshness;
 import io.millrace.node.cluster.DiskSpace;
 import io.millrace.node.cluster.Listening;
-import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.cluster.NodeCluster;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.ShardSizes;
@@ -29,7 +29,7 @@ final class KafkaNode implements LocalNode {
 
     private final NodeCluster cluster;
     private final ShardReader reader;
-    private final MetadataFreshness freshness;
+    private final ControllerFreshness freshness;
     private final Path directory;
     private final Supplier<DiskSpace> disk;
     private final Executor measurements;
@@ -39,7 +39,7 @@ final class KafkaNode implements LocalNode {
     KafkaNode(
             NodeCluster cluster,
             ShardReader reader,
-            MetadataFreshness freshness,
+            ControllerFreshness freshness,
             Path directory,
             Supplier<DiskSpace> disk,
             Executor measurements,
@@ -65,6 +65,11 @@ final class KafkaNode implements LocalNode {
     @Override
     public CompletableFuture<Boolean> refreshImage() {
         return freshness.confirm();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> awaitImage(long version) {
+        return freshness.arrived(version);
     }
 
     @Override

@@ -54,7 +54,7 @@ final class KafkaRole implements AutoCloseable {
                 config.kafka().autoCreateTopics() ? config.kafka().autoCreatePartitions() : 0,
                 node);
         try {
-            port = new KafkaPort(settings(config, certificates), backend, guard.kafkaCallers());
+            port = new KafkaPort(settings(config, certificates), backend, guard.kafkaCallers(), context.pressures());
         } catch (IOException e) {
             endpoint.close();
             throw e;

@@ -122,6 +122,9 @@ public final class TopicApi implements BindableService {
         TopicViews views = views(image);
         DescribeTopicsResponse.Builder response =
                 DescribeTopicsResponse.newBuilder().setBrokers(views.brokers(self));
+        if (request.getWithReplicaGroups()) {
+            response.setReplicaGroups(views.replicaGroups());
+        }
         streams.values().stream()
                 .filter(stream -> stream.status() != StreamStatus.DELETING && !stream.isDeleted())
                 .forEach(stream -> response.addTopics(views.topic(stream, withShards.contains(stream.name()))));

@@ -23,6 +23,7 @@ import io.millrace.proto.api.v1.Brokers;
 import io.millrace.proto.api.v1.Cleaning;
 import io.millrace.proto.api.v1.PartitionDescription;
 import io.millrace.proto.api.v1.PartitionShard;
+import io.millrace.proto.api.v1.ReplicaGroupStates;
 import io.millrace.proto.api.v1.Topic;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -67,6 +68,18 @@ final class TopicViews {
                 .setControllerId(runningBroker(controller)
                         .orElse(brokers.isEmpty() ? NONE : brokers.get(0).getId()))
                 .build();
+    }
+
+    /** Returns what only the leading controller knows about partitions. Its size does not depend on their number. */
+    ReplicaGroupStates replicaGroups() {
+        ReplicaGroupStates.Builder states = ReplicaGroupStates.newBuilder().setMetadataVersion(image.version());
+        for (GroupId group : image.groups().keySet()) {
+            states.addGroupsBuilder()
+                    .setNumber(group.value())
+                    .setTerm(heard.leader(group).map(Liveness.LeaderClaim::term).orElse(0L))
+                    .setReplicas(replicas(group));
+        }
+        return states.build();
     }
 
     /** Returns a topic, with the shards of its partitions if {@code withShards} is set. */

@@ -1,11 +1,14 @@
 package io.millrace.kafka;
 
+import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.fetch.BufferPool;
+import io.millrace.common.limits.Pressures;
 import io.millrace.kafka.acl.AclHandlers;
 import io.millrace.kafka.admin.AdminHandlers;
 import io.millrace.kafka.api.Backend;
 import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.api.Handlers;
+import io.millrace.kafka.api.Listings;
 import io.millrace.kafka.group.GroupHandlers;
 import io.millrace.kafka.inspect.InspectionHandlers;
 import io.millrace.kafka.metadata.MetadataHandlers;
@@ -19,6 +22,8 @@ import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Gauge;
 import java.io.IOException;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 
 /** Serves the Kafka protocol. Thread-safe. */
@@ -28,13 +33,16 @@ public final class KafkaPort implements AutoCloseable {
     private static final long MAX_FETCH_BUFFER_BYTES = 64 << 20;
 
     private final KafkaServer server;
+    private final ExecutorService listingThread =
+            Executors.newSingleThreadExecutor(DaemonThreads.named("millrace-kafka-listings"));
 
     /**
      * Starts listening.
      *
      * @throws IOException if a port cannot be bound
      */
-    public KafkaPort(KafkaSettings settings, Backend backend, Authenticator authenticator) throws IOException {
+    public KafkaPort(KafkaSettings settings, Backend backend, Authenticator authenticator, Pressures pressures)
+            throws IOException {
         ByteBudget responses = new ByteBudget(settings.memoryBytes());
         ByteBudget sessions = new ByteBudget(settings.memoryBytes() / 2);
         BufferPool buffers = new BufferPool(Math.min(settings.memoryBytes() / 2, MAX_FETCH_BUFFER_BYTES));
@@ -53,6 +61,7 @@ public final class KafkaPort implements AutoCloseable {
                 responses,
                 sessions,
                 buffers,
+                new Listings(listingThread, backend.environment().time(), pressures),
                 backend.metrics(),
                 id -> authenticator.secret(id).isPresent());
         server = new KafkaServer(settings, backend, authenticator, handlers, responses, sessions);
@@ -64,10 +73,11 @@ public final class KafkaPort implements AutoCloseable {
             ByteBudget responses,
             ByteBudget sessions,
             BufferPool buffers,
+            Listings listings,
             CollectorRegistry metrics,
             Predicate<String> isAccessKey) {
         Handlers handlers = new Handlers();
-        TopicDirectory directory = new TopicDirectory();
+        TopicDirectory directory = new TopicDirectory(listings);
         MetadataHandlers.register(handlers, directory);
         RecordHandlers.register(handlers, responses, sessions, buffers, metrics);
         AdminHandlers.register(handlers, settings.topicDefaults());
@@ -91,5 +101,6 @@ public final class KafkaPort implements AutoCloseable {
     @Override
     public void close() {
         server.close();
+        listingThread.shutdown();
     }
 }

@@ -56,6 +56,7 @@ class ServedRequestsTest {
                         new ByteBudget(1),
                         new ByteBudget(1),
                         new BufferPool(0),
+                        null,
                         new CollectorRegistry(),
                         id -> false))
                 .offered().stream();

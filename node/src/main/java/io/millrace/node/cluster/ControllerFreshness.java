@@ -2,6 +2,7 @@ package io.millrace.node.cluster;
 
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.concurrent.SharedCall;
 import io.millrace.common.env.Timers;
 import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import io.millrace.proto.internal.v1.MetadataVersionRequest;
@@ -9,7 +10,6 @@ import io.millrace.proto.internal.v1.MetadataVersionResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the controller that leads. At most one question is on its way and one waits for it, whatever the number of callers: a
@@ -22,8 +22,7 @@ public final class ControllerFreshness implements MetadataFreshness {
     private final ControllerCalls controllers;
     private final ClusterView view;
     private final Timers timers;
-    private @Nullable CompletableFuture<Long> asked;
-    private @Nullable CompletableFuture<Long> next;
+    private final SharedCall<MetadataVersionResponse> latest = new SharedCall<>();
 
     public ControllerFreshness(ControllerCalls controllers, ClusterView view, Timers timers) {
         this.controllers = controllers;
@@ -38,42 +37,9 @@ public final class ControllerFreshness implements MetadataFreshness {
 
     @Override
     public CompletableFuture<Boolean> confirm() {
-        return latest().thenCompose(this::arrived).exceptionally(noControllerAnswers -> false);
-    }
-
-    /** A question that is on its way already may have been answered before the caller's change was made. */
-    private synchronized CompletableFuture<Long> latest() {
-        if (asked == null) {
-            return ask(new CompletableFuture<>());
-        }
-        if (next == null) {
-            next = new CompletableFuture<>();
-        }
-        return next;
-    }
-
-    private CompletableFuture<Long> ask(CompletableFuture<Long> answer) {
-        asked = answer;
-        var unused = controllers
-                .call(ControllerFreshness::metadataVersion, TIMEOUT)
-                .whenComplete((response, failure) -> {
-                    answered();
-                    if (failure == null) {
-                        answer.complete(response.getVersion());
-                    } else {
-                        answer.completeExceptionally(failure);
-                    }
-                });
-        return answer;
-    }
-
-    private synchronized void answered() {
-        CompletableFuture<Long> waiting = next;
-        asked = null;
-        next = null;
-        if (waiting != null) {
-            var unused = ask(waiting);
-        }
+        return latest.ask(() -> controllers.call(ControllerFreshness::metadataVersion, TIMEOUT))
+                .thenCompose(response -> arrived(response.getVersion()))
+                .exceptionally(noControllerAnswers -> false);
     }
 
     private static void metadataVersion(Channel channel, StreamObserver<MetadataVersionResponse> observer) {
@@ -83,7 +49,10 @@ public final class ControllerFreshness implements MetadataFreshness {
     }
 
     /** Whether this node has the version, once it has or patience ends. */
-    private CompletableFuture<Boolean> arrived(long version) {
+    public CompletableFuture<Boolean> arrived(long version) {
+        if (version() >= version) {
+            return CompletableFuture.completedFuture(true);
+        }
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         AutoCloseable listening = view.onChange(() -> {
             if (version() >= version) {

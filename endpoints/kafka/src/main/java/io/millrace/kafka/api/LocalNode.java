@@ -29,6 +29,13 @@ public interface LocalNode {
      */
     CompletableFuture<Boolean> refreshImage();
 
+    /**
+     * Waits until {@link Backend#image} has at least this version.
+     *
+     * @return false if that takes more than a second; never fails
+     */
+    CompletableFuture<Boolean> awaitImage(long version);
+
     /** Returns the latest leader that this node has heard of. */
     Optional<Leader> leader(GroupId group);
 

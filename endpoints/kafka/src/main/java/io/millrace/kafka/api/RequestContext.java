@@ -207,6 +207,13 @@ public final class RequestContext {
         return canceled;
     }
 
+    /** Throws TIMEOUT if the connection was closed, so that no more work is done for it. */
+    public void requireOpen() {
+        if (canceled) {
+            throw new MillraceException(ErrorCode.TIMEOUT, "The connection was closed.");
+        }
+    }
+
     private static final class Response<A> implements StreamObserver<A> {
 
         private final CompletableFuture<A> future = new CompletableFuture<>();

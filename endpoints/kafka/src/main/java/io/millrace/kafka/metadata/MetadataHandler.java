@@ -2,7 +2,6 @@ package io.millrace.kafka.metadata;
 
 import com.google.protobuf.ByteString;
 import io.millrace.common.metadata.Partitions;
-import io.millrace.common.metadata.StreamInfo;
 import io.millrace.kafka.api.Handler;
 import io.millrace.kafka.api.RequestContext;
 import io.millrace.kafka.api.TopicNames;
@@ -61,7 +60,7 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
             throw new InvalidRequestException("Topic IDs need version 12 of Metadata.");
         }
         if (all) {
-            return describeAll(context);
+            return describeAll(context, "", Integer.MAX_VALUE);
         }
         return requested.stream().anyMatch(MetadataHandler::hasId)
                 ? describeIds(
@@ -80,20 +79,16 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
                         request.allowAutoTopicCreation());
     }
 
-    /** Describes every topic that the caller may see. */
-    CompletableFuture<MetadataResponseData> describeAll(RequestContext context) {
+    /** Describes the topics that the caller may see, as far as a page needs them; see {@link TopicQuery}. */
+    CompletableFuture<MetadataResponseData> describeAll(RequestContext context, String from, int partitions) {
+        DescribeTopicsRequest all =
+                DescribeTopicsRequest.newBuilder().setAll(true).build();
         return directory
-                .describe(
-                        context,
-                        visible(
-                                context,
-                                DescribeTopicsRequest.newBuilder().setAll(true).build()))
+                .describe(context, new TopicQuery(all, name -> mayDescribe(context, name), from, partitions))
                 .thenApply(found -> withoutUnopened(context, found))
                 .thenApply(found -> {
                     Cluster cluster = new Cluster(context, found.response());
-                    found.response().getTopicsList().stream()
-                            .filter(topic -> mayDescribe(context, topic.getName()))
-                            .forEach(cluster::add);
+                    found.response().getTopicsList().forEach(cluster::add);
                     return cluster.response;
                 });
     }
@@ -104,32 +99,34 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
                 .putLong(id.getMostSignificantBits())
                 .putLong(id.getLeastSignificantBits())
                 .flip())));
-        return describeOpened(context, visible(context, query.build())).thenApply(found -> {
-            Cluster cluster = new Cluster(context, found.response());
-            Map<Uuid, Topic> topics = new HashMap<>();
-            found.response().getTopicsList().forEach(topic -> topics.put(id(topic), topic));
-            for (Uuid id : ids) {
-                Topic topic = topics.get(id);
-                if (topic != null && mayDescribe(context, topic.getName())) {
-                    cluster.add(topic);
-                } else {
-                    Errors missing = found.confirmed() ? Errors.UNKNOWN_TOPIC_ID : Errors.LEADER_NOT_AVAILABLE;
-                    Errors error = topic == null ? missing : Errors.TOPIC_AUTHORIZATION_FAILED;
-                    cluster.response
-                            .topics()
-                            .add(new MetadataResponseTopic()
-                                    .setName(null)
-                                    .setTopicId(id)
-                                    .setErrorCode(error.code()));
-                }
-            }
-            return cluster.response;
-        });
+        // A caller who may not list the streams does not learn which others exist.
+        boolean mayList = context.allows(TopicServiceGrpc.getDescribeTopicsMethod(), query.build());
+        return describeOpened(context, TopicQuery.of(query.build(), name -> mayList || mayDescribe(context, name)))
+                .thenApply(found -> {
+                    Cluster cluster = new Cluster(context, found.response());
+                    Map<Uuid, Topic> topics = new HashMap<>();
+                    found.response().getTopicsList().forEach(topic -> topics.put(id(topic), topic));
+                    for (Uuid id : ids) {
+                        Topic topic = topics.get(id);
+                        if (topic != null && mayDescribe(context, topic.getName())) {
+                            cluster.add(topic);
+                        } else {
+                            Errors missing = found.confirmed() ? Errors.UNKNOWN_TOPIC_ID : Errors.LEADER_NOT_AVAILABLE;
+                            Errors error = topic == null ? missing : Errors.TOPIC_AUTHORIZATION_FAILED;
+                            cluster.response
+                                    .topics()
+                                    .add(new MetadataResponseTopic()
+                                            .setName(null)
+                                            .setTopicId(id)
+                                            .setErrorCode(error.code()));
+                        }
+                    }
+                    return cluster.response;
+                });
     }
 
     /** Waits briefly for topics that are being created, because their clients may just have been told that they exist. */
-    private CompletableFuture<TopicDirectory.Found> describeOpened(
-            RequestContext context, DescribeTopicsRequest query) {
+    private CompletableFuture<TopicDirectory.Found> describeOpened(RequestContext context, TopicQuery query) {
         return directory.describe(context, query).thenCompose(found -> {
             CompletableFuture<?>[] opening = found.response().getTopicsList().stream()
                     .filter(topic -> isUnopened(context, topic))
@@ -160,19 +157,6 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
                         .isEmpty();
     }
 
-    /** A caller who may not list the streams still gets those that it may describe, as in Kafka. */
-    private static DescribeTopicsRequest visible(RequestContext context, DescribeTopicsRequest query) {
-        if (context.allows(TopicServiceGrpc.getDescribeTopicsMethod(), query)) {
-            return query;
-        }
-        return DescribeTopicsRequest.newBuilder()
-                .addAllNames(context.backend().image().get().visibleStreams().values().stream()
-                        .map(StreamInfo::name)
-                        .filter(name -> mayDescribe(context, name))
-                        .toList())
-                .build();
-    }
-
     /** Describes the topics in the given order, each with an error if it is missing or not allowed. */
     CompletableFuture<MetadataResponseData> describeNames(RequestContext context, List<String> names, boolean create) {
         Map<String, Errors> rejected = new HashMap<>();
@@ -186,10 +170,11 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
                 query.addNames(name);
             }
         }
+        TopicQuery allowed = TopicQuery.of(query.build(), name -> true);
         if (!create || context.backend().autoCreatePartitions() == 0) {
-            return describeOpened(context, query.build()).thenApply(found -> response(context, names, found, rejected));
+            return describeOpened(context, allowed).thenApply(found -> response(context, names, found, rejected));
         }
-        return directory.describe(context, query.build()).thenCompose(found -> {
+        return directory.describe(context, allowed).thenCompose(found -> {
             if (!found.confirmed()) {
                 return CompletableFuture.completedFuture(response(context, names, found, rejected));
             }
@@ -197,7 +182,7 @@ final class MetadataHandler implements Handler<MetadataRequestData> {
                     .thenCompose(errors -> {
                         rejected.putAll(errors);
                         return errors.containsValue(Errors.LEADER_NOT_AVAILABLE)
-                                ? directory.describe(context, query.build())
+                                ? directory.describe(context, allowed)
                                 : CompletableFuture.completedFuture(found);
                     })
                     .thenApply(current -> response(context, names, current, rejected));

@@ -1,10 +1,15 @@
 package io.millrace.kafka.metadata;
 
+import io.millrace.common.metadata.MetadataImage;
+import io.millrace.common.metadata.Partitions;
 import io.millrace.kafka.api.Handler;
 import io.millrace.kafka.api.RequestContext;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -40,10 +45,34 @@ final class TopicPages implements Handler<DescribeTopicPartitionsRequestData> {
             throw new InvalidRequestException("The cursor must name a partition of one of the requested topics.");
         }
         int limit = Math.max(1, Math.min(request.responsePartitionLimit(), MAX_PARTITIONS));
-        return (names.isEmpty()
-                        ? metadata.describeAll(context)
-                        : metadata.describeNames(context, List.copyOf(names.tailSet(from.topicName(), true)), false))
-                .thenApply(all -> page(context, all, from, limit));
+        if (names.isEmpty()) {
+            return metadata.describeAll(context, from.topicName(), limit)
+                    .thenApply(all -> page(context, all, from, limit));
+        }
+        List<String> first = firstNames(context, names.tailSet(from.topicName(), true), from, limit);
+        return metadata.describeNames(context, first, false).thenApply(all -> {
+            DescribeTopicPartitionsResponseData page = page(context, all, from, limit);
+            String next = first.isEmpty() ? null : names.higher(first.getLast());
+            return page.nextCursor() != null || next == null
+                    ? page
+                    : page.setNextCursor(new DescribeTopicPartitionsResponseData.Cursor().setTopicName(next));
+        });
+    }
+
+    /** Returns the names that fill a page, as far as the local image knows, so that no page costs as much as all. */
+    private static List<String> firstNames(
+            RequestContext context, Set<String> names, DescribeTopicPartitionsRequestData.Cursor from, int limit) {
+        MetadataImage image = context.backend().image().get();
+        List<String> first = new ArrayList<>();
+        long room = (long) limit + from.partitionIndex();
+        for (Iterator<String> rest = names.iterator(); room > 0 && rest.hasNext(); ) {
+            String name = rest.next();
+            first.add(name);
+            room -= MetadataHandler.mayDescribe(context, name)
+                    ? image.stream(name).map(Partitions::count).orElse(0)
+                    : 0;
+        }
+        return first;
     }
 
     private static DescribeTopicPartitionsResponseData page(

@@ -31,7 +31,7 @@ final class TopicActions {
             harmless(TopicServiceGrpc.getDescribeTopicsMethod())
                     .needsComputed(List.of(LIST_STREAMS, LIST_SHARDS), TopicActions::describing)
                     .carriesData()
-                    .logs("names all !with_shards !without_internal"),
+                    .logs("names all !with_shards !without_internal !with_replica_groups"),
             harmless(TopicServiceGrpc.getCreateTopicMethod())
                     .needsOnStream("kinesis:CreateStream", it -> it.getName())
                     .needsToTakeName(it -> it.getName())
@@ -61,7 +61,7 @@ final class TopicActions {
     private static List<Permission> describing(DescribeTopicsRequest request, ResourceNames names) {
         List<Permission> needed = new ArrayList<>();
         request.getNamesList().forEach(name -> needed.add(new Permission(LIST_SHARDS, names.stream(name))));
-        if (request.getAll() || request.getIdsCount() > 0) {
+        if (request.getAll() || request.getIdsCount() > 0 || request.getWithReplicaGroups()) {
             needed.add(new Permission(LIST_STREAMS, "*"));
         }
         return needed;

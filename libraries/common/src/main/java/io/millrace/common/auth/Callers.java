@@ -140,6 +140,11 @@ public final class Callers {
         return caller.getPrincipal().equals(SERVER);
     }
 
+    /** Returns what tells one client from another where they take turns: the identity and the address. */
+    public static String client(Caller caller) {
+        return caller.getPrincipal() + " " + caller.getSourceIp();
+    }
+
     /** False for calls without proof. */
     public static boolean isKnown(Caller caller) {
         return !caller.getPrincipal().equals(ANONYMOUS.getPrincipal());

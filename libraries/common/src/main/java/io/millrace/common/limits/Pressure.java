@@ -17,6 +17,20 @@ public enum Pressure {
     /** The threads of the console. */
     CONSOLE(
             "Requests to the console wait for seconds, or are rejected. Look for scripts that call it, or many open searches."),
+    /** The thread that builds the large Metadata responses of a Kafka port. */
+    KAFKA_LISTINGS(
+            "Kafka clients ask for the metadata of many partitions faster than the server can respond, so they take turns."
+                    + " Look for clients that list all topics again and again."),
+    /** The threads of the leading controller, which respond to calls that list or describe something. */
+    CONTROLLER_READS("Clients list or describe things faster than the controller can respond, so they take turns."
+            + " Look for an application that polls in a loop."),
+    /** The queues of the changes that wait for the metadata log. */
+    CONTROLLER_WRITES(
+            "A client sends changes, checkpoints or offsets faster than the controllers can store them, so some are rejected."
+                    + " Its errors say so."),
+    /** The reports of mirrors about streams that they have not created. */
+    MIRROR_REPORTS("A mirror reports on too many streams that it has not created, so further such reports are rejected."
+            + " Select fewer streams."),
     ;
 
     private final String sentences;

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongFunction;
 
 /** Kafka's topic IDs: 64 bits that are derived from the cluster's ID, followed by the stream's UID. Pure. */
 public final class TopicIds {
@@ -14,7 +15,13 @@ public final class TopicIds {
 
     /** Returns the ID of a stream. */
     public static UUID of(ClusterInfo cluster, long streamUid) {
-        return new UUID(prefix(cluster), streamUid);
+        return of(cluster).apply(streamUid);
+    }
+
+    /** Returns the IDs of a cluster's streams by their UIDs, which is faster for many streams. */
+    public static LongFunction<UUID> of(ClusterInfo cluster) {
+        long prefix = prefix(cluster);
+        return streamUid -> new UUID(prefix, streamUid);
     }
 
     /** Returns the stream with the given ID. */
