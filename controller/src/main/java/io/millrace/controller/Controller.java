@@ -11,6 +11,7 @@ import io.millrace.common.feature.ServerLevels;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.limits.Pressure;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.access.AccessApi;
@@ -22,8 +23,10 @@ import io.millrace.controller.balance.Balancing;
 import io.millrace.controller.balance.LoadStamps;
 import io.millrace.controller.balance.MovePorts;
 import io.millrace.controller.calls.AdminCalls;
+import io.millrace.controller.calls.CommandShares;
 import io.millrace.controller.calls.Forwarding;
 import io.millrace.controller.calls.GroupEndpoints;
+import io.millrace.controller.calls.ReadTurns;
 import io.millrace.controller.cluster.ClusterReport;
 import io.millrace.controller.cluster.ControllerApi;
 import io.millrace.controller.cluster.ControllerBackend;
@@ -91,6 +94,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -171,7 +175,7 @@ public final class Controller implements AutoCloseable {
         budget = new MetadataBudget(stateMachine::snapshot, config.settings().memory());
         report = new ClusterReport(
                 config.self(), config.members().keySet(), config.settings().placement());
-        mirrors = new MirrorReports(env.time());
+        mirrors = new MirrorReports(env.time(), config.noting(Pressure.MIRROR_REPORTS));
         holds = new RetentionHolds(
                 stateMachine::coordination,
                 node -> liveness.view().isAlive(node, env.time().monotonicNanos()),
@@ -269,7 +273,9 @@ public final class Controller implements AutoCloseable {
                         this::nodesHave),
                 liveness::view,
                 config.settings().placement());
-        ControllerFace face = new ControllerFace(this, proposer, commands, duties, balancer, time, threads.processes());
+        CommandShares shares = new CommandShares(config.noting(Pressure.CONTROLLER_WRITES));
+        ControllerFace face =
+                new ControllerFace(this, proposer, commands, duties, balancer, time, threads.processes(), shares);
         LeaderTurns turns = new LeaderTurns(config.self(), runner, liveness);
         Coordination coordination = new Coordination(
                 stateMachine,
@@ -284,7 +290,8 @@ public final class Controller implements AutoCloseable {
                         env.timers(),
                         groups,
                         config.settings().idleGroupRetention(),
-                        budget));
+                        budget,
+                        config.noting(Pressure.CONTROLLER_WRITES)));
         List<Timers.Timer> ticks = List.of(
                 env.timers().every(ControllerSettings.TICK, this::tickSoon),
                 env.timers()
@@ -351,7 +358,8 @@ public final class Controller implements AutoCloseable {
             EncryptionSettings encryption,
             DataKeyKeeper keys,
             EncryptingProposer commands) {
-        AdminCalls calls = new AdminCalls(face, new Forwarding(channels));
+        AdminCalls calls = callsOn(threads.processes(), face);
+        AdminCalls groupCalls = callsOn(threads.groups(), face);
         MirroredOrigins origins = new MirroredOrigins(config.arns());
         Stream<BindableService> handlers = Stream.of(
                 new AdminApi(face, calls, env, config.limits(), report, holds),
@@ -398,22 +406,22 @@ public final class Controller implements AutoCloseable {
                         config.settings().purges()),
                 new GroupApi(
                         coordination,
-                        calls,
+                        groupCalls,
                         new GrpcOffsetSearch(channels, new GroupEndpoints(this::image, this::groupLeader)),
                         env.time()),
                 new KafkaGroupApi(
                         coordination,
-                        calls,
+                        groupCalls,
                         env.random("kafka-members"),
                         env.timers(),
                         config.settings().kafkaSessions().consumer()),
                 new TransactionApi(
                         coordination,
-                        calls,
+                        groupCalls,
                         new GrpcShardMeter(channels, this::image, this::groupLeader),
                         env.time(),
                         config.settings().maxTransactionTimeout()),
-                new TableApi(coordination, calls, env.timers()));
+                new TableApi(coordination, groupCalls, env.timers()));
         return new Services(
                 handlers.map(handler -> ServerInterceptors.intercept(handler, Forwarding.interceptor()))
                         .toList(),
@@ -425,7 +433,13 @@ public final class Controller implements AutoCloseable {
                                         config.members().keySet(),
                                         env.time())
                                 .bindService(),
-                        new ShareGroupApi(coordination, calls).bindService()));
+                        new ShareGroupApi(coordination, groupCalls).bindService()));
+    }
+
+    private AdminCalls callsOn(Executor thread, ControllerFace face) {
+        ReadTurns reads =
+                new ReadTurns(face.proposer()::upToDate, thread, env.time(), config.noting(Pressure.CONTROLLER_READS));
+        return new AdminCalls(face, new Forwarding(channels), reads);
     }
 
     /**
@@ -501,27 +515,8 @@ public final class Controller implements AutoCloseable {
         return running().balancer().report().stalls().size();
     }
 
-    int followers() {
-        return publisher.followers();
-    }
-
-    long nodesAlive() {
-        Liveness heard = liveness.view();
-        long now = env.time().monotonicNanos();
-        return image().nodes().keySet().stream()
-                .filter(node -> heard.isHeard(node, now))
-                .count();
-    }
-
     private boolean nodesHave(long metadataVersion) {
-        Liveness heard = liveness.view();
-        long now = env.time().monotonicNanos();
-        return image().nodes().keySet().stream()
-                .filter(node -> heard.isAlive(node, now))
-                .allMatch(node -> heard.report(node)
-                        .filter(report -> report.metadataVersion() >= metadataVersion)
-                        .filter(report -> !report.missingKeys().unwrapping())
-                        .isPresent());
+        return liveness.allHave(image(), metadataVersion);
     }
 
     StreamPurger purger() {

@@ -4,11 +4,13 @@ import io.millrace.access.ArnScope;
 import io.millrace.common.auth.SealingKeys;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
+import io.millrace.common.limits.Pressure;
 import io.millrace.controller.encryption.EncryptionSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -23,6 +25,7 @@ import java.util.function.Supplier;
  * @param topicDefaults the valid topic configs that new topics take as their defaults; those of the leader count
  * @param settings how it works
  * @param arns the region and the account for which policies are written
+ * @param onPressure is told when clients have filled a resource
  */
 public record ControllerConfig(
         NodeId self,
@@ -33,7 +36,8 @@ public record ControllerConfig(
         ControllerSettings settings,
         Optional<EncryptionSettings> encryption,
         Map<String, String> topicDefaults,
-        ArnScope arns) {
+        ArnScope arns,
+        Consumer<Pressure> onPressure) {
 
     public ControllerConfig {
         members = Map.copyOf(new TreeMap<>(members));
@@ -54,6 +58,20 @@ public record ControllerConfig(
             Supplier<Limits> limits,
             Supplier<SealingKeys> sealing,
             ControllerSettings settings) {
-        this(self, members, directory, limits, sealing, settings, Optional.empty(), Map.of(), ArnScope.DEFAULT);
+        this(
+                self,
+                members,
+                directory,
+                limits,
+                sealing,
+                settings,
+                Optional.empty(),
+                Map.of(),
+                ArnScope.DEFAULT,
+                pressure -> {});
+    }
+
+    Runnable noting(Pressure pressure) {
+        return () -> onPressure.accept(pressure);
     }
 }

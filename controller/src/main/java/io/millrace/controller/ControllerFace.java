@@ -10,6 +10,7 @@ import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MirrorStreams;
 import io.millrace.controller.autoscale.NodeLoad;
 import io.millrace.controller.balance.Balancer;
+import io.millrace.controller.calls.CommandShares;
 import io.millrace.controller.cluster.ControllerBackend;
 import io.millrace.controller.cluster.TimeKeeper;
 import io.millrace.controller.command.Creators;
@@ -45,6 +46,7 @@ import java.util.stream.Stream;
  * @param balancer moves partitions
  * @param time keeps the cluster's time
  * @param answers runs what is answered after a majority was asked
+ * @param shares limits the commands of each caller
  */
 record ControllerFace(
         Controller controller,
@@ -53,7 +55,8 @@ record ControllerFace(
         LeaderDuties duties,
         Balancer balancer,
         TimeKeeper time,
-        Executor answers)
+        Executor answers,
+        CommandShares shares)
         implements ControllerBackend {
 
     @Override
@@ -96,7 +99,8 @@ record ControllerFace(
                 controller.purger().keeping(command, image()), controller.retentionGrace(), image().cluster());
         MetadataEntry complete = ShareOrigins.addTo(
                 undoable, controller.stateMachine().coordination().kafkaGroups(), image());
-        return commands.propose(Creators.named(complete, Callers.current(), image()));
+        MetadataEntry named = Creators.named(complete, Callers.current(), image());
+        return shares.admit(named, () -> commands.propose(named));
     }
 
     @Override

@@ -29,7 +29,7 @@ final class ControllerMetrics extends Collector {
         samples.add(gauge(
                 "millrace_metadata_followers",
                 "Followers of the metadata at this controller.",
-                controller.followers()));
+                controller.publisher().followers()));
         samples.add(gauge("millrace_streams", "Streams.", image.visibleStreams().size()));
         samples.add(gauge("millrace_open_shards", "Open shards of all streams.", image.openShardCount()));
         samples.add(gauge(
@@ -81,7 +81,7 @@ final class ControllerMetrics extends Collector {
             samples.add(gauge(
                     "millrace_nodes_alive",
                     "Nodes from which the leading controller has received a recent heartbeat.",
-                    controller.nodesAlive()));
+                    controller.liveness().countHeard(image)));
             samples.add(gauge(
                     "millrace_nodes_stopped",
                     "Nodes that announced their shutdown to the leading controller and have not returned.",

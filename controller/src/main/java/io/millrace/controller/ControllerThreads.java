@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The threads of a controller. Their queues hold a task per group call under way, per tick, per change and per worker, each
- * a few bytes; what can pile up is merged before it is queued.
+ * a few bytes; what can pile up is merged before it is queued, and clients' reads are admitted one at a time.
  *
  * @param processes runs processes and duties, one task at a time
  * @param publisher sends to followers, one task at a time

@@ -90,7 +90,11 @@ class FloorRaiserTest {
                             .heartbeat(heartbeat.setFeatureLevel(9).build())
                             .getRegisterAgain())
                     .isTrue();
-            assertThat(cluster.controllers.get(0).nodesAlive()).isZero();
+            assertThat(cluster.controllers
+                            .get(0)
+                            .liveness()
+                            .countHeard(cluster.controllers.get(0).image()))
+                    .isZero();
             assertThatThrownBy(() -> cluster.internal(1)
                             .registerNode(RegisterNodeRequest.newBuilder()
                                     .setNodeId("old")

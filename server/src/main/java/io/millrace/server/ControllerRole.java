@@ -66,7 +66,8 @@ final class ControllerRole implements AutoCloseable {
                         settings(config, live),
                         Optional.of(new EncryptionSettings(masterKeys, live::encryptsNewStreams)),
                         config.kafka().topicConfigs(),
-                        new ArnScope(config.gateway().region(), config.gateway().accountId())),
+                        new ArnScope(config.gateway().region(), config.gateway().accountId()),
+                        context.pressures()::note),
                 context.environment(),
                 channels,
                 context.metrics());

@@ -21,8 +21,10 @@ public final class AdminCalls {
 
     private final AdminBackend backend;
     private final Forwarding forwarding;
+    private final ReadTurns reads;
 
-    public AdminCalls(AdminBackend backend, Forwarding forwarding) {
+    public AdminCalls(AdminBackend backend, Forwarding forwarding, ReadTurns reads) {
+        this.reads = reads;
         this.backend = backend;
         this.forwarding = forwarding;
     }
@@ -42,7 +44,7 @@ public final class AdminCalls {
                 method,
                 request,
                 caller,
-                () -> backend.upToDate().thenCompose(current -> checked(method, request, answering)));
+                () -> reads.inTurn(method.getFullMethodName(), () -> checked(method, request, answering)));
     }
 
     /** Answers on the leader when there is an answer. */

@@ -20,6 +20,9 @@ public interface CoordinationLog {
         return Optional.empty();
     }
 
+    /** Is called when a write is rejected because too many wait for this log. */
+    default void noteFullQueue() {}
+
     /** Throws an error of the Kafka protocol if a group does not exist and there is no memory for it. */
     default void requireRoomForKafkaGroup(String name, GroupError error) {
         Optional<String> shortage = lackOfMemory();

@@ -8,12 +8,14 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Batches writes into entries of the metadata log, in order. One entry is in flight, and the writes that arrive
  * meanwhile share the next one. A write consists of items, each of which gets a result, and is never divided between
- * entries. Used only on the coordinator's thread.
+ * entries. An owner gets no more of the queue than is free, so one that floods it leaves half to the others. Used only on the coordinator's thread.
  *
  * @param <W> a write
  * @param <R> the result of an item
@@ -57,6 +59,9 @@ public final class WriteQueue<W, R> {
 
         Size size(W write);
 
+        /** Returns the name of the group, table or transactional ID that the write belongs to. */
+        String owner(W write);
+
         CoordinationEntry entry(List<W> writes);
 
         /** Returns one result for each item of the entry, in order. */
@@ -99,6 +104,7 @@ public final class WriteQueue<W, R> {
     private final CoordinationLog log;
     private final Kind<W, R> kind;
     private final Deque<Call<W, R>> waiting = new ArrayDeque<>();
+    private final Map<String, Size> waitingByOwner = new HashMap<>();
     private Size waitingSize = Size.ZERO;
     private int waitingUrgent;
     private boolean inFlight;
@@ -108,10 +114,13 @@ public final class WriteQueue<W, R> {
         this.kind = kind;
     }
 
-    /** Queues a write. If the queue is full, the write fails at once with OVERLOADED. */
+    /** Queues a write. If the queue or the owner's share of it is full, the write fails at once with OVERLOADED. */
     public void offer(W write, Reply<R> reply) {
         Call<W, R> call = new Call<>(write, kind.size(write), kind.isUrgent(write), reply);
-        if (waitingSize.plus(call.size()).exceeds(kind.rules().maxWaiting())) {
+        String owner = kind.owner(write);
+        Size owned = waitingByOwner.getOrDefault(owner, Size.ZERO);
+        if (waitingSize.plus(owned).plus(call.size()).exceeds(kind.rules().maxWaiting())) {
+            log.noteFullQueue();
             reply.failed(new MillraceException(
                             ErrorCode.OVERLOADED,
                             waitingSize.items() + " " + kind.rules().name()
@@ -120,6 +129,7 @@ public final class WriteQueue<W, R> {
             return;
         }
         waiting.add(call);
+        waitingByOwner.put(owner, owned.plus(call.size()));
         waitingSize = waitingSize.plus(call.size());
         waitingUrgent += call.urgent() ? 1 : 0;
         send();
@@ -129,6 +139,7 @@ public final class WriteQueue<W, R> {
     public void clear(MillraceException reason) {
         List<Call<W, R>> dropped = List.copyOf(waiting);
         waiting.clear();
+        waitingByOwner.clear();
         waitingSize = Size.ZERO;
         waitingUrgent = 0;
         dropped.forEach(call -> call.reply().failed(reason));
@@ -164,6 +175,9 @@ public final class WriteQueue<W, R> {
         do {
             Call<W, R> call = waiting.remove();
             calls.add(call);
+            String owner = kind.owner(call.write());
+            waitingByOwner.computeIfPresent(owner, (name, owned) -> owned.minus(call.size()));
+            waitingByOwner.remove(owner, Size.ZERO);
             size = size.plus(call.size());
             waitingUrgent -= call.urgent() ? 1 : 0;
         } while (!waiting.isEmpty()

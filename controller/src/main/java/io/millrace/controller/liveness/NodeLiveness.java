@@ -2,6 +2,7 @@ package io.millrace.controller.liveness;
 
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.autoscale.NodeLoad;
 import java.time.Duration;
 import java.util.Objects;
@@ -40,6 +41,27 @@ public final class NodeLiveness {
 
     public void loaded(NodeId node, NodeLoad load) {
         current.updateAndGet(liveness -> liveness.loaded(node, load));
+    }
+
+    /** Returns how many nodes have sent a recent heartbeat. */
+    public long countHeard(MetadataImage image) {
+        Liveness heard = view();
+        long now = time.monotonicNanos();
+        return image.nodes().keySet().stream()
+                .filter(node -> heard.isHeard(node, now))
+                .count();
+    }
+
+    /** Returns whether all live nodes have a version of the metadata, and have unwrapped its keys. */
+    public boolean allHave(MetadataImage image, long metadataVersion) {
+        Liveness heard = view();
+        long now = time.monotonicNanos();
+        return image.nodes().keySet().stream()
+                .filter(node -> heard.isAlive(node, now))
+                .allMatch(node -> heard.report(node)
+                        .filter(report -> report.metadataVersion() >= metadataVersion)
+                        .filter(report -> !report.missingKeys().unwrapping())
+                        .isPresent());
     }
 
     /** Discards all state, because heartbeats from before this controller became the leader may be stale. */

@@ -4,6 +4,8 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
+import io.millrace.common.limits.FairBudget;
+import io.millrace.common.limits.Lane;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.MirrorName;
 import io.millrace.common.metadata.StreamInfo;
@@ -20,7 +22,11 @@ import java.util.stream.Collectors;
 /** What mirrors have told the leading controller. A mirror that is silent counts as stalled, and its lag grows. Thread-safe. */
 public final class MirrorReports {
     private static final long SILENCE_MILLIS = 60_000;
-    private static final int MAX_REPORTS = 100_000;
+
+    /** For streams that no mirror has created. The limits of streams bound the other reports. */
+    static final int MAX_UNCREATED = 100_000;
+
+    private static final long PRUNE_MILLIS = 1_000;
     private static final int MAX_PROBLEM = 500;
 
     /**
@@ -39,8 +45,16 @@ public final class MirrorReports {
 
     private final TimeSource time;
     private final Map<String, Report> byStream = new TreeMap<>();
+    private final Runnable onPressure;
 
-    public MirrorReports(TimeSource time) {
+    /** The reports about streams that no mirror has created. Obsolete ones count until the next pruning. */
+    private FairBudget uncreated = new FairBudget(MAX_UNCREATED);
+
+    private long prunedMillis = Long.MIN_VALUE;
+
+    /** @param onPressure is run for each report that is rejected for lack of room */
+    public MirrorReports(TimeSource time, Runnable onPressure) {
+        this.onPressure = onPressure;
         this.time = time;
     }
 
@@ -57,11 +71,11 @@ public final class MirrorReports {
         if (!mirrorOf(image, stream).orElse(mirror).equals(mirror)) {
             return;
         }
-        if (byStream.size() >= MAX_REPORTS
-                && !byStream.containsKey(stream)
-                && list(image).size() >= MAX_REPORTS) {
+        if (!byStream.containsKey(stream) && mirrorOf(image, stream).isEmpty() && !hasRoom(image, mirror)) {
+            onPressure.run();
             throw new MillraceException(
-                    ErrorCode.OVERLOADED, "Mirrors report on more than " + MAX_REPORTS + " streams. Select fewer.");
+                    ErrorCode.OVERLOADED,
+                    "Mirror " + mirror + " reports on too many streams that it has not created. Select fewer.");
         }
         long now = nowMillis();
         long epoch = fenceEpoch(image, stream);
@@ -81,10 +95,34 @@ public final class MirrorReports {
                         QuotedText.shortened(request.getDelayedChange(), MAX_PROBLEM)));
     }
 
+    private boolean hasRoom(MetadataImage image, MirrorName mirror) {
+        if (take(mirror)) {
+            return true;
+        }
+        if (prunedMillis > nowMillis() - PRUNE_MILLIS) {
+            return false;
+        }
+        prune(image, nowMillis());
+        return take(mirror);
+    }
+
+    private boolean take(MirrorName mirror) {
+        return uncreated.tryTake(new Lane(mirror.value(), ""), 1);
+    }
+
+    private void prune(MetadataImage image, long now) {
+        prunedMillis = now;
+        byStream.entrySet().removeIf(entry -> isObsolete(image, entry.getKey(), entry.getValue(), now));
+        uncreated = new FairBudget(MAX_UNCREATED);
+        byStream.entrySet()
+                .removeIf(entry -> mirrorOf(image, entry.getKey()).isEmpty()
+                        && !take(entry.getValue().mirror()));
+    }
+
     /** Returns the streams of all mirrors, by name. */
     public synchronized List<MirrorStatus> list(MetadataImage image) {
         long now = nowMillis();
-        byStream.entrySet().removeIf(entry -> isObsolete(image, entry.getKey(), entry.getValue(), now));
+        prune(image, now);
         for (StreamInfo stream : image.visibleStreams().values()) {
             if (stream.isMirror()) {
                 MirrorName.ofOwner(stream.mirror().getOwner())

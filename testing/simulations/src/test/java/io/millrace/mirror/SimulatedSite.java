@@ -100,7 +100,7 @@ final class SimulatedSite {
 
     SimulatedSite(String id, TimeSource time) {
         this.time = time;
-        reports = new MirrorReports(time);
+        reports = new MirrorReports(time, () -> {});
         NodeId node = new NodeId("n1");
         decide(MetadataCommands.createCluster(id, "00".repeat(32), FeatureLevels.KNOWN));
         decide(MetadataCommands.registerNode(new NodeInfo(node, "zone", "n1:7400", "n1:7401", 1, "test")));

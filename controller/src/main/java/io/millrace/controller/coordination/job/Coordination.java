@@ -90,6 +90,7 @@ public final class Coordination implements GroupBackend, CoordinationLog {
     private final IdleGroupWatch idleGroups;
     private final Supplier<Quotas> quotas;
     private final MetadataBudget budget;
+    private final Runnable onFullQueue;
     private final LimitMetrics limitMetrics;
     private final DefinitionEnds ends;
     private final AtomicBoolean tickQueued = new AtomicBoolean();
@@ -107,6 +108,7 @@ public final class Coordination implements GroupBackend, CoordinationLog {
         this.time = time;
         quotas = settings.quotas();
         budget = settings.budget();
+        onFullQueue = settings.onFullQueue();
         coordinator = new GroupCoordinator(this, time::monotonicNanos, settings.workersPerGroup());
         checkpoints = new WriteQueue<>(this, new CheckpointWrites(coordinator::changed));
         BiConsumer<Duration, Runnable> later = (delay, task) -> {
@@ -171,7 +173,8 @@ public final class Coordination implements GroupBackend, CoordinationLog {
             Timers timers,
             GroupCommander groups,
             Supplier<Optional<Duration>> idleGroupRetention,
-            MetadataBudget budget) {}
+            MetadataBudget budget,
+            Runnable onFullQueue) {}
 
     private CompletableFuture<Void> onThread(CompletableFuture<Void> future) {
         return future.whenCompleteAsync((done, failure) -> {}, thread);
@@ -241,6 +244,11 @@ public final class Coordination implements GroupBackend, CoordinationLog {
     @Override
     public Optional<String> lackOfMemory() {
         return budget.shortage();
+    }
+
+    @Override
+    public void noteFullQueue() {
+        onFullQueue.run();
     }
 
     /** Removes the items of lease tables whose time to live has ended. A failure is made up for by the next call. */

@@ -50,6 +50,11 @@ public final class CheckpointWrites implements WriteQueue.Kind<CheckpointWrites.
     }
 
     @Override
+    public String owner(Write write) {
+        return write.group();
+    }
+
+    @Override
     public CoordinationEntry entry(List<Write> writes) {
         StoreCheckpointsCommand.Builder command = StoreCheckpointsCommand.newBuilder();
         Map<String, Integer> indexes = new HashMap<>();

@@ -57,6 +57,11 @@ final class KafkaWrites implements WriteQueue.Kind<KafkaGroupCommand, CommandRes
     }
 
     @Override
+    public String owner(KafkaGroupCommand command) {
+        return command.getGroup();
+    }
+
+    @Override
     public CoordinationEntry entry(List<KafkaGroupCommand> commands) {
         return CoordinationEntry.newBuilder()
                 .setKafkaGroups(KafkaGroupCommands.newBuilder().addAllCommands(commands))

@@ -76,6 +76,11 @@ public final class ItemWrites implements WriteQueue.Kind<List<WrittenItem>, Item
     }
 
     @Override
+    public String owner(List<WrittenItem> write) {
+        return write.isEmpty() ? "" : write.getFirst().getTable();
+    }
+
+    @Override
     public CoordinationEntry entry(List<List<WrittenItem>> writes) {
         WriteItemsCommand.Builder command = WriteItemsCommand.newBuilder();
         writes.forEach(command::addAllWrites);

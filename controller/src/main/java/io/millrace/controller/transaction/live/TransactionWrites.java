@@ -43,6 +43,11 @@ final class TransactionWrites implements WriteQueue.Kind<TransactionCommand, Tra
     }
 
     @Override
+    public String owner(TransactionCommand command) {
+        return command.getTransactionalId();
+    }
+
+    @Override
     public CoordinationEntry entry(List<TransactionCommand> commands) {
         return CoordinationEntry.newBuilder()
                 .setTransactions(TransactionCommands.newBuilder().addAllCommands(commands))

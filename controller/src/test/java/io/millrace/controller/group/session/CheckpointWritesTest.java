@@ -36,17 +36,31 @@ class CheckpointWritesTest extends CoordinatorRig {
     }
 
     @Test
-    void tooManyWaitingCheckpointsAreRefused() {
+    void aGroupThatFloodsTheQueueLeavesRoomForOthers() {
         WriteQueue<CheckpointWrites.Write, Optional<Refused>> queue =
                 new WriteQueue<>(log, new CheckpointWrites(group -> {}));
         List<Optional<Refused>> answers = new ArrayList<>();
         StoredCheckpoint entry = Commands.checkpoint(1, 1, LeasePosition.SHARD_END);
-        for (int i = 0; i <= 101; i++) {
-            queue.offer(new CheckpointWrites.Write("g", java.util.Collections.nCopies(1000, entry)), reply(answers));
+        List<StoredCheckpoint> many = java.util.Collections.nCopies(1000, entry);
+        for (int round = 1; round <= 2; round++) {
+            answers.clear();
+            for (int i = 0; i < 200; i++) {
+                queue.offer(new CheckpointWrites.Write("careless", many), reply(answers));
+            }
+            // One is in flight, and half of the queue is taken.
+            assertThat(answers)
+                    .hasSize(149)
+                    .allMatch(answer -> answer.orElseThrow().code() == ErrorCode.OVERLOADED);
+            assertThat(log.fullQueues).isEqualTo(149 * round);
+
+            List<Optional<Refused>> ofOther = new ArrayList<>();
+            queue.offer(new CheckpointWrites.Write("g", many), reply(ofOther));
+            log.settle();
+
+            assertThat(ofOther)
+                    .hasSize(1000)
+                    .noneMatch(answer -> answer.orElseThrow().code() == ErrorCode.OVERLOADED);
         }
-        assertThat(answers)
-                .singleElement()
-                .satisfies(answer -> assertThat(answer.orElseThrow().code()).isEqualTo(ErrorCode.OVERLOADED));
     }
 
     @Test

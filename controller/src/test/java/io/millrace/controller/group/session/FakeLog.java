@@ -29,6 +29,7 @@ public final class FakeLog implements CoordinationLog {
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private CoordinationState state = CoordinationState.EMPTY;
     private boolean failing;
+    int fullQueues;
 
     FakeLog(World world) {
         this.world = world;
@@ -63,6 +64,11 @@ public final class FakeLog implements CoordinationLog {
             }
             decision.decided(outcome);
         });
+    }
+
+    @Override
+    public void noteFullQueue() {
+        fullQueues++;
     }
 
     void keepTime(ClusterTime time) {

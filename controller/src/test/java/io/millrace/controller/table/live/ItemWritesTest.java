@@ -192,7 +192,7 @@ class ItemWritesTest extends CoordinatorRig {
     void whatTheQueueHasNoRoomForIsRefusedAndAFailureEndsNothing() {
         log.failing(true);
         write(1);
-        for (int i = 0; i < 17; i++) {
+        for (int i = 0; i < 9; i++) {
             write(100);
         }
         assertThat(failures).containsExactly(ErrorCode.OVERLOADED);
@@ -202,6 +202,6 @@ class ItemWritesTest extends CoordinatorRig {
             pass(30);
         }
         assertThat(failures).hasSize(2);
-        assertThat(results).hasSize(1600);
+        assertThat(results).hasSize(800);
     }
 }
