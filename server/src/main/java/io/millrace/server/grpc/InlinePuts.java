@@ -10,17 +10,20 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.proto.api.v1.AppendBlocksRequest;
+import io.millrace.proto.api.v1.KafkaGroupServiceGrpc;
 import io.millrace.proto.api.v1.QueueServiceGrpc;
 import io.millrace.proto.api.v1.SendMessagesRequest;
 import io.millrace.proto.api.v1.ShardBlock;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
+import io.millrace.proto.api.v1.TransactionServiceGrpc;
+import io.millrace.proto.internal.v1.ControllerServiceGrpc;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles small puts on the thread that received them, and all other calls on a pool. Passing a call to the pool and back takes several
+ * Handles small puts and commits on the thread that received them, and all other calls on a pool. Passing a call to the pool and back takes several
  * thread switches, which cost more than validating and queuing a few records. The handlers of puts never block.
  * Sending, receiving and deleting messages count as puts, because they too only queue an entry for the log.
  */
@@ -36,6 +39,14 @@ final class InlinePuts implements ServerCallExecutorSupplier, ServerInterceptor 
             QueueServiceGrpc.getReceiveMessagesMethod().getFullMethodName(),
             QueueServiceGrpc.getDeleteMessagesMethod().getFullMethodName());
 
+    /** These only queue a task for the thread of the coordinators, or forward the call. */
+    private static final Set<String> COMMITS = Set.of(
+            KafkaGroupServiceGrpc.getCommitOffsetsMethod().getFullMethodName(),
+            TransactionServiceGrpc.getAddOffsetsToTransactionMethod().getFullMethodName(),
+            TransactionServiceGrpc.getCommitOffsetsInTransactionMethod().getFullMethodName(),
+            TransactionServiceGrpc.getEndTransactionMethod().getFullMethodName(),
+            ControllerServiceGrpc.getJoinTransactionMethod().getFullMethodName());
+
     private final Executor pool;
 
     private InlinePuts(Executor pool) {
@@ -50,18 +61,19 @@ final class InlinePuts implements ServerCallExecutorSupplier, ServerInterceptor 
 
     @Override
     public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-        return isPut(call) ? null : pool;
+        return beginsInline(call) ? null : pool;
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         ServerCall.Listener<Q> handler = next.startCall(call, headers);
-        return isPut(call) ? new Put<>(handler, pool) : handler;
+        return beginsInline(call) ? new Put<>(handler, pool) : handler;
     }
 
-    private static boolean isPut(ServerCall<?, ?> call) {
-        return isPut(call.getMethodDescriptor().getFullMethodName());
+    private static boolean beginsInline(ServerCall<?, ?> call) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        return isPut(method) || COMMITS.contains(method);
     }
 
     static boolean isPut(String method) {

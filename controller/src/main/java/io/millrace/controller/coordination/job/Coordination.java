@@ -136,7 +136,8 @@ public final class Coordination implements GroupBackend, CoordinationLog {
                         settings.quotas(),
                         settings.workersPerGroup(),
                         settings.kafkaSessions(),
-                        (group, event) -> LOG.info("Kafka group {}: {}", group, event)));
+                        (group, event) -> LOG.info("Kafka group {}: {}", group, event),
+                        later));
         reports = new GroupReports(
                 this, coordinator, new KafkaGroupReports(kafka), time::monotonicNanos, time::wallMillis);
         stalls = new Stalls(machine::coordination, time);

@@ -6,6 +6,7 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.GroupConfigs;
 import io.millrace.controller.command.Quotas;
 import io.millrace.controller.coordination.CoordinationLog;
+import io.millrace.controller.coordination.Linger;
 import io.millrace.controller.coordination.WriteQueue;
 import io.millrace.controller.group.lag.ShardMeter;
 import io.millrace.controller.kafkagroup.command.KafkaGroupHandler;
@@ -21,6 +22,7 @@ import io.millrace.proto.storage.v1.KafkaGroupRecord;
 import io.millrace.proto.storage.v1.KafkaMemberState;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import io.millrace.proto.storage.v1.RequestPosition;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +74,7 @@ public final class KafkaCoordinator {
      * @param millis a monotonic clock
      * @param time the cluster time
      * @param events receives the name of a group and a sentence for the log
+     * @param later runs a task on the coordinator's thread after a delay
      */
     public record Settings(
             LongSupplier millis,
@@ -79,12 +82,13 @@ public final class KafkaCoordinator {
             Supplier<Quotas> quotas,
             IntSupplier maxMembers,
             SessionTimeouts sessions,
-            BiConsumer<String, String> events) {}
+            BiConsumer<String, String> events,
+            BiConsumer<Duration, Runnable> later) {}
 
     public KafkaCoordinator(CoordinationLog log, Settings settings) {
         this.log = log;
         this.settings = settings;
-        queue = new WriteQueue<>(log, new KafkaWrites());
+        queue = new WriteQueue<>(log, new KafkaWrites(new Linger(settings.later())));
         searches = new StartSearches(this::clusterMillis);
         order = new OrderGate(log, searches, settings.millis(), settings.events());
     }

@@ -2,6 +2,7 @@ package io.millrace.controller.kafkagroup.live;
 
 import io.millrace.common.error.MillraceException;
 import io.millrace.controller.coordination.CoordinationOutcome.Answer;
+import io.millrace.controller.coordination.Linger;
 import io.millrace.controller.coordination.WriteQueue;
 import io.millrace.controller.coordination.WriteQueue.Rules;
 import io.millrace.controller.coordination.WriteQueue.Size;
@@ -19,6 +20,12 @@ final class KafkaWrites implements WriteQueue.Kind<KafkaGroupCommand, CommandRes
     /** A change of membership builds on the earlier ones, so it must not be written without them. */
     private static final Rules RULES =
             new Rules("changes to Kafka groups", new Size(100_000, 64L << 20), new Size(100_000, 1 << 20), true);
+
+    private final Linger linger;
+
+    KafkaWrites(Linger linger) {
+        this.linger = linger;
+    }
 
     /**
      * Queues a command. The future has the result for each of its offsets. It fails with a {@link GroupException} if the
@@ -71,5 +78,15 @@ final class KafkaWrites implements WriteQueue.Kind<KafkaGroupCommand, CommandRes
     @Override
     public List<CommandResult> results(Answer answer) {
         return ((Answer.KafkaResults) answer).results();
+    }
+
+    @Override
+    public boolean isPaused(boolean urgent) {
+        return linger.isOn();
+    }
+
+    @Override
+    public void written(List<KafkaGroupCommand> commands, Runnable resume) {
+        linger.written(commands.size(), resume);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.controller.transaction.live;
 
 import io.millrace.controller.coordination.CoordinationOutcome.Answer;
+import io.millrace.controller.coordination.Linger;
 import io.millrace.controller.coordination.WriteQueue;
 import io.millrace.controller.coordination.WriteQueue.Rules;
 import io.millrace.controller.coordination.WriteQueue.Size;
@@ -12,24 +13,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/**
- * The commands of transactions, for a {@link WriteQueue}. An entry costs the same whatever it holds, so after an entry
- * that several producers shared, the next one waits briefly for more. A lone producer never waits. One thread.
- */
+/** The commands of transactions, for a {@link WriteQueue}. One thread. */
 final class TransactionWrites implements WriteQueue.Kind<TransactionCommand, TransactionResult> {
     private static final Rules RULES =
             new Rules("changes to transactions", new Size(100_000, 64L << 20), new Size(2_000, 1 << 20), false);
 
-    private static final int MIN_SHARED_COMMANDS = 4;
-    private static final int COMMANDS_PER_LINGER_MILLI = 3;
-    private static final int MAX_LINGER_MILLIS = 5;
-
-    private final BiConsumer<Duration, Runnable> later;
-    private boolean lingering;
+    private final Linger linger;
 
     /** @param later runs a task on the coordinator's thread after a delay */
     TransactionWrites(BiConsumer<Duration, Runnable> later) {
-        this.later = later;
+        linger = new Linger(later);
     }
 
     @Override
@@ -61,18 +54,11 @@ final class TransactionWrites implements WriteQueue.Kind<TransactionCommand, Tra
 
     @Override
     public boolean isPaused(boolean urgent) {
-        return lingering;
+        return linger.isOn();
     }
 
     @Override
     public void written(List<TransactionCommand> commands, Runnable resume) {
-        if (commands.size() >= MIN_SHARED_COMMANDS) {
-            lingering = true;
-            int millis = Math.min(MAX_LINGER_MILLIS, commands.size() / COMMANDS_PER_LINGER_MILLI);
-            later.accept(Duration.ofMillis(millis), () -> {
-                lingering = false;
-                resume.run();
-            });
-        }
+        linger.written(commands.size(), resume);
     }
 }

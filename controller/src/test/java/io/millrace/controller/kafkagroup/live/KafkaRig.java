@@ -77,7 +77,8 @@ public final class KafkaRig implements CoordinationLog {
                         () -> Quotas.of(Limits.UNLIMITED),
                         () -> 0,
                         SessionTimeouts.DEFAULT,
-                        (group, event) -> {}));
+                        (group, event) -> {},
+                        (delay, task) -> task.run()));
     }
 
     Quotas quotas() {
@@ -93,7 +94,8 @@ public final class KafkaRig implements CoordinationLog {
                         this::quotas,
                         () -> maxMembers,
                         sessions,
-                        (group, event) -> {}));
+                        (group, event) -> {},
+                        (delay, task) -> task.run()));
         next.lead();
         return next;
     }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** Calls the leading controller, which coordinates groups and transactions. */
@@ -29,17 +30,24 @@ public final class ControllerCalls {
     /** Calls a method, and repeats the call while the controllers have no leader and the connection is open. */
     public static <Q, A> CompletableFuture<A> retrying(
             RequestContext context, MethodDescriptor<Q, A> method, Q request) {
-        return attempt(context, method, request, MAX_RETRIES);
+        return attempt(context, () -> context.call(method, request), MAX_RETRIES);
     }
 
-    private static <Q, A> CompletableFuture<A> attempt(
-            RequestContext context, MethodDescriptor<Q, A> method, Q request, int retries) {
+    /** Is like {@link #retrying} for a small response, which arrives on the connection's thread. That saves a thread switch. */
+    public static <Q, A> CompletableFuture<A> retryingOnConnection(
+            RequestContext context, MethodDescriptor<Q, A> method, Q request) {
+        return attempt(
+                context, () -> context.callOnConnection(method, request, RequestContext.DEFAULT_TIMEOUT), MAX_RETRIES);
+    }
+
+    private static <A> CompletableFuture<A> attempt(
+            RequestContext context, Supplier<CompletableFuture<A>> call, int retries) {
         if (context.isCanceled()) {
             // The client has moved on, so an offset commit would overwrite a later one from its new connection.
             return CompletableFuture.failedFuture(
                     new MillraceException(ErrorCode.TIMEOUT, "The connection was closed."));
         }
-        return context.call(method, request).exceptionallyCompose(failure -> {
+        return call.get().exceptionallyCompose(failure -> {
             if (retries == 0
                     || !(GrpcErrors.unwrap(failure) instanceof MillraceException known)
                     || !known.code().deniesLeadership()) {
@@ -47,7 +55,7 @@ public final class ControllerCalls {
             }
             CompletableFuture<Boolean> delay = new CompletableFuture<>();
             var unused = context.backend().environment().timers().after(RETRY_DELAY, () -> delay.complete(true));
-            return delay.thenCompose(over -> attempt(context, method, request, retries - 1));
+            return delay.thenCompose(over -> attempt(context, call, retries - 1));
         });
     }
 

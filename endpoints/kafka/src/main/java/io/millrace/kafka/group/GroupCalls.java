@@ -41,11 +41,10 @@ public final class GroupCalls {
     /** Calls a method whose response has only results. */
     static <Q> CompletableFuture<KafkaGroupResponse> call(
             RequestContext context, MethodDescriptor<Q, KafkaGroupResponse> method, Q request) {
-        return call(
-                context,
-                method,
-                request,
-                error -> KafkaGroupResponse.newBuilder().setError(error).build());
+        return ControllerCalls.retryingOnConnection(context, method, request)
+                .exceptionally(failure -> KafkaGroupResponse.newBuilder()
+                        .setError(errorOf(failure))
+                        .build());
     }
 
     static KafkaGroupError errorOf(Throwable failure) {

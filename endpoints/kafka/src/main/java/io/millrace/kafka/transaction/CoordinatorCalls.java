@@ -56,7 +56,7 @@ final class CoordinatorCalls {
             Q request,
             Errors denied,
             UnaryOperator<Errors> translate) {
-        return translated(context, ControllerCalls.retrying(context, method, request), denied, translate);
+        return translated(context, ControllerCalls.retryingOnConnection(context, method, request), denied, translate);
     }
 
     /** Like {@link #call}, for a call that has been made. */
