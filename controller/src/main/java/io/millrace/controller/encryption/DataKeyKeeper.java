@@ -83,7 +83,7 @@ public final class DataKeyKeeper {
         long oldKeys = 0;
         boolean anyDue = false;
         List<String> onlyNamed = new ArrayList<>();
-        for (StreamInfo stream : image.get().streams().values()) {
+        for (StreamInfo stream : image.get().index().secured().values()) {
             StreamOptions options = stream.options();
             if (!options.isEncrypted() && !options.encryptionKeyId().isEmpty()) {
                 onlyNamed.add(stream.name());

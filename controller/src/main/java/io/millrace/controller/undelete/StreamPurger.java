@@ -35,6 +35,9 @@ public final class StreamPurger {
     /** The pause between two measurements of deleted streams. */
     private static final Duration MEASURING_INTERVAL = Duration.ofSeconds(10);
 
+    /** A search that finds nothing visits every deleted stream, so it pauses longer as they accumulate. */
+    private static final int SEARCHED_PER_MILLI = 20;
+
     private static final Duration NOTE_LIFETIME = Duration.ofDays(1);
 
     private final PurgePolicy policy;
@@ -46,6 +49,7 @@ public final class StreamPurger {
     private CompletableFuture<?> proposal = CompletableFuture.completedFuture(null);
     private @Nullable CompletableFuture<MoveSpace.Sizes> sizes;
     private long nextMeasuringNanos;
+    private long nextSearchNanos;
     private volatile Optional<EarlyPurge> last = Optional.empty();
 
     private record EarlyPurge(String sentence, long nanos) {}
@@ -60,6 +64,7 @@ public final class StreamPurger {
         this.meter = meter;
         pressure = new DiskPressure(controllers);
         nextMeasuringNanos = time.monotonicNanos();
+        nextSearchNanos = nextMeasuringNanos;
         this.policy = policy;
         this.log = log;
         this.time = time;
@@ -79,9 +84,8 @@ public final class StreamPurger {
         }
         List<DiskPressure.Shortage> shortages =
                 pressure.observe(image, heard, policy.slowAt().getAsDouble(), time.monotonicNanos());
-        List<PurgePolicy.Purge> purges = policy.next(image, time.clusterTime().expiryMillis(), maxShards)
-                .map(List::of)
-                .orElseGet(() -> relieving(image, shortages));
+        List<PurgePolicy.Purge> purges =
+                due(image, maxShards).map(List::of).orElseGet(() -> relieving(image, shortages));
         if (!purges.isEmpty()) {
             // The disks get time to show the effect before anything else is purged for them.
             if (!shortages.isEmpty()) {
@@ -90,6 +94,20 @@ public final class StreamPurger {
             proposal =
                     CompletableFuture.allOf(purges.stream().map(this::propose).toArray(CompletableFuture<?>[]::new));
         }
+    }
+
+    private Optional<PurgePolicy.Purge> due(MetadataImage image, long maxShards) {
+        long now = time.monotonicNanos();
+        if (now - nextSearchNanos < 0) {
+            return Optional.empty();
+        }
+        Optional<PurgePolicy.Purge> due = policy.next(image, time.clusterTime().expiryMillis(), maxShards);
+        if (due.isEmpty()) {
+            nextSearchNanos = now
+                    + Duration.ofMillis(DeletedStreams.count(image) / SEARCHED_PER_MILLI)
+                            .toNanos();
+        }
+        return due;
     }
 
     /** Measures the deleted streams on the disks that need room. A later call gets the result, and relieves one disk. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Finds streams and shards in the latest image, or refuses. Indexes that the image lacks (shards by unique number, children
@@ -20,8 +21,11 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class StreamCatalog {
 
+    private static final int CHECKS_PER_NEW_INDEX = 16;
+
     private final ClusterView view;
     private final Map<Long, ShardIndex> indexes = new ConcurrentHashMap<>();
+    private final AtomicInteger sinceCleanup = new AtomicInteger();
     private final Map<Long, ReshardPlan> plans = new ConcurrentHashMap<>();
 
     public StreamCatalog(ClusterView view) {
@@ -128,7 +132,11 @@ public final class StreamCatalog {
     private ShardIndex index(StreamInfo stream) {
         ShardIndex index = indexes.computeIfAbsent(stream.uid(), uid -> {
             MetadataImage image = view.image();
-            indexes.keySet().removeIf(known -> image.stream(known).isEmpty());
+            // The first use of many streams must not visit all the others each time.
+            if (sinceCleanup.incrementAndGet() > indexes.size() / CHECKS_PER_NEW_INDEX) {
+                sinceCleanup.set(0);
+                indexes.keySet().removeIf(known -> image.stream(known).isEmpty());
+            }
             return new ShardIndex();
         });
         index.follow(stream);

@@ -160,7 +160,7 @@ public final class DataKeys {
     private void checkPassphrases(MetadataImage now) {
         Map<String, Boolean> lacking = new HashMap<>();
         Set<Long> streams = new HashSet<>();
-        for (StreamInfo stream : now.streams().values()) {
+        for (StreamInfo stream : now.index().secured().values()) {
             for (DataKeyState key : stream.options().encryption().getKeysList()) {
                 if (unwrapped.containsKey(new KeyId(stream.uid(), key.getGeneration()))
                         && lacking.computeIfAbsent(key.getMasterKeyVersion(), it -> masterKeys.lacksPassphrase(key))) {
@@ -197,7 +197,7 @@ public final class DataKeys {
     private List<Absent> absent(MetadataImage now) {
         List<Absent> absent = new ArrayList<>();
         long nowMillis = time.wallMillis();
-        for (StreamInfo stream : now.streams().values()) {
+        for (StreamInfo stream : now.index().secured().values()) {
             List<DataKeyState> keys = stream.options().encryption().getKeysList();
             long oldestMillis = nowMillis - stream.retention().toMillis() - EXPIRY_MARGIN.toMillis();
             for (int i = 0; i < keys.size(); i++) {
@@ -222,7 +222,7 @@ public final class DataKeys {
         if (!missing.unwrapping()) {
             missing.streams().forEach(uid -> now.stream(uid).ifPresent(stream -> names.add(stream.name())));
         }
-        now.streams().values().stream()
+        now.index().secured().values().stream()
                 .filter(stream -> stream.options().isEncrypted()
                         && stream.options().currentKey().isEmpty())
                 .forEach(stream -> names.add(stream.name()));

@@ -59,7 +59,7 @@ final class PoliciesInForce extends Collector {
 
     private static boolean hasAcls(MetadataImage image) {
         return image.access().acls().size() > 0
-                || image.streams().values().stream()
+                || image.index().secured().values().stream()
                         .flatMap(stream -> CopyOrigins.stored(stream).stream())
                         .anyMatch(origin -> origin.getKept().getAclsCount() > 0);
     }
@@ -108,7 +108,10 @@ final class PoliciesInForce extends Collector {
 
     private static Map<String, String> resourcePolicies(MetadataImage now, ResourceNames names) {
         Map<String, String> policies = new HashMap<>();
-        for (StreamInfo stream : now.visibleStreams().values()) {
+        for (StreamInfo stream : now.index().secured().values()) {
+            if (stream.isDeleted()) {
+                continue;
+            }
             if (!stream.options().policy().isEmpty()) {
                 policies.put(
                         QueueResources.policyTarget(now, stream.name(), names),

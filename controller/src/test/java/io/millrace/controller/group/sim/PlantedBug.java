@@ -3,6 +3,7 @@ package io.millrace.controller.group.sim;
 import io.millrace.common.log.LogPosition;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.ShardInfo;
+import io.millrace.common.metadata.StreamIndex;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.controller.codec.MetadataSnapshot;
 import io.millrace.controller.coordination.CoordinationOutcome;
@@ -196,7 +197,8 @@ enum PlantedBug {
                 image.account(),
                 image.definitions(),
                 image.balance(),
-                image.erasures());
+                image.erasures(),
+                StreamIndex.of(streams.values()));
     }
 
     /** What the coordinator puts in the log. */

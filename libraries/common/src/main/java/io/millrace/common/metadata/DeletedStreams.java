@@ -44,6 +44,11 @@ public final class DeletedStreams {
         return name.substring(name.startsWith(NUMBERED) ? NUMBERED.length() : 0).split(MARK, PARTS);
     }
 
+    /** Returns how many there are, including those that are being purged. */
+    public static int count(MetadataImage image) {
+        return image.index().deleted().size();
+    }
+
     /** Returns those that are not being purged, in the order of their deletion. */
     public static List<StreamInfo> kept(MetadataImage image) {
         return image.streams().tailMap(MARK).values().stream()
@@ -57,8 +62,7 @@ public final class DeletedStreams {
      */
     public static List<StreamInfo> toFence(MetadataImage image, String name) {
         Predicate<StreamInfo> hadName = stream -> publicName(stream).equals(name);
-        Optional<StreamInfo> last =
-                image.streams().tailMap(MARK).values().stream().filter(hadName).reduce((earlier, later) -> later);
+        Optional<StreamInfo> last = image.index().deletedAs(name).stream().reduce((earlier, later) -> later);
         return Stream.concat(last.stream(), beingFenced(image).stream().filter(hadName))
                 .distinct()
                 .toList();
@@ -82,8 +86,8 @@ public final class DeletedStreams {
 
     /** Returns the kept ones that had a name. */
     public static List<StreamInfo> named(MetadataImage image, String name) {
-        return kept(image).stream()
-                .filter(stream -> publicName(stream).equals(name))
+        return image.index().deletedAs(name).stream()
+                .filter(stream -> stream.status() != StreamStatus.DELETING)
                 .toList();
     }
 }

@@ -43,6 +43,7 @@ public final class MetadataDelta {
     private Definitions definitions;
     private BalanceInfo balance;
     private ErasureLedger erasures;
+    private StreamIndex index;
 
     public MetadataDelta(MetadataImage base) {
         cluster = base.cluster();
@@ -57,6 +58,7 @@ public final class MetadataDelta {
         definitions = base.definitions();
         balance = base.balance();
         erasures = base.erasures();
+        index = base.index();
     }
 
     /** The image that follows {@code base} by these records. */
@@ -165,7 +167,8 @@ public final class MetadataDelta {
                     .filter(former -> !former.equals(stream.name()))
                     .map(streams::get)
                     .filter(holder -> holder.uid() == stream.uid())
-                    .ifPresent(holder -> streams = streams.minus(holder.name()));
+                    .ifPresent(holder -> drop(holder.name()));
+            index = index.minus(streams.get(stream.name())).plus(stream);
             streams = streams.plus(stream.name(), stream);
             streamNames = streamNames.plus(stream.uid(), stream.name());
         });
@@ -190,7 +193,13 @@ public final class MetadataDelta {
                 account,
                 definitions,
                 balance,
-                erasures);
+                erasures,
+                index);
+    }
+
+    private void drop(String name) {
+        index = index.minus(streams.get(name));
+        streams = streams.minus(name);
     }
 
     private Optional<StreamDelta> stream(long uid) {
@@ -234,7 +243,7 @@ public final class MetadataDelta {
             changed.remove(streamUid);
             String name = streamNames.get(streamUid);
             if (name != null) {
-                streams = streams.minus(name);
+                drop(name);
                 streamNames = streamNames.minus(streamUid);
             }
         });

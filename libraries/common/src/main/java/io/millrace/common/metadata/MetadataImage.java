@@ -39,6 +39,7 @@ import org.pcollections.TreePMap;
  * @param definitions the objects that users define and servers execute
  * @param balance the moves of partitions between replica groups
  * @param erasures the erasures whose records could come back
+ * @param index what follows from {@code streams}
  */
 public record MetadataImage(
         long version,
@@ -53,7 +54,8 @@ public record MetadataImage(
         AccountInfo account,
         Definitions definitions,
         BalanceInfo balance,
-        ErasureLedger erasures) {
+        ErasureLedger erasures,
+        StreamIndex index) {
 
     /** The image before the first change. */
     public static final MetadataImage EMPTY = new MetadataImage(
@@ -69,7 +71,8 @@ public record MetadataImage(
             AccountInfo.NONE,
             Definitions.NONE,
             BalanceInfo.NONE,
-            ErasureLedger.NONE);
+            ErasureLedger.NONE,
+            StreamIndex.EMPTY);
 
     /** Creates an image without processes or access keys. */
     public MetadataImage(
@@ -92,7 +95,8 @@ public record MetadataImage(
                 AccountInfo.NONE,
                 Definitions.NONE,
                 BalanceInfo.NONE,
-                ErasureLedger.NONE);
+                ErasureLedger.NONE,
+                StreamIndex.of(streams.values()));
     }
 
     /** Finds a stream by its name. No name finds one of the {@link DeletedStreams}. */
@@ -164,9 +168,7 @@ public record MetadataImage(
 
     /** Returns the number of open shards in all streams that are not deleted. */
     public int openShardCount() {
-        return visibleStreams().values().stream()
-                .mapToInt(stream -> stream.openShards().size())
-                .sum();
+        return index.openShards();
     }
 
     /** Returns the number of streams in on-demand mode. */

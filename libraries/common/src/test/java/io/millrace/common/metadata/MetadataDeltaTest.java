@@ -57,6 +57,28 @@ class MetadataDeltaTest {
     }
 
     @Test
+    void theIndexFollowsTheStreams() {
+        MetadataImage image = SampleMetadata.image();
+        StreamInfo clicks = image.stream("clicks").orElseThrow();
+        MetadataRecord deletion = MetadataRecords.stream(MetadataRecords.stream(clicks).getStream().toBuilder()
+                .setName(DeletedStreams.reservedName(clicks, 5, 1)));
+        MetadataImage deleted = MetadataDelta.next(image, 2, List.of(deletion));
+        MetadataImage purged = MetadataDelta.next(deleted, 3, List.of(MetadataRecords.streamGone(clicks.uid())));
+
+        assertThat(List.of(image, deleted, purged, MetadataDelta.next(image, 2, SampleMetadata.removals())))
+                .allSatisfy(it -> assertThat(it.index())
+                        .isEqualTo(StreamIndex.of(it.streams().values())));
+        assertThat(image.index().secured()).containsKey("clicks");
+        assertThat(deleted.openShardCount())
+                .isEqualTo(image.openShardCount() - clicks.openShards().size());
+        assertThat(DeletedStreams.named(deleted, "clicks"))
+                .extracting(StreamInfo::uid)
+                .containsExactly(clicks.uid());
+        assertThat(DeletedStreams.named(deleted, "click")).isEmpty();
+        assertThat(DeletedStreams.named(purged, "clicks")).isEmpty();
+    }
+
+    @Test
     void groupsCountTheirShards() {
         MetadataImage image = SampleMetadata.image();
         assertThat(image.group(new GroupId(1)).orElseThrow().shardCount()).isEqualTo(3);
