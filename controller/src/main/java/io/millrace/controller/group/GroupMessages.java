@@ -180,7 +180,10 @@ final class GroupMessages {
                 .setRecordsPerSecond(lag.recordsPerSecond())
                 .setIncomingPerSecond(lag.incomingPerSecond())
                 .addAllProblems(lag.problems());
-        lag.drainMillis().ifPresent(proto::setDrainMillis);
+        // A group that lacks a stream has not caught up with it.
+        if (lag.problems().isEmpty()) {
+            lag.drainMillis().ifPresent(proto::setDrainMillis);
+        }
         for (GroupLag.ShardLag shard : lag.shards()) {
             ShardLag.Builder one = ShardLag.newBuilder()
                     .setStreamName(shard.stream())

@@ -239,12 +239,13 @@ public final class GroupMetrics extends Collector {
 
     /** A group is left out while a partition is not measured, because a sum that fell and rose again would look like new discards. */
     private static ToDoubleFunction<Measured> sum(ToLongFunction<ShareProgress> count) {
-        return group -> !group.view().isShare() || !group.lag().problems().isEmpty()
-                ? Double.NaN
-                : group.lag().partitions().stream()
-                        .flatMap(partition -> partition.share().stream())
-                        .mapToLong(count)
-                        .sum();
+        return group ->
+                !group.view().isShare() || !group.lag().shards().stream().allMatch(GroupLag.ShardLag::known)
+                        ? Double.NaN
+                        : group.lag().partitions().stream()
+                                .flatMap(partition -> partition.share().stream())
+                                .mapToLong(count)
+                                .sum();
     }
 
     private static Gauge seconds(String name, String help, ToLongFunction<Measured> millis) {

@@ -105,10 +105,10 @@ public final class LagReports {
 
     private GroupLag lag(GroupView view, List<LeaseView> leases, Map<Long, ShardMeter.Measure> measures) {
         long now = wallMillis.getAsLong();
-        Pace.Rates rates =
-                paces.computeIfAbsent(view.group().name(), name -> new Pace()).next(nanos.getAsLong(), measures);
+        Pace.Rates rates = paces.computeIfAbsent(view.group().name(), name -> new Pace())
+                .next(nanos.getAsLong(), view.state() == GroupView.State.STOPPED, measures);
         List<GroupLag.ShardLag> shards = new ArrayList<>();
-        List<String> problems = new ArrayList<>();
+        List<String> problems = new ArrayList<>(missingStreams(view));
         for (LeaseView lease : leases) {
             ShardMeter.Measure measure = measures.get(lease.shardUid());
             shards.add(shard(lease, measure, now));
@@ -121,6 +121,18 @@ public final class LagReports {
                 .map(partition -> partition(partition, measures, now))
                 .toList();
         return new GroupLag(shards, rates.processed(), rates.incoming(), problems, partitions, now);
+    }
+
+    /** A Kafka group loses its offsets with their topic, and with them the topic's name. */
+    private List<String> missingStreams(GroupView view) {
+        Set<String> streams = view.group().streams().keySet();
+        return streams.isEmpty()
+                ? List.of(
+                        "the group has nothing to read: it has no subscriptions or offsets, or its topics were deleted")
+                : streams.stream()
+                        .filter(stream -> image.get().stream(stream).isEmpty())
+                        .map(stream -> "the group reads " + stream + ", which does not exist")
+                        .toList();
     }
 
     private GroupLag.PartitionLag partition(

@@ -22,6 +22,8 @@ class LagReportsTest {
 
     private final World world = World.withGroups().stream("s", 3);
     private final Map<Long, ShardMeter.Measure> tips = new HashMap<>();
+    private GroupView.State state = GroupView.State.STABLE;
+    private String stream = "s";
     private long nanos;
     private final LagReports reports = new LagReports(
             world::image,
@@ -41,7 +43,7 @@ class LagReportsTest {
 
     private GroupView view() {
         ConsumerGroup group = ConsumerGroup.empty("g", 1)
-                .with(GroupSettings.DEFAULT, TreePMap.singleton("s", LeasePosition.TRIM_HORIZON));
+                .with(GroupSettings.DEFAULT, TreePMap.singleton(stream, LeasePosition.TRIM_HORIZON));
         List<GroupView.LeaseView> leases = new ArrayList<>();
         for (int number = 0; number < 3; number++) {
             leases.add(new GroupView.LeaseView(
@@ -54,7 +56,7 @@ class LagReportsTest {
                     number == 0 ? 990_000 : 0,
                     Optional.empty()));
         }
-        return new GroupView(group, GroupView.State.STABLE, 2, 0, 0, List.of(), leases);
+        return new GroupView(group, state, 2, 0, 0, List.of(), leases);
     }
 
     private GroupLag measure() {
@@ -124,6 +126,44 @@ class LagReportsTest {
         nanos += Duration.ofSeconds(10).toNanos();
         tips.put(uid(0), new ShardMeter.Measure(600, 9100, 1, 10));
         assertThat(measure().drainMillis()).as("it falls behind").isEmpty();
+    }
+
+    private GroupLag tenSecondsLaterAt(long offset) {
+        nanos += Duration.ofSeconds(10).toNanos();
+        tips.put(uid(0), new ShardMeter.Measure(offset, 10_000, 1, 10));
+        tips.put(uid(1), new ShardMeter.Measure(0, 0, 0, 0));
+        return measure();
+    }
+
+    @Test
+    void aResetIsNoProgressBeforeOrAfterTheWorkersStart() {
+        state = GroupView.State.STOPPED;
+        tenSecondsLaterAt(0);
+        tenSecondsLaterAt(0);
+
+        GroupLag reset = tenSecondsLaterAt(5000);
+        assertThat(reset.recordsPerSecond()).isZero();
+        assertThat(reset.drainMillis()).isEmpty();
+
+        state = GroupView.State.STABLE;
+        assertThat(tenSecondsLaterAt(5000).recordsPerSecond()).isZero();
+        assertThat(tenSecondsLaterAt(5100).recordsPerSecond()).isEqualTo(10);
+    }
+
+    @Test
+    void consumersThatCommitWithoutBeingMembersHaveARate() {
+        state = GroupView.State.STOPPED;
+        tenSecondsLaterAt(0);
+        tenSecondsLaterAt(100);
+
+        assertThat(tenSecondsLaterAt(200).recordsPerSecond()).isEqualTo(10);
+    }
+
+    @Test
+    void aStreamThatDoesNotExistIsAProblem() {
+        stream = "gone";
+
+        assertThat(tenSecondsLaterAt(0).problems()).containsExactly("the group reads gone, which does not exist");
     }
 
     @Test
