@@ -140,9 +140,14 @@ public final class GetCommand implements Callable<Integer> {
             if (wait) {
                 transactions.await(isRead, waitTimeout);
             }
-            HeldBack held = wait ? HeldBack.NONE : transactions.find(isRead);
+            HeldBack held = transactions.find(isRead);
             held = read(cluster, reading(cluster, position), untilMillis, held);
-            if (!held.isEmpty()) {
+            if (wait && !held.isEmpty()) {
+                // Where transactions keep beginning, waiting for these too would never end.
+                connection.remark(
+                        "The result has the records that were stored when the command began. Later ones may be missing, because "
+                                + transactions.describe(held) + ".");
+            } else if (!held.isEmpty()) {
                 throw CommandFailure.refused("The result may be incomplete, because " + transactions.describe(held)
                         + ". Add --wait to wait for them.");
             }

@@ -7,15 +7,10 @@ import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.option.WaitOptions;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.Human;
-import io.millrace.cli.terminal.Times;
-import io.millrace.client.DeletedStream;
-import io.millrace.client.OperationsClient;
-import io.millrace.common.error.MillraceException;
+import io.millrace.cli.topic.RetentionViews;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -84,24 +79,10 @@ final class StreamDeleteCommand implements Callable<Integer> {
                                 "deleting '" + stream + "'",
                                 limit -> cluster.admin().awaitDeleted(stream, limit));
             }
-            keptUntil(cluster.operations(), described.uid())
-                    .ifPresent(time -> connection.remark("Until " + Times.of(time) + ", 'millrace stream undelete "
-                            + stream + "' brings it back, unless its disk space is needed."));
+            RetentionViews.afterDeletion(cluster, stream).ifPresent(connection::remark);
             String state = wait.isWanted() ? "deleted" : "being deleted";
             return output.print(
                     Map.of("name", stream, "state", state), () -> List.of("stream '" + stream + "' is " + state));
         });
-    }
-
-    /** The deletion has succeeded even if the caller may not list deleted streams. */
-    private static Optional<Instant> keptUntil(OperationsClient operations, long uid) {
-        try {
-            return operations.deletedStreams().stream()
-                    .filter(kept -> kept.uid() == uid)
-                    .map(DeletedStream::keptUntil)
-                    .findFirst();
-        } catch (MillraceException unknown) {
-            return Optional.empty();
-        }
     }
 }

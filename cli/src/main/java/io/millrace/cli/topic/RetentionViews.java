@@ -55,6 +55,19 @@ public final class RetentionViews {
         }
     }
 
+    /** Says until when a deleted stream is kept, if it is. The deletion has succeeded even if the caller may not learn that. */
+    public static Optional<String> afterDeletion(Cluster cluster, String stream) {
+        try {
+            return cluster.operations().deletedStreams().stream()
+                    .filter(kept -> kept.name().equals(stream))
+                    .reduce((earlier, later) -> later)
+                    .map(kept -> "Until " + Times.of(kept.keptUntil()) + ", 'millrace stream undelete " + stream
+                            + "' brings it back, unless its disk space is needed.");
+        } catch (MillraceException unknown) {
+            return Optional.empty();
+        }
+    }
+
     private static Optional<String> grace(String stream, RetentionDescription retention) {
         return retention
                 .graceEnd()

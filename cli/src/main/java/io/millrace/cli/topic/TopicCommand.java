@@ -63,7 +63,8 @@ public final class TopicCommand {
                             names = {"-c", "--config"},
                             paramLabel = "NAME=VALUE",
                             description = CONFIG)
-                    @Nullable Map<String, String> configs,
+                    @Nullable
+                    Map<String, String> configs,
             @Mixin IfNotExists ifNotExists)
             throws IOException {
         Map<String, String> wanted = Objects.requireNonNullElse(configs, Map.of());
@@ -329,6 +330,7 @@ public final class TopicCommand {
                                 "deleting '" + name + "'",
                                 limit -> cluster.admin().awaitDeleted(name, limit));
             }
+            RetentionViews.afterDeletion(cluster, name).ifPresent(connection::remark);
             String state = wait.isWanted() ? "deleted" : "being deleted";
             return output.print(
                     Map.of("name", name, "state", state), () -> List.of("topic '" + name + "' is " + state));
