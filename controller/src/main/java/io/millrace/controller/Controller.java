@@ -362,7 +362,14 @@ public final class Controller implements AutoCloseable {
         AdminCalls groupCalls = callsOn(threads.groups(), face);
         MirroredOrigins origins = new MirroredOrigins(config.arns());
         Stream<BindableService> handlers = Stream.of(
-                new AdminApi(face, calls, env, config.limits(), report, holds),
+                new AdminApi(
+                        face,
+                        calls,
+                        env,
+                        config.limits(),
+                        report,
+                        holds,
+                        config.settings().purges()),
                 new AccessApi(face, calls, config.sealing(), env.random("identities")),
                 new AccountApi(face, calls, env, config.sealing()),
                 new DeliveryApi(

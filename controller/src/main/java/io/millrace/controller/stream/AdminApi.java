@@ -15,6 +15,7 @@ import io.millrace.controller.hold.RetentionHolds;
 import io.millrace.controller.liveness.Liveness.LeaderClaim;
 import io.millrace.controller.stream.command.GraceCommands;
 import io.millrace.controller.stream.command.HoldCommands;
+import io.millrace.controller.undelete.PurgePolicy;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.DeleteStreamResponse;
 import io.millrace.proto.api.v1.DescribeStreamSummaryRequest;
@@ -38,6 +39,7 @@ public final class AdminApi implements BindableService {
     private final Supplier<Limits> limits;
     private final ClusterReport status;
     private final RetentionHolds holds;
+    private final PurgePolicy purges;
 
     public AdminApi(
             AdminBackend backend,
@@ -45,7 +47,9 @@ public final class AdminApi implements BindableService {
             Environment env,
             Supplier<Limits> limits,
             ClusterReport status,
-            RetentionHolds holds) {
+            RetentionHolds holds,
+            PurgePolicy purges) {
+        this.purges = purges;
         this.holds = holds;
         this.backend = backend;
         this.calls = calls;
@@ -128,7 +132,13 @@ public final class AdminApi implements BindableService {
         return holds.describe(
                 image,
                 Queries.summary(
-                        image, request.getStreamName(), time.clusterTime().millis()));
+                                image,
+                                request.getStreamName(),
+                                time.clusterTime().millis())
+                        .toBuilder()
+                        .setKeptAfterDeletionMillis(
+                                purges.period(image.cluster()).toMillis())
+                        .build());
     }
 
     private ListShardsResponse listShards(ListShardsRequest request) {

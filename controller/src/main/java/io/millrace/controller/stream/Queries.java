@@ -67,6 +67,7 @@ public final class Queries {
                 .setGraceEndMillis(RetentionGrace.end(stream, nowMillis)
                         .map(Instant::toEpochMilli)
                         .orElse(0L))
+                .putAllFormerConfigs(RetentionGrace.undoing(stream, nowMillis))
                 .setDeliveryCount(readers(image, name, Deliveries.KIND))
                 .setQueueCount(readers(image, name, Queues.KIND))
                 .build();

@@ -10,11 +10,14 @@ import io.millrace.controller.command.World;
 import io.millrace.controller.topic.command.TopicCommands;
 import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.storage.v1.ConfigureTopicCommand;
+import io.millrace.proto.storage.v1.FormerLimits;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import io.millrace.proto.storage.v1.QueueCommand;
 import io.millrace.proto.storage.v1.RetentionChange;
 import io.millrace.proto.storage.v1.TopicCommand;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +54,39 @@ class GraceCommandsTest {
         world.accept(GraceCommands.end("s"));
         assertThat(period()).isEqualTo(Duration.ofSeconds(1));
         assertThat(RetentionGrace.bytes(stream(), world.nowMillis())).isEqualTo(1);
+    }
+
+    @Test
+    void theConfigsThatUndoAChangeKeepAsMuchAsBefore() {
+        configure(Map.of("retention.ms", "86400000"));
+        List<Map<String, String>> toUndo = List.of(
+                Map.of("retention.ms", "1000", "retention.bytes", "1"),
+                Map.of("cleanup.policy", "compact", "retention.ms", "1000", "retention.bytes", "1"),
+                Map.of("cleanup.policy", "compact,delete"));
+        toUndo.forEach(this::assertUndone);
+
+        configure(Map.of("cleanup.policy", "compact", "min.compaction.lag.ms", "5000"));
+        world.wait(GRACE.plus(ROUNDING));
+        assertThat(RetentionGrace.undoing(stream(), world.nowMillis())).isEmpty();
+        assertUndone(Map.of("min.compaction.lag.ms", "0", "delete.retention.ms", "1"));
+        assertUndone(Map.of("cleanup.policy", "compact,delete"));
+    }
+
+    private void alter(Map<String, String> changes) {
+        Map<String, String> configs = new HashMap<>(stream().topic().configs());
+        configs.putAll(changes);
+        configure(configs);
+    }
+
+    private void assertUndone(Map<String, String> change) {
+        FormerLimits before = RetentionGrace.configured(stream());
+        alter(change);
+        assertThat(RetentionGrace.configured(stream())).isNotEqualTo(before);
+
+        alter(RetentionGrace.undoing(stream(), world.nowMillis()));
+
+        assertThat(RetentionGrace.configured(stream())).as("%s", change).isEqualTo(before);
+        world.wait(GRACE.plus(ROUNDING));
     }
 
     @Test

@@ -3,7 +3,10 @@ package io.millrace.common.metadata;
 import io.millrace.proto.storage.v1.FormerLimits;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +48,41 @@ public final class RetentionGrace {
         return running(stream, nowMillis)
                 .map(former -> Instant.ofEpochMilli(former.getUntilMillis()))
                 .max(Instant::compareTo);
+    }
+
+    /** Returns the topic configs with which a stream would keep every record that its former limits still keep. */
+    public static Map<String, String> undoing(StreamInfo stream, long nowMillis) {
+        Map<String, String> configs = new TreeMap<>();
+        FormerLimits configured = configured(stream);
+        long lag = most(stream, nowMillis, FormerLimits::getCompactionLagMillis);
+        long tombstones = most(stream, nowMillis, FormerLimits::getTombstoneMillis);
+        boolean wasWhole =
+                lag == Long.MAX_VALUE && tombstones == Long.MAX_VALUE && postponesCleaning(stream, nowMillis);
+        if (wasWhole) {
+            configs.put(TopicConfigs.CLEANUP_POLICY, "delete");
+        } else {
+            if (lag > configured.getCompactionLagMillis()) {
+                configs.put(TopicConfigs.MIN_COMPACTION_LAG_MS, Long.toString(lag));
+            }
+            if (tombstones > configured.getTombstoneMillis()) {
+                configs.put(TopicConfigs.DELETE_RETENTION_MS, Long.toString(tombstones));
+            }
+        }
+        // Without compaction, the limits of age and size apply again, and they may have changed as well.
+        boolean beginsToExpire = wasWhole && !stream.topic().expiresRecords();
+        long millis = most(stream, nowMillis, FormerLimits::getRetentionMillis);
+        if (beginsToExpire || millis > configured.getRetentionMillis()) {
+            configs.put(TopicConfigs.RETENTION_MS, Long.toString(millis >= TopicInfo.FOREVER.toMillis() ? -1 : millis));
+        }
+        long bytes = most(stream, nowMillis, FormerLimits::getRetentionBytes);
+        if (beginsToExpire || bytes > configured.getRetentionBytes()) {
+            configs.put(TopicConfigs.RETENTION_BYTES, Long.toString(bytes == Long.MAX_VALUE ? -1 : bytes));
+        }
+        return configs;
+    }
+
+    private static long most(StreamInfo stream, long nowMillis, ToLongFunction<FormerLimits> limit) {
+        return running(stream, nowMillis).mapToLong(limit).max().orElse(0);
     }
 
     /** Returns the former limits that still apply. */
