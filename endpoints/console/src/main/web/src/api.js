@@ -49,6 +49,32 @@ export function post(path, body) {
   });
 }
 
+export const pause = (millis) => new Promise((resolve) => setTimeout(resolve, millis));
+
+/**
+ * Posts a request that changes nothing, and repeats it while the cluster recovers. `onTrouble` gets the errors that last, and
+ * finally `undefined`. Returns `undefined` once the answer is no longer wanted.
+ */
+export async function persist(path, body, isWanted, onTrouble) {
+  for (let failures = 0; isWanted(); failures++) {
+    try {
+      const answer = await post(path, body);
+      if (!isWanted()) break;
+      onTrouble(undefined);
+      return answer;
+    } catch (error) {
+      if (!isWanted()) break;
+      if (!error.isTransient) {
+        onTrouble(undefined);
+        throw error;
+      }
+      if (failures || error.code === 'UNREACHABLE' || error.code === 'TIMEOUT') onTrouble(error);
+      await pause(1000);
+    }
+  }
+  return undefined;
+}
+
 /** A call of the public API, such as AdminService/CreateStream, with its messages as JSON. */
 export const call = (name, request) => post(`call/${name}`, request);
 

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { post } from './api.js';
-import { plural } from './format.js';
+import { pause, persist } from './api.js';
+import { plural, sentence } from './format.js';
 
 /** The browser holds the whole file in memory. */
 const MAX_RECORDS = 100_000;
@@ -15,46 +15,56 @@ function save(parts, name) {
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
 }
 
-/** Exports all matches of a search, starting where the search did. `request` has those positions, and `held` what the search could not read. */
-export function Export({ request, held }) {
+function outcome({ held, skipped }) {
+  if (held) return `The export may be incomplete, because ${held.reason}.`;
+  return skipped ? 'The export lacks any matches among the skipped records.' : 'The export is complete.';
+}
+
+/** Repeats the search that `request` describes, and saves all matches. */
+export function Export({ request }) {
   const [{ isRunning, message, isBad }, setState] = useState({});
+  const [trouble, setTrouble] = useState();
   const wish = useRef();
   useEffect(() => () => (wish.current = 'discard'), []);
   const run = async (format) => {
     wish.current = 'continue';
+    const isWanted = () => wish.current === 'continue';
     // JSON Lines can be replayed, and the newest value of a key must then come last.
     const isReversed = format === 'jsonl' && request.direction === 'backward';
     const parts = [];
-    let { positions } = request;
+    let part, held;
     let [records, scanned, skipped, size, ending] = [0, 0, 0, 0, ''];
     try {
-      while (wish.current === 'continue' && !ending) {
+      while (!ending) {
         setState({ isRunning: true, message: `Exporting: ${plural(records, 'match', 'matches')} in ${plural(scanned, 'record')} …` });
-        const part = await post('export', { ...request, positions, format, first: !parts.length });
+        part = await persist('export', { ...request, positions: part?.positions, uid: part?.uid, format, first: !parts.length }, isWanted, setTrouble);
+        if (!part) break;
         parts.push(new Blob([isReversed ? part.text.split(/(?<=\n)/).reverse().join('') : part.text]));
-        positions = part.positions;
+        held ??= part.held;
         records += part.count;
         scanned += part.lookedAt;
         skipped += part.skipped;
         size += parts.at(-1).size;
-        if (part.end === 'ALL') ending = held ? `The export may be incomplete, because ${held.reason}.` : 'The export is complete.';
+        if (part.end === 'ALL') ending = outcome({ held, skipped });
         else if (records >= MAX_RECORDS || size >= MAX_BYTES) ending = 'The export stopped at its size limit. Use the command line for more.';
-        else if (part.end === 'BUSY') await new Promise((resolve) => setTimeout(resolve, BUSY_MILLIS));
+        else if (part.end === 'BUSY') await pause(BUSY_MILLIS);
       }
     } catch (error) {
       setState({ isBad: true, message: `The export failed: ${error.message}` });
       return;
     }
     if (wish.current === 'discard') return;
+    setTrouble(undefined);
     save(isReversed ? parts.reverse() : parts, `${request.stream}.${format}`);
     setState({
+      isBad: Boolean(held),
       message: `Exported ${plural(records, 'record')}${skipped ? ` and skipped ${plural(skipped, 'record')}` : ''}. ${ending || 'You stopped the export early.'}`,
     });
   };
   return (
     <div class="actions export">
       <span role="status" class={isBad ? 'bad' : 'soft'}>
-        {message}
+        {message} {trouble && `It is interrupted, and will continue. ${sentence(trouble.message)}`}
       </span>
       {isRunning ? (
         <button type="button" class="small" onClick={() => (wish.current = 'save')}>

@@ -53,6 +53,8 @@ export const time = (millis) => moment.format(millis);
 export const timeOfRecord = (millis) => exact.format(millis);
 export const clockTime = (millis) => clock.format(millis);
 
+export const zone = moment.resolvedOptions().timeZone;
+
 /** 350 ms, 4.2 s, 12 min, 3 hr, 5 days. */
 export function duration(millis) {
   if (millis < 1000) return withUnit(millis, 'millisecond', 0);

@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks';
 import { usePoll } from './api.js';
-import { bytes, count, duration, rate, time, word } from './format.js';
+import { bytes, count, duration, rate, sentence, time, word } from './format.js';
 import { navigate, streamPath } from './router.jsx';
-import { Behind, GroupRows, GroupState } from './overview.jsx';
+import { GroupRows, GroupState, Lag } from './overview.jsx';
 import { More, Search } from './streams.jsx';
 import { Action, Delete, Empty, Page, Panel, Stale, State, Table, Waiting } from './ui.jsx';
 import { partitionPath } from './topic.jsx';
-import { LastReset, Reset } from './reset.jsx';
+import { LastReset, Reset, useLastReset } from './reset.jsx';
 import { InternalSwitch, useInternal } from './internal.jsx';
 
 export function Groups() {
@@ -36,7 +36,9 @@ export function Groups() {
             ? 'The only matching consumer groups are internal.'
             : data.all
               ? 'No consumer group matches.'
-              : 'There are no consumer groups yet. One is created when its first worker starts.'}
+              : data.mayListGroups
+                ? 'There are no consumer groups yet. One is created when its first worker starts.'
+                : 'You are not allowed to list consumer groups.'}
         </Empty>
       )}
     </Page>
@@ -56,8 +58,10 @@ const LEASES = {
 };
 
 /** Whether the group catches up. Who is a few seconds behind keeps up: workers store how far they are now and then. */
-function pace({ millis, drainMillis }) {
-  if (millis < 10_000) return 'keeping up';
+function pace({ state, problems, lag: { millis, records, recordsPerSecond, drainMillis } }) {
+  if (problems?.length) return 'not fully known';
+  if (state === 'GROUP_STOPPED' && !recordsPerSecond) return records ? 'no worker is running' : 'caught up';
+  if (millis < 10_000 && (millis || !records)) return 'keeping up';
   return drainMillis >= 0 ? `will catch up in ${duration(drainMillis)}` : 'not catching up, or not measured yet';
 }
 
@@ -66,7 +70,7 @@ function Shards({ group }) {
   return (
     <Panel title="Shards" aside={group.allShards > group.shards.length && `the ${count(group.shards.length)} furthest behind of ${count(group.allShards)}`}>
       {group.shards.length ? (
-        <Table label="Lag of each shard" head={[...(several ? ['Stream'] : []), 'Shard', 'State', '->Unread records', '>Lag', '-Worker', 'Details']}>
+        <Table label="Lag of each shard" head={[...(several ? ['Stream'] : []), 'Shard', 'State', '->Unread records', '>Lag', '-Worker', 'Details']} cards>
           {group.shards.map((shard) => {
             const { failure } = shard;
             const [level, state] = failure ? ['bad', failure.retrying ? 'retrying' : 'stopped'] : (LEASES[shard.state] ?? ['', '']);
@@ -80,7 +84,7 @@ function Shards({ group }) {
                 <td>{shard.shard && Number(shard.shard.replace('shardId-', ''))}</td>
                 <td>{state && <State level={level}>{state}</State>}</td>
                 <td class="number extra">{shard.records === undefined ? '–' : count(shard.records)}</td>
-                <td class="number">{shard.millis === undefined ? '–' : <Behind millis={shard.millis} />}</td>
+                <td class="number">{shard.millis === undefined ? '–' : <Lag of={shard} />}</td>
                 <td class="mono extra">{shard.worker}</td>
                 <td class="why">
                   {shard.why?.replace(/, at sequence number \d+/, '').replace(/(record| from) \d{20,}/, (_, noun) => (noun === 'record' ? 'a record' : ''))}{' '}
@@ -110,6 +114,7 @@ const SetOffset = ({ group, partition, reload }) => (
     kind="small"
     title={`Set the offset in partition ${partition.number} of ${partition.stream}`}
     text="The group continues with the record at this offset. It skips the records before it."
+    destroys={group.name}
     run="KafkaGroupService/CommitOffsets"
     fields={[{ name: 'offset', label: 'Next offset', type: 'number', min: 0, max: partition.end, value: partition.offset, required: true }]}
     request={({ offset }) => ({
@@ -162,7 +167,7 @@ function Partitions({ group, reload }) {
         ))}
       {pending > 0 && <p class="notice warn">Dead letters that are not written yet: {count(pending)}.</p>}
       {partitions.length ? (
-        <Table label="Offset and lag of each partition" head={['Topic', '>Partition', isShare ? '>Start offset' : '>Committed offset', '->End offset', '>Unread records', '>Lag', ...(isShare ? Object.values(SHARE_COUNTS) : ['-Worker'])]}>
+        <Table label="Offset and lag of each partition" head={['Topic', '>Partition', isShare ? '>Start offset' : '>Committed offset', '->End offset', '>Unread records', '>Lag', ...(isShare ? Object.values(SHARE_COUNTS) : ['-Worker'])]} cards>
           {partitions.map((partition) => (
             <tr key={`${partition.stream} ${partition.number}`}>
               <td>
@@ -176,7 +181,7 @@ function Partitions({ group, reload }) {
               <td class="number">
                 {partition.records > 0 ? <a href={partitionPath(partition.stream, partition.number, partition.offset ?? 0)}>{count(partition.records)}</a> : (partition.records ?? '–')}
               </td>
-              <td class="number">{partition.millis === undefined ? '–' : <Behind millis={partition.millis} />}</td>
+              <td class="number">{partition.millis === undefined ? '–' : <Lag of={partition} />}</td>
               {isShare ? (
                 Object.entries(SHARE_COUNTS).map(([field, head]) => (
                   <td key={field} class={head.startsWith('-') ? 'number extra' : 'number'}>
@@ -199,7 +204,7 @@ function Partitions({ group, reload }) {
 
 export function Group({ name }) {
   const { data: group, error, reload } = usePoll('group', { name });
-  const [last, setLast] = useState();
+  const [last, setLast] = useLastReset(group);
   const trail = [['Consumer groups', '/groups']];
   if (!group)
     return (
@@ -209,7 +214,7 @@ export function Group({ name }) {
     );
   const { lag, may } = group;
   const showReset = (reset) => {
-    setLast({ name, reset });
+    setLast(reset);
     reload();
   };
   const isStopped = group.state === 'GROUP_STOPPED';
@@ -244,9 +249,9 @@ export function Group({ name }) {
         {lag && (
           <>
             <div class="figure">
-              <b>{lag.millis ? <Behind millis={lag.millis} /> : '0'}</b>
+              <b>{lag.drainMillis === 0 && !lag.records ? '0' : <Lag of={lag} />}</b>
               <span>lag</span>
-              <small>{pace(lag)}</small>
+              <small>{pace(group)}</small>
             </div>
             <div class="figure">
               <b>{count(lag.records)}</b>
@@ -254,7 +259,7 @@ export function Group({ name }) {
               <small>about {bytes(lag.bytes)}</small>
             </div>
             <div class="figure">
-              <b>{rate(lag.recordsPerSecond)}</b>
+              <b>{isStopped && !lag.recordsPerSecond ? '–' : rate(lag.recordsPerSecond)}</b>
               <span>records/s read</span>
               <small>{rate(lag.incomingPerSecond)} records/s written</small>
             </div>
@@ -263,14 +268,14 @@ export function Group({ name }) {
       </div>
       {group.problems?.map((problem) => (
         <p class="notice warn" key={problem}>
-          {problem}
+          {sentence(problem[0].toUpperCase() + problem.slice(1))}
         </p>
       ))}
-      {last?.name === name && <LastReset group={group} reset={last.reset} onDone={showReset} />}
+      {last && <LastReset group={group} reset={last} onDone={showReset} />}
       {group.kafkaProtocol ? <Partitions group={group} reload={reload} /> : <Shards group={group} />}
       <Panel title="Workers">
         {group.workersList.length ? (
-          <Table label="Workers" head={['Worker', '-Host', '>Shards', 'Last heartbeat']}>
+          <Table label="Workers" head={['Worker', '-Host', '>Shards', 'Last heartbeat']} cards>
             {group.workersList.map((worker) => (
               <tr key={worker.id}>
                 <td class="mono">{worker.id}</td>

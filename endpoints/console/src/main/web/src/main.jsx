@@ -9,6 +9,7 @@ import { Overview } from './overview.jsx';
 import { Balance } from './balance.jsx';
 import { Streams } from './streams.jsx';
 import { Stream } from './stream.jsx';
+import { DeletedStreams } from './removals.jsx';
 import { Records } from './records.jsx';
 import { Group, Groups } from './groups.jsx';
 import { Deliveries, Delivery } from './deliveries.jsx';
@@ -34,6 +35,7 @@ function place([area = '', name, part], parameters) {
   if (area === 'streams' && !name) return <Streams />;
   if (area === 'streams' && part === 'records') return <Records key={name} stream={name} parameters={parameters} />;
   if (area === 'streams' && !part) return <Stream key={name} name={name} />;
+  if (area === 'deleted-streams') return <DeletedStreams />;
   if (area === 'groups') return name ? <Group key={name} name={name} /> : <Groups />;
   if (area === 'deliveries') return name ? <Delivery key={name} name={name} /> : <Deliveries />;
   if (area === 'schemas') return name ? <Schema key={name} name={name} /> : <Schemas />;

@@ -78,7 +78,7 @@ export function GroupRows({ groups, withStreams }) {
         <GroupState group={group} />
       </td>
       <td class="number extra">{group.lag ? short(group.lag.records) : '–'}</td>
-      <td class="number">{group.lag ? <Behind millis={group.lag.millis} /> : '–'}</td>
+      <td class="number">{group.lag ? <Lag of={group.lag} /> : '–'}</td>
     </tr>
   ));
 }
@@ -93,6 +93,10 @@ export function GroupState({ group }) {
     <State>rebalancing</State>
   );
 }
+
+/** The lag of a group, a shard or a partition. A group without records or a time to drain lacks a stream, or a shard did not respond. */
+export const Lag = ({ of: { millis, records, drainMillis } }) =>
+  !millis && (records > 0 || drainMillis < 0) ? <span class="soft">unknown</span> : <Behind millis={millis} />;
 
 export function Behind({ millis }) {
   if (!millis) return <span class="soft">caught up</span>;

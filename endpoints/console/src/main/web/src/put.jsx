@@ -81,6 +81,7 @@ export function PutRecord({ may, stream, isTopic, asksPartitioner, subjects, for
       request={wanted}
       via={(request) => post('put', request)}
       command={command}
+      uncertain="The record may have been stored. Search for its key before you put it again."
       submit="Put"
       onDone={onDone}
     />

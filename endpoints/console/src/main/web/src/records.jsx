@@ -1,14 +1,11 @@
-import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
-import { get, post } from './api.js';
-import { bytes, count, options, plural, shardId, timeOfRecord, word } from './format.js';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { get, pause, persist } from './api.js';
+import { bytes, count, options, plural, sentence, timeOfRecord, word, zone } from './format.js';
 import { Export } from './export.jsx';
-import { indented } from './json.js';
 import { KEY_FORMATS, PutRecord } from './put.jsx';
 import { navigate, streamPath } from './router.jsx';
-import { Command, Copy, Empty, Field, Page, Table } from './ui.jsx';
-
-/** Some producers send nanoseconds, which exceed the range of a date. */
-const MAX_DATE = 8.64e15;
+import { Rows } from './rows.jsx';
+import { Command, Empty, Field, Page } from './ui.jsx';
 
 const STARTS = [
   ['newest', 'Newest first'],
@@ -18,11 +15,14 @@ const STARTS = [
   ['sequence', 'From a sequence number'],
 ];
 
+/** See RecordPages.java. */
 const MAX_FOLLOWED = 500;
 /** A search goes on by itself until it has found this many more records. */
 const PAGE_RECORDS = 100;
 const BUSY_MILLIS = 500;
 const WAIT_MILLIS = 1000;
+/** Live says why it stands still after this many steps, because short transactions and busy moments are normal. */
+const STUCK_STEPS = 3;
 
 const ENDS = {
   ALL: 'The search is complete.',
@@ -31,10 +31,42 @@ const ENDS = {
   BUSY: 'There may be more.',
 };
 
+const MISSING = {
+  GONE: 'is gone: it has expired, it was erased or compacted away, or its place holds no committed record. The list begins behind it.',
+  UNREADABLE: 'cannot be read yet: it has not been written, or an open transaction holds it back.',
+};
+
+/** Returns the time of a link in UTC, or '' if it has none. A time without a zone is in UTC, so that it means the same everywhere. */
+function instant(text) {
+  // An address turns an unescaped plus sign into a space.
+  const [, local, offset = 'Z'] = /^(\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[-+ ]\d\d:\d\d)?$/.exec(text) ?? [];
+  return new Date(local ? local + offset.replace(' ', '+') : NaN).toJSON() ?? '';
+}
+
+/** Returns a time as the value of a field, which is in the browser's zone. */
+function localTime(time) {
+  const date = new Date(time);
+  const padded = (number, digits = 2) => String(number).padStart(digits, '0');
+  const day = `${padded(date.getFullYear(), 4)}-${padded(date.getMonth() + 1)}-${padded(date.getDate())}`;
+  // Browsers leave out zero seconds, and a value that differs from theirs would interrupt the typing.
+  return time && `${day}T${padded(date.getHours())}:${padded(date.getMinutes())}${date.getSeconds() ? `:${padded(date.getSeconds())}` : ''}`;
+}
+
+/** Says what is wrong with a link. A search without its start would look like the one that was meant. */
+function linkProblem(parameters, form) {
+  const start = parameters.get('start');
+  if (start && start !== form.start) return `The link's order '${start}' is unknown. Choose one above.`;
+  if (start === 'time' && !form.time) return `The link's time '${parameters.get('time') ?? ''}' is not a time such as 2026-05-17T11:00:00Z. Enter one above.`;
+  if (start === 'sequence' && !form.sequence.trim()) return 'The link has no sequence number. Enter one above.';
+  if (start === 'offset' && !(form.offset && form.partition)) return 'The link needs a partition and an offset. Enter them above.';
+  return undefined;
+}
+
 /** What the form says, as the address has it: so it can be sent to somebody. */
 const asForm = (parameters) => ({
-  start: parameters.get('start') ?? 'newest',
-  time: parameters.get('time') ?? '',
+  start: STARTS.find(([value]) => value === parameters.get('start'))?.[0] ?? 'newest',
+  time: instant(parameters.get('time') ?? ''),
+  sub: parameters.get('sub') ?? '',
   sequence: parameters.get('sequence') ?? '',
   shard: parameters.get('shard') ?? '',
   partition: parameters.get('partition') ?? '',
@@ -65,7 +97,7 @@ function asRequest(stream, form) {
 }
 
 function asCommand(stream, { start, time, sequence, shard, partition, offset, key, keyFormat, text, header, json }) {
-  const from = { time: time && new Date(time).toISOString(), sequence: sequence && `at:${sequence.trim()}` }[start];
+  const from = { time, sequence: sequence && `at:${sequence.trim()}` }[start];
   const place = start === 'sequence' ? {} : partition || start === 'offset' ? { partition: partition || 'N' } : { shard };
   return `get ${word(stream)}${options({
     ...place,
@@ -79,196 +111,23 @@ function asCommand(stream, { start, time, sequence, shard, partition, offset, ke
   })} --decode`;
 }
 
-const asBytes = (base64) => Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
-
-const MAX_HEX = 4096;
-
-function hexDump(data) {
-  const lines = [];
-  for (let at = 0; at < Math.min(data.length, MAX_HEX); at += 16) {
-    const row = [...data.slice(at, at + 16)];
-    const hex = row.map((byte) => byte.toString(16).padStart(2, '0')).join(' ');
-    const text = row.map((byte) => (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : '·')).join('');
-    lines.push(`${at.toString(16).padStart(6, '0')}  ${hex.padEnd(47)}  ${text}`);
-  }
-  return lines.join('\n') + (data.length > MAX_HEX ? `\n… ${count(data.length - MAX_HEX)} more bytes` : '');
+function ending({ end, skipped, held }) {
+  if (end === 'ALL' && skipped > 0) return 'The search has ended, but it skipped records.';
+  return end === 'ALL' && held ? 'The search stopped at an open transaction.' : ENDS[end];
 }
 
-const Headers = ({ record }) => (
-  <div class="headers">
-    <Table label="Headers" head={['Header', 'Value']}>
-      {record.headers.map(({ name, value, integer }, index) => (
-        <tr key={index}>
-          <td>{name}</td>
-          <td>
-            {value === null || value === '' ? <i class="soft">{value === null ? 'null' : 'empty'}</i> : value}
-            {integer && <span class="soft"> (integer {integer})</span>}
-          </td>
-        </tr>
-      ))}
-    </Table>
-    {record.headerCount > record.headers.length && <p class="soft">and {count(record.headerCount - record.headers.length)} more</p>}
-  </div>
-);
-
-function RecordDetail({ stream, row }) {
-  const [record, setRecord] = useState();
-  const [error, setError] = useState();
-  const [view, setView] = useState();
-  const [isUnpacked, setUnpacked] = useState(true);
-  const place = { name: stream, sequence: row.sequence, sub: row.sub };
-  useEffect(() => {
-    get('record', place).then(setRecord, setError);
-  }, []);
-  if (!record) return <p class="notice">{error?.message ?? 'Loading …'}</p>;
-  // The row has the key in the chosen format, but only the beginning of a long one.
-  const keyOf = row.keyFormat === record.keyFormat ? record : row;
-  const shown = (isUnpacked && (record.decoded ?? record.decompressed)) || record;
-  const data = asBytes(shown.data);
-  const text = new TextDecoder().decode(data);
-  const json = shown.readable && !shown.cut ? indented(text) : undefined;
-  const views = [json !== undefined && ['json', 'JSON', json], ['text', 'Text', text], ['hex', 'Hex', hexDump(data)]].filter(Boolean);
-  const chosen = views.find(([name]) => name === (view ?? (shown.readable ? views[0][0] : 'hex'))) ?? views[0];
+/** Says what Live does not show. */
+function LiveNotices({ found: { leftOut, stuck, held, isFiltered }, isLive }) {
   return (
-    <div class="record">
-      <div class="views">
-        {views.map(([name, title]) => (
-          <button key={name} type="button" class="small" aria-pressed={name === chosen[0]} onClick={() => setView(name)}>
-            {title}
-          </button>
-        ))}
-        {(record.decoded ?? record.decompressed) && (
-          <button type="button" class="small" aria-pressed={isUnpacked} onClick={() => setUnpacked(!isUnpacked)}>
-            {record.decoded ? 'Decode with its schema' : 'Decompress gzip'}
-          </button>
-        )}
-        <Copy text={chosen[2]} />
-        <a class="button small" download href={`/api/record/data?${new URLSearchParams(place)}`}>
-          Download
-        </a>
-      </div>
-      {record.isNull ? <p class="soft">The value is null.</p> : <pre tabIndex={0}>{chosen[2]}</pre>}
-      {shown.cut && <p class="soft">Only the first {bytes(data.length)} are shown. Download the record to get all of it.</p>}
-      {record.corruptGzip && <p class="warn">The data begins like gzip, but it is corrupt or incomplete.</p>}
-      {record.undecodable && <p class="soft">The data begins like a record with a schema, but {record.undecodable}.</p>}
-      {record.headerCount > 0 && <Headers record={record} />}
-      <dl>
-        {record.keyFormat && (
-          <>
-            <dt>Key</dt>
-            <dd class="mono">
-              {keyOf.key} <Copy text={keyOf.key} />{' '}
-              <span class="soft">
-                ({keyOf.keyFormat}
-                {keyOf.keyFormat === 'schema' && record.keySchemaId && `, ID ${record.keySchemaId}`})
-              </span>
-            </dd>
-          </>
-        )}
-        {row.offset && (
-          <>
-            <dt>Kafka offset</dt>
-            <dd>
-              {row.offset} in partition {row.partition}{' '}
-              <Copy label="Copy link" text={location.origin + streamPath(stream, `/records?start=offset&partition=${row.partition}&offset=${row.offset}`)} />
-            </dd>
-          </>
-        )}
-        <dt>Sequence number</dt>
-        <dd class="mono">
-          {record.sequence} <Copy text={record.sequence} />
-        </dd>
-        <dt>Shard</dt>
-        <dd>{shardId(record.shard)}</dd>
-        {record.aggregated > 0 && (
-          <>
-            <dt>Aggregate</dt>
-            <dd>
-              record {count(record.sub + 1)} of {count(record.aggregated)}
-            </dd>
-          </>
-        )}
-        {record.timestamp !== undefined && (
-          <>
-            <dt>Producer timestamp</dt>
-            <dd>{record.timestamp < MAX_DATE ? timeOfRecord(record.timestamp) : record.timestamp}</dd>
-          </>
-        )}
-        {record.explicitHashKey && (
-          <>
-            <dt>Explicit hash key</dt>
-            <dd class="mono">{record.explicitHashKey}</dd>
-          </>
-        )}
-      </dl>
-    </div>
-  );
-}
-
-const idOf = (record) => `${record.sequence} ${record.sub}`;
-
-function Rows({ stream, records, withOffsets }) {
-  const [open, setOpen] = useState();
-  return (
-    <div class="scroll records" tabIndex={0} role="group" aria-label="Records">
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">Arrival time</th>
-            <th scope="col">Key</th>
-            <th scope="col">Data</th>
-            <th scope="col" class="number">
-              Size
-            </th>
-            <th scope="col" class="number">
-              {withOffsets ? 'Partition' : 'Shard'}
-            </th>
-            {withOffsets && (
-              <th scope="col" class="number">
-                Offset
-              </th>
-            )}
-          </tr>
-        </thead>
-        <tbody>
-          {records.flatMap((record) => {
-            const id = idOf(record);
-            const isOpen = open === id;
-            const toggle = () => setOpen(isOpen ? undefined : id);
-            const row = (
-              <tr key={id} class={isOpen ? 'open' : ''} onClick={toggle}>
-                <td class="time">
-                  <button type="button" class="bare" aria-expanded={isOpen}>
-                    {timeOfRecord(record.millis)}
-                  </button>
-                </td>
-                <td class="key">{record.key}</td>
-                <td class="data">
-                  {record.gzip && <span class="badge">gzip</span>}
-                  {record.decoded && <span class="badge">decoded</span>}
-                  {record.headerCount > 0 && <span class="badge">{plural(record.headerCount, 'header')}</span>}
-                  {record.isNull && <span class="soft">null</span>}
-                  {record.text ?? <span class="soft">{record.hex.replaceAll(/(..)/g, '$1 ')}</span>}
-                </td>
-                <td class="number">{bytes(record.size)}</td>
-                <td class="number">{withOffsets ? record.partition : record.shard}</td>
-                {withOffsets && <td class="number">{record.offset}</td>}
-              </tr>
-            );
-            return isOpen
-              ? [
-                  row,
-                  <tr key={`${id} detail`} class="detail">
-                    <td colSpan={withOffsets ? 6 : 5}>
-                      <RecordDetail stream={stream} row={record} />
-                    </td>
-                  </tr>,
-                ]
-              : [row];
-          })}
-        </tbody>
-      </table>
-    </div>
+    <>
+      {leftOut > 0 && (
+        <p class="notice warn">
+          Live shows the newest records, and has left out about {plural(leftOut, 'record')} that came too fast{isFiltered && ', without checking whether they match'}. A search
+          finds them.
+        </p>
+      )}
+      {isLive && stuck >= STUCK_STEPS && <p class="notice warn">Live is behind, because {held?.reason ?? 'a shard is too busy, or this server is catching up'}.</p>}
+    </>
   );
 }
 
@@ -276,116 +135,111 @@ export function Records({ stream, parameters }) {
   const [form, setForm] = useState(asForm(parameters));
   const [found, setFound] = useState();
   const [error, setError] = useState();
+  const [trouble, setTrouble] = useState();
   const [isBusy, setBusy] = useState(false);
   const [waiting, setWaiting] = useState();
   const [isLive, setLive] = useState(false);
+  /** The number of the current search or Live. Earlier ones end when they see that it has changed. */
   const turn = useRef(0);
-  const [mayPut, setMayPut] = useState(false);
-  const [isFixed, setFixed] = useState(false);
-  const [asksPartitioner, setAsksPartitioner] = useState(false);
-  const [subjects, setSubjects] = useState({});
+  const [{ mayPut, isFixed, asksPartitioner, subjects = {} }, setFacts] = useState({});
   const [written, setWritten] = useState();
   const set = (name) => (event) => setForm({ ...form, [name]: event.target.value });
   const byPartition = form.start === 'offset' || form.partition !== '' || (isFixed && !form.shard);
 
-  /** Takes steps until a page is full. With what was found before, it goes on from there. It first waits for the `awaited` records. */
-  const search = useCallback(
-    async (wanted, before, awaited) => {
-      const mine = ++turn.current;
-      setBusy(true);
-      // The records of an earlier search would look like the result of this one.
-      setFound(before);
-      setError(undefined);
-      const enough = (before?.records.length ?? 0) + PAGE_RECORDS;
-      let all = before;
-      try {
-        do {
-          if (all?.end === 'BUSY') await new Promise((resolve) => setTimeout(resolve, BUSY_MILLIS));
-          const answer = await post('search', { ...asRequest(stream, wanted), positions: all?.positions, awaited });
-          if (mine !== turn.current) return;
-          setWaiting(answer.end === 'WAITING' && answer.held);
-          if (answer.end === 'WAITING') {
-            await new Promise((resolve) => setTimeout(resolve, WAIT_MILLIS));
-            continue;
-          }
-          setMayPut(answer.may.put);
-          setFixed(answer.fixed);
-          setAsksPartitioner(!answer.placed);
-          if (answer.subjects) setSubjects(answer.subjects);
-          all = {
-            ...answer,
-            records: [...(all?.records ?? []), ...answer.records],
-            lookedAt: (all?.lookedAt ?? 0) + answer.lookedAt,
-            bytes: (all?.bytes ?? 0) + answer.bytes,
-            reachedMillis: answer.reachedMillis || all?.reachedMillis,
-            skipped: (all?.skipped ?? 0) + answer.skipped,
-            skipReason: all?.skipReason || answer.skipReason,
-            held: all?.held ?? answer.held,
-            began: all?.began ?? answer.began,
-            turn: all?.turn ?? mine,
-            wanted,
-          };
-          setFound(all);
-        } while (mine === turn.current && (!all || (all.end !== 'ALL' && all.records.length < enough)));
-        if (mine !== turn.current) return;
-      } catch (refusal) {
-        if (mine !== turn.current) return;
-        setError(refusal);
-      }
-      setBusy(false);
-    },
-    [stream],
-  );
-
   const stop = () => {
-    turn.current++;
+    setBusy(false);
+    setLive(false);
+    setTrouble(undefined);
+    setWaiting(undefined);
+    return ++turn.current;
+  };
+
+  /** Returns the step that follows the last answer, or `undefined` if its turn is over. */
+  const step = async (mine, request, last) => {
+    const answer = await persist('search', { ...request, positions: last?.positions, uid: last?.uid }, () => mine === turn.current, setTrouble);
+    if (answer) setFacts((before) => ({ mayPut: answer.may.put, isFixed: answer.fixed, asksPartitioner: !answer.placed, subjects: answer.subjects ?? before.subjects }));
+    return answer;
+  };
+
+  /** Takes steps until a page is full. With what was found before, it goes on from there. It first waits for the `awaited` records. */
+  const search = async (wanted, before, awaited) => {
+    const mine = stop();
+    setBusy(true);
+    // The records of an earlier search would look like the result of this one.
+    setFound(before);
+    setError(undefined);
+    const enough = (before?.records.length ?? 0) + PAGE_RECORDS;
+    let all = before;
+    try {
+      do {
+        if (all?.end === 'BUSY') await pause(BUSY_MILLIS);
+        const answer = await step(mine, { ...asRequest(stream, wanted), awaited }, all);
+        if (!answer) return;
+        setWaiting(answer.end === 'WAITING' && answer.held);
+        if (answer.end === 'WAITING') {
+          await pause(WAIT_MILLIS);
+          continue;
+        }
+        all = {
+          ...all,
+          ...answer,
+          records: [...(all?.records ?? []), ...answer.records],
+          lookedAt: (all?.lookedAt ?? 0) + answer.lookedAt,
+          bytes: (all?.bytes ?? 0) + answer.bytes,
+          reachedMillis: answer.reachedMillis || all?.reachedMillis,
+          skipped: (all?.skipped ?? 0) + answer.skipped,
+          skipReason: all?.skipReason || answer.skipReason,
+          turn: all?.turn ?? mine,
+          wanted,
+        };
+        setFound(all);
+      } while (!all || (all.end !== 'ALL' && all.records.length < enough));
+    } catch (refusal) {
+      setError(refusal);
+    }
     setBusy(false);
   };
 
-  useEffect(() => {
-    search(form);
-    return stop;
-  }, []);
+  const follow = async () => {
+    const mine = stop();
+    setLive(true);
+    setFound(undefined);
+    setError(undefined);
+    const request = { ...asRequest(stream, { ...form, start: 'live' }), follow: true };
+    let all = { end: 'LIVE', turn: mine, records: [], skipped: 0, leftOut: 0, stuck: 0, isFiltered: Boolean(form.key || form.text || form.header || form.json) };
+    try {
+      for (let answer; (answer = await step(mine, request, answer)); await pause(WAIT_MILLIS)) {
+        all = {
+          ...all,
+          records: [...answer.records, ...all.records].slice(0, MAX_FOLLOWED),
+          skipped: all.skipped + answer.skipped,
+          skipReason: all.skipReason || answer.skipReason,
+          leftOut: all.leftOut + answer.leftOut,
+          held: answer.held,
+          stuck: answer.end === 'BUSY' || answer.held ? all.stuck + 1 : 0,
+        };
+        setFound(all);
+      }
+    } catch (refusal) {
+      setError(refusal);
+      setLive(false);
+    }
+  };
 
   useEffect(() => {
-    if (!isLive) return undefined;
-    const mine = ++turn.current;
-    let timer;
-    const follow = async (positions) => {
-      let next = positions;
-      try {
-        const request = { ...asRequest(stream, { ...form, start: 'live' }), from: 'end', follow: true, positions };
-        const answer = await post('search', request);
-        if (mine !== turn.current) return;
-        next = answer.positions;
-        setFound((before) => ({
-          end: 'LIVE',
-          skipped: (positions ? before.skipped : 0) + answer.skipped,
-          skipReason: (positions && before.skipReason) || answer.skipReason,
-          records: [...answer.records.reverse(), ...(positions ? before.records : [])].slice(0, MAX_FOLLOWED),
-        }));
-        setError(undefined);
-      } catch (refusal) {
-        if (mine !== turn.current) return;
-        setError(refusal);
-        if (!positions) {
-          setLive(false);
-          return;
-        }
-      }
-      timer = setTimeout(() => follow(next), 1000);
-    };
-    setBusy(false);
-    follow();
-    return () => {
-      clearTimeout(timer);
-      turn.current++;
-    };
-  }, [isLive]);
+    const problem = linkProblem(parameters, form);
+    if (problem) {
+      setError(new Error(problem));
+      // The frame needs to know who looks.
+      get('me').catch(() => {});
+    } else {
+      search(form);
+    }
+    return () => turn.current++;
+  }, []);
 
   const submit = (event) => {
     event.preventDefault();
-    setLive(false);
     setWritten(undefined);
     const kept = Object.entries(form).filter(([name, value]) => value && !(name === 'start' && value === 'newest'));
     navigate(streamPath(stream, `/records${kept.length ? `?${new URLSearchParams(kept)}` : ''}`), { replace: true });
@@ -427,13 +281,13 @@ export function Records({ stream, parameters }) {
           </select>
         </Field>
         {form.start === 'time' && (
-          <Field label="Time">
-            <input type="datetime-local" step="1" value={form.time} onInput={set('time')} required />
+          <Field label={`Time (${zone})`}>
+            <input type="datetime-local" step="1" value={localTime(form.time)} onInput={(event) => setForm({ ...form, time: new Date(event.target.value).toJSON() ?? '' })} required />
           </Field>
         )}
         {form.start === 'sequence' ? (
           <Field label="Sequence number">
-            <input class="long" value={form.sequence} onInput={set('sequence')} required spellcheck={false} />
+            <input class="long" value={form.sequence} onInput={(event) => setForm({ ...form, sub: '', sequence: event.target.value })} required spellcheck={false} />
           </Field>
         ) : byPartition ? (
           <Field label="Partition">
@@ -478,7 +332,7 @@ export function Records({ stream, parameters }) {
           <input class="filter" value={form.json} onInput={set('json')} placeholder={'.status == "paid"'} spellcheck={false} />
         </Field>
         <button class="primary">Search</button>
-        <button type="button" aria-pressed={isLive} class="live" onClick={() => setLive(!isLive)}>
+        <button type="button" aria-pressed={isLive} class="live" onClick={isLive ? stop : follow}>
           Live
         </button>
       </form>
@@ -487,6 +341,17 @@ export function Records({ stream, parameters }) {
           {error.message}
         </p>
       )}
+      {trouble && (
+        <p class="notice warn" role="alert">
+          {isLive ? 'Live' : 'The search'} is interrupted, and will continue. {sentence(trouble.message)}
+        </p>
+      )}
+      {found?.missing && (
+        <p class="notice warn">
+          {found.wanted.start === 'offset' ? `The record at offset ${found.wanted.offset}` : 'The record with this sequence number'} {MISSING[found.missing]}
+        </p>
+      )}
+      {found?.end === 'LIVE' && <LiveNotices found={found} isLive={isLive} />}
       {written && (
         <p class="notice" role="status">
           The record was written to {written.offset ? `partition ${written.partition} at offset ${written.offset}` : `shard ${written.shard}`}.
@@ -498,25 +363,33 @@ export function Records({ stream, parameters }) {
           The filter skipped {plural(found.skipped, 'record')}. The first was skipped because {found.skipReason}.
         </p>
       )}
-      {found?.held && !isLive && (
+      {found?.held && found.wanted && (
         <p class="notice warn">
           The result may be incomplete, because {found.held.reason}.{' '}
           <button onClick={() => search(found.wanted, undefined, found.held.ends)}>Wait and search again</button>
         </p>
       )}
-      {found?.began && !isLive && <Export key={found.turn} held={found.held} request={{ ...asRequest(stream, found.wanted), positions: found.began }} />}
-      {found?.records.length > 0 && <Rows stream={stream} records={found.records} withOffsets={isFixed || Boolean(found.wanted?.partition)} />}
+      {found?.wanted && <Export key={`export ${found.turn}`} request={asRequest(stream, found.wanted)} />}
+      {found?.records.length > 0 && (
+        <Rows
+          key={found.turn}
+          stream={stream}
+          records={found.records}
+          withOffsets={isFixed || Boolean(found.wanted?.partition)}
+          marked={found.target && { sequence: found.target, sub: Number(found.wanted.sub) || 0 }}
+        />
+      )}
       {found && !found.records.length && (
-        <Empty>{isLive ? 'Waiting for the next record …' : found.end === 'ALL' ? 'No record matches.' : 'Nothing found so far.'}</Empty>
+        <Empty>{isLive ? 'Waiting for the next record …' : found.end === 'ALL' && !found.held && !found.skipped ? 'No record matches.' : 'Nothing found so far.'}</Empty>
       )}
       <div class="more" role="status">
-        {isLive && found?.records.length > 0 && 'New records appear at the top.'}
+        {isLive && found?.records.length > 0 && `New records appear at the top, and the list keeps ${count(MAX_FOLLOWED)}.`}
         {!isLive && found?.end === 'LIVE' && 'No longer live.'}
         {!isLive && found?.lookedAt !== undefined && (
           <>
             {isBusy ? 'Searching: so far' : 'Searched'} {plural(found.lookedAt, 'record')} ({bytes(found.bytes)})
             {found.reachedMillis > 0 && `, up to ${timeOfRecord(found.reachedMillis)}`}.{' '}
-            {!isBusy && (found.end === 'ALL' && found.skipped > 0 ? 'The search has ended, but it skipped records.' : found.end === 'ALL' && found.held ? 'The search stopped at an open transaction.' : ENDS[found.end])}{' '}
+            {!isBusy && ending(found)}{' '}
             {!isBusy && found.end !== 'ALL' && <button onClick={() => search(found.wanted, found)}>Continue</button>}
           </>
         )}

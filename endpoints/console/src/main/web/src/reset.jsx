@@ -1,7 +1,7 @@
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useContext, useLayoutEffect, useState } from 'preact/hooks';
 import { call } from './api.js';
-import { count, plural, word } from './format.js';
-import { Action, Panel, Table, Waiting } from './ui.jsx';
+import { count, plural, time, word, zone } from './format.js';
+import { Action, Me, Panel, Table, Waiting } from './ui.jsx';
 
 const RESET = 'GroupService/ResetGroupOffsets';
 
@@ -36,7 +36,7 @@ function Changes({ reset: { changes = [], warnings = [], kafkaProtocol } }) {
           {warning}
         </p>
       ))}
-      <Table label="Old and new offsets" head={head}>
+      <Table label="Old and new offsets" head={head} cards>
         {changes.map(({ streamName, number = 0, oldOffset, newOffset, endOffset, skippedRecords = 0, repeatedRecords = 0 }) => {
           const shown = (value) => (endOffset === undefined ? '?' : (value ?? 'none'));
           return (
@@ -106,7 +106,7 @@ export function Reset({ group, onDone }) {
       fields={[
         { name: 'stream', label: 'Stream', value: '', options: [['', 'All its streams'], ...streams.map((one) => [one, one])], when: () => streams.length > 1 },
         { name: 'start', label: 'Start at', value: 'TRIM_HORIZON', options: STARTS },
-        { name: 'when', label: 'Time', type: 'datetime-local', required: true, when: isTime, hint: !group.kafkaProtocol && 'It refers to the arrival of records.' },
+        { name: 'when', label: `Time (${zone})`, type: 'datetime-local', required: true, when: isTime, hint: !group.kafkaProtocol && 'It refers to the arrival of records.' },
         { name: 'by', label: 'Compare it with', value: 'arrival', options: CLOCKS, when: (values) => isTime(values) && group.kafkaProtocol },
       ]}
       Preview={Preview}
@@ -116,6 +116,34 @@ export function Reset({ group, onDone }) {
       onDone={onDone}
     />
   );
+}
+
+/** The resets of this tab. Browsers can deny access to their storage, and these then last until the page is reloaded. */
+const resets = new Map();
+
+function stored(key) {
+  try {
+    return resets.get(key) ?? JSON.parse(sessionStorage.getItem(key));
+  } catch {
+    return undefined;
+  }
+}
+
+/** The last reset of a group by this user in this tab, and its setter. A new group of the same name has none. */
+export function useLastReset(group) {
+  const { principal, cluster } = useContext(Me);
+  const [, setVersion] = useState(0);
+  const key = `millrace-reset ${JSON.stringify([cluster, principal, group?.name, group?.createdMillis])}`;
+  const set = (reset) => {
+    resets.set(key, { ...reset, millis: Date.now() });
+    setVersion((version) => version + 1);
+    try {
+      // If the storage is full, an earlier reset must not stay there.
+      sessionStorage.removeItem(key);
+      sessionStorage.setItem(key, JSON.stringify(resets.get(key)));
+    } catch {}
+  };
+  return [stored(key), set];
 }
 
 /** What the last reset has changed, and the way back. */
@@ -136,7 +164,7 @@ export function LastReset({ group, reset, onDone }) {
         Save the old offsets
       </button>{' '}
       <Action
-        may={group.state === 'GROUP_STOPPED'}
+        may={group.may.reset && group.state === 'GROUP_STOPPED'}
         label="Undo"
         kind="small"
         title={`Undo the reset of ${group.name}`}
@@ -152,6 +180,7 @@ export function LastReset({ group, reset, onDone }) {
   );
   return (
     <Panel title="Last reset" aside={actions}>
+      <p class="soft">You made it on {time(reset.millis)}.</p>
       <Changes reset={reset} />
     </Panel>
   );

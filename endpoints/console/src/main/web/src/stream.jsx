@@ -8,6 +8,7 @@ import { MODES, modeArgument, More } from './streams.jsx';
 import { Action, Delete, Empty, Folded, Page, Panel, Stale, State, Table, Use, Waiting } from './ui.jsx';
 import { DeliveryTable } from './deliveries.jsx';
 import { AddPartitions, CleaningNotice, Compaction, isFixed, KafkaPanel, PartitionTable, TierNotice } from './topic.jsx';
+import { deletionText, Erasures, GraceNotice, HoldNotices } from './removals.jsx';
 import { useInternal } from './internal.jsx';
 import { atMost, Figure, Incomplete, known, TrafficCharts, UsageFigures } from './usage.jsx';
 
@@ -23,10 +24,11 @@ async function splitRequest(stream, number) {
   return { streamName: stream, shardId: shard.shardId, newStartingHashKey: String(middle) };
 }
 
-function SelectedShard({ stream, shard, shards, reload }) {
+/** Until one is chosen, the selection follows the hottest shard, so opening a dialog chooses it. */
+function SelectedShard({ stream, shard, shards, onChoose, reload }) {
   const { may } = stream;
   const next = shards.find((other) => other.isOpen && other.start === shard.end);
-  const mayReshard = stream.mode !== 'ON_DEMAND' && !isFixed(stream);
+  const mayReshard = shard.isOpen && stream.mode !== 'ON_DEMAND' && !isFixed(stream);
   return (
     <div class="shard">
       <b>Shard {shard.number}</b>
@@ -45,36 +47,33 @@ function SelectedShard({ stream, shard, shards, reload }) {
       {shard.parents.length > 0 && <span class="soft">from {shard.parents.join(' and ')}</span>}
       <span class="actions">
         {may.read && <a href={streamPath(stream.name, `/records?shard=${shard.number}`)}>Records</a>}
-        {shard.isOpen && mayReshard && (
-          <>
-            <Action
-              may={may.split}
-              label="Split"
-              kind="small"
-              title={`Split shard ${shard.number}`}
-              text="Two shards replace it, each with half of its hash key range. Readers continue automatically."
-              run="AdminService/SplitShard"
-              request={() => splitRequest(stream.name, shard.number)}
-              command={() => `stream split ${word(stream.name)} ${shard.number}`}
-              submit="Split"
-              onDone={reload}
-            />
-            {next && (
-              <Action
-                may={may.merge}
-                label={`Merge with ${next.number}`}
-                kind="small"
-                title={`Merge shards ${shard.number} and ${next.number}`}
-                text="One shard replaces both."
-                run="AdminService/MergeShards"
-                request={() => ({ streamName: stream.name, shardId: shardId(shard.number), adjacentShardId: shardId(next.number) })}
-                command={() => `stream merge ${word(stream.name)} ${shard.number} ${next.number}`}
-                submit="Merge"
-                onDone={reload}
-              />
-            )}
-          </>
-        )}
+        <Action
+          may={mayReshard && may.split}
+          onOpen={onChoose}
+          label="Split"
+          kind="small"
+          title={`Split shard ${shard.number}`}
+          text="Two shards replace it, each with half of its hash key range. Readers continue automatically."
+          run="AdminService/SplitShard"
+          request={() => splitRequest(stream.name, shard.number)}
+          command={() => `stream split ${word(stream.name)} ${shard.number}`}
+          submit="Split"
+          onDone={reload}
+        />
+        <Action
+          may={mayReshard && may.merge && next}
+          keepsTarget
+          onOpen={onChoose}
+          label={`Merge with ${next?.number}`}
+          kind="small"
+          title={`Merge shards ${shard.number} and ${next?.number}`}
+          text="One shard replaces both."
+          run="AdminService/MergeShards"
+          request={() => ({ streamName: stream.name, shardId: shardId(shard.number), adjacentShardId: shardId(next.number) })}
+          command={() => `stream merge ${word(stream.name)} ${shard.number} ${next.number}`}
+          submit="Merge"
+          onDone={reload}
+        />
       </span>
     </div>
   );
@@ -108,9 +107,10 @@ function StreamActions({ stream, reload }) {
         what="stream"
         name={name}
         may={may.remove}
-        text="This permanently deletes all of its records."
+        keepsTarget
+        text={deletionText(stream)}
         run="AdminService/DeleteStream"
-        request={() => ({ streamName: name, enforceConsumerDeletion: true })}
+        request={() => ({ streamName: name, streamUid: stream.uid, enforceConsumerDeletion: true })}
         command={() => `stream delete ${word(name)}${stream.consumers?.length ? ' --with-consumers' : ''} --yes`}
         onDone={() => navigate('/streams')}
       />
@@ -146,6 +146,7 @@ function Retention({ stream, reload }) {
         kind="small"
         title="Change the retention period"
         text="A shorter period deletes older records after a grace period, by default five minutes."
+        destroys={(values) => (values.keep === 'period' && values.hours * 3600 < stream.retentionSeconds ? name : undefined)}
         run={(values) => (asConfig(values) ? 'TopicService/ConfigureTopic' : 'AdminService/UpdateRetention')}
         fields={[
           { name: 'keep', label: 'Keep records', value: isForever ? 'forever' : 'period', options: [['period', 'For a period'], ['forever', 'Forever']], when: () => topic },
@@ -284,6 +285,7 @@ function Settings({ stream, reload }) {
           </>
         )}
       </dl>
+      <Erasures stream={stream} />
     </Panel>
   );
 }
@@ -327,6 +329,11 @@ export function Stream({ name }) {
     return (
       <Page title={name} trail={trail}>
         <Waiting error={error} />
+        {error?.code === 'RESOURCE_NOT_FOUND' && (
+          <p class="notice">
+            It may be among the <a href="/deleted-streams">deleted streams</a>.
+          </p>
+        )}
       </Page>
     );
   const open = shards.filter((shard) => shard.isOpen);
@@ -335,7 +342,7 @@ export function Stream({ name }) {
   const shardDetails = (
     <>
       <ShardMap shards={shards} selected={selected?.number} onSelect={setChosen} />
-      {selected && <SelectedShard key={selected.number} stream={stream} shard={selected} shards={shards} reload={reload} />}
+      {selected && <SelectedShard key={selected.number} stream={stream} shard={selected} shards={shards} onChoose={() => setChosen(selected.number)} reload={reload} />}
       <ShardTable shards={shards} />
       {stream.allShards > shards.length && <p class="soft">This page shows the latest {count(shards.length)} of {count(stream.allShards)} shards.</p>}
     </>
@@ -347,6 +354,8 @@ export function Stream({ name }) {
     <Page title={name} trail={trail} actions={<StreamActions stream={stream} reload={reload} />}>
       <Stale error={error} />
       {stream.status !== 'ACTIVE' && <p class="notice">The stream is {stream.status.toLowerCase()}.</p>}
+      <GraceNotice stream={stream} reload={reload} />
+      <HoldNotices stream={stream} reload={reload} />
       <CleaningNotice stream={stream} reload={reload} />
       <TierNotice stream={stream} />
       <MirrorNotice mirror={stream.mirror} />
@@ -396,6 +405,8 @@ export function Stream({ name }) {
             <Table label="Consumer groups that read this stream" head={['Name', 'State', '->Unread records', '>Lag']}>
               <GroupRows groups={stream.groups} />
             </Table>
+          ) : !stream.mayListGroups ? (
+            <Empty>You are not allowed to list consumer groups.</Empty>
           ) : (
             <Empty>No consumer group{internal && stream.deliveries.length ? ' other than internal ones' : ''} reads this stream.</Empty>
           )}

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { usePoll } from './api.js';
 import { bytes, bytesPerSecond, count, durationArgument, rate, retention, word } from './format.js';
 import { navigate, streamPath } from './router.jsx';
-import { Behind } from './overview.jsx';
+import { Lag } from './overview.jsx';
 import { Action, Empty, Page, Spark, Stale, State, Table, Use, Waiting } from './ui.jsx';
 import { InternalSwitch, InternalTag, useInternal } from './internal.jsx';
 import { CreateTopic } from './topic.jsx';
@@ -53,8 +53,13 @@ export function Streams() {
       onDone={(_, { name }) => navigate(streamPath(name))}
     />
   );
+  const deleted = data?.may.listDeleted && (
+    <a key="deleted" class="button" href="/deleted-streams">
+      Deleted streams
+    </a>
+  );
   return (
-    <Page title="Streams" actions={[<CreateTopic key="topic" may={data?.may.createTopic} />, create]}>
+    <Page title="Streams" actions={[deleted, <CreateTopic key="topic" may={data?.may.createTopic} />, create]}>
       <div class="tools">
         <Search label="Find a stream" onChange={setText} />
         <select aria-label="Order" value={sort} onInput={(event) => setSort(event.target.value)}>
@@ -99,7 +104,7 @@ export function Streams() {
                       {stream.behind.lag && (
                         <>
                           {' · '}
-                          <Behind millis={stream.behind.lag.millis} />
+                          <Lag of={stream.behind.lag} />
                         </>
                       )}
                     </>
@@ -114,7 +119,7 @@ export function Streams() {
           <More shown={data.streams.length} matching={data.matching} onMore={() => setMost(most + 200)} />
         </>
       ) : (
-        <Empty>{data.hidden ? 'The only matching streams are internal.' : data.all ? 'No stream matches.' : 'There are no streams yet.'}</Empty>
+        <Empty>{data.hidden ? 'The only matching streams are internal.' : data.all ? 'No stream matches.' : data.may.list ? 'There are no streams yet.' : 'You are not allowed to list streams.'}</Empty>
       )}
     </Page>
   );

@@ -220,11 +220,12 @@ function Meaning({ of: { name, value } }) {
 
 /** The configs that decide which records are kept. */
 const DELETING = ['cleanup.policy', 'retention.ms', 'retention.bytes'];
+const CLEANING = ['min.compaction.lag.ms', 'delete.retention.ms'];
 const ALWAYS_SHOWN = [...DELETING, 'max.message.bytes'];
 
 function ChangeConfig({ stream, config, reload }) {
   const { name, may } = stream;
-  const deletes = DELETING.includes(config.name);
+  const deletes = DELETING.includes(config.name) || (stream.topic.compacted && CLEANING.includes(config.name));
   const defaultValue = meaning(config.name, config.defaultValue) ?? (config.defaultValue || 'empty');
   return (
     <Action
@@ -233,7 +234,7 @@ function ChangeConfig({ stream, config, reload }) {
       kind="small"
       title={`Change ${config.name}`}
       text={`${config.description}${deletes ? ' A change can permanently delete existing records.' : ''}`}
-      destroys={deletes ? name : undefined}
+      destroys={deletes || config.name === 'key.placement' ? name : undefined}
       run={CONFIGURE}
       fields={[
         { name: 'source', label: 'Source', value: 'topic', options: [['topic', 'Set for this topic'], ['default', `Default (${defaultValue})`]], when: () => config.isSet },
@@ -313,7 +314,10 @@ export function KafkaPanel({ stream, reload, children }) {
           />
         </dd>
         <dt>Placement of keys</dt>
-        <dd>{topic.ownPartitioners ? 'Kafka producers choose their own partitions' : (PLACEMENTS[topic.placement] ?? 'not stored until the upgrade is finalized')}</dd>
+        <dd>
+          {topic.ownPartitioners ? 'Kafka producers choose their own partitions' : (PLACEMENTS[topic.placement] ?? 'not stored until the upgrade is finalized')}
+          {topic.strayKeys && !topic.ownPartitioners && <span class="soft">. Older records of a key may be in other partitions.</span>}
+        </dd>
       </dl>
       {shown.length > 0 && <ConfigTable label="Topic configs" stream={stream} configs={shown} reload={reload} />}
       {children}

@@ -46,6 +46,7 @@ final class GroupPages {
                 .toList();
         List<GroupSummary> matching = named.stream().filter(visible::isListed).toList();
         ObjectNode json = Json.object();
+        json.put("mayListGroups", visible.rights().mayListGroups());
         json.put("hidden", named.size() - matching.size());
         json.put("all", visible.groups().size());
         json.put("matching", matching.size());

@@ -1,8 +1,6 @@
 package io.millrace.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.client.Header;
 import io.millrace.client.ReadRecord;
@@ -12,57 +10,45 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.QuotedText;
-import io.millrace.common.id.ShardId;
 import io.millrace.common.record.SequenceNumber;
-import io.millrace.console.records.Direction;
-import io.millrace.console.records.Found;
+import io.millrace.console.SearchSteps.Step;
 import io.millrace.console.records.RecordExport;
-import io.millrace.console.records.RecordSearch;
-import io.millrace.console.records.SearchStart;
-import io.millrace.console.records.SearchedShard;
 import io.millrace.console.records.ShardReader.Part;
 import io.millrace.formats.key.TopicKeys;
 import io.millrace.formats.search.Decoded;
-import io.millrace.formats.search.JsonFilter;
 import io.millrace.formats.search.Payload;
-import io.millrace.formats.search.RecordFilter;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Looking for records, and one record whole. */
 final class RecordPages {
 
     private static final int MAX_RECORDS = 100;
+    /** As many as the page keeps, so that its list has no holes. */
+    private static final int MAX_FOLLOWED = 500;
+
     private static final int MAX_EXPORTED = 1000;
     private static final int PREVIEW_CHARACTERS = 400;
     private static final int PREVIEW_BYTES = 64;
     private static final int SHOWN_HEADERS = 100;
     /** Of one record on a page; it can be downloaded whole. */
     private static final int SHOWN_BYTES = 96 * 1024;
-    /** Following more shards than that would ask the servers for as much each second, mostly for nothing. */
-    private static final int MAX_FOLLOWED = 64;
 
     private RecordPages() {}
 
-    /**
-     * A step of a search.
-     *
-     * @param request `stream`, `shard` (a number) or `partition`, `offset`, `direction` (`forward`, `backward`), `from` (`oldest`, `end`, or milliseconds since
-     *     the epoch), `sequence`, `key`, `keyFormat`, `text`, `header`, `json`, `follow`; `positions` of the last answer to go on;
-     *     `awaited` as for {@link HeldNotice#of}
-     */
+    /** A step of a search, as {@link SearchSteps} describes it. With `follow`, it returns the newest records since the last step. */
     static ObjectNode search(Viewer viewer, Visible visible, TimeSource time, JsonNode request) {
         TopicLayout topic = TopicLayout.of(visible, text(request, "stream"));
         ViewerFormats formats = formats(viewer, time, request);
-        Step step = step(viewer, visible, time, request, topic, formats, MAX_RECORDS, record -> true);
+        SearchSteps steps = new SearchSteps(viewer, visible, time, request, topic, formats);
+        Step step = request.path("follow").asBoolean()
+                ? steps.follow(MAX_FOLLOWED)
+                : steps.next(MAX_RECORDS, record -> true);
         step.json().set("may", visible.rights().onRecords(text(request, "stream")));
         step.json()
                 .put("fixed", topic.isFixed())
@@ -89,154 +75,13 @@ final class RecordPages {
         TopicLayout topic = TopicLayout.of(visible, text(request, "stream"));
         RecordExport export =
                 new RecordExport(text(request, "format"), request.path("first").asBoolean(), topic::position);
-        Step step =
-                step(viewer, visible, time, request, topic, formats(viewer, time, request), MAX_EXPORTED, export::add);
+        Step step = new SearchSteps(viewer, visible, time, request, topic, formats(viewer, time, request))
+                .next(MAX_EXPORTED, export::add);
         return step.json().put("count", step.records().size()).put("text", export.text());
-    }
-
-    /** The records of one step, and its progress as JSON. */
-    private record Step(List<ReadRecord> records, ObjectNode json) {}
-
-    private static Step step(
-            Viewer viewer,
-            Visible visible,
-            TimeSource time,
-            JsonNode request,
-            TopicLayout topic,
-            ViewerFormats formats,
-            int limit,
-            Predicate<ReadRecord> wantsMore) {
-        String stream = text(request, "stream");
-        String sequence = text(request, "sequence").strip();
-        Direction direction = text(request, "direction").equals("forward") || !sequence.isEmpty()
-                ? Direction.FORWARD
-                : Direction.BACKWARD;
-        RecordFilter filter = new RecordFilter(
-                formats.matcher(text(request, "key")),
-                text(request, "text"),
-                text(request, "header").isEmpty() ? List.of() : List.of(text(request, "header")),
-                JsonFilter.parse(text(request, "json"), time.wallMillis()),
-                formats::value);
-        List<SearchedShard> shards = shards(visible, topic, request, sequence, filter);
-        if (request.path("follow").asBoolean() && shards.size() > MAX_FOLLOWED) {
-            throw new MillraceException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "The stream has " + shards.size() + " shards, but Live follows at most " + MAX_FOLLOWED
-                            + ". Choose a shard or a key.");
-        }
-        // This comes before the first step, because a transaction may end between a step and a later check.
-        Optional<ObjectNode> held = topic.mayHaveKafkaRecords()
-                        && !request.path("positions").isArray()
-                        && !request.path("follow").asBoolean()
-                ? HeldNotice.of(viewer, stream, shards, request.path("awaited"))
-                : Optional.empty();
-        if (held.isPresent() && request.path("awaited").isObject()) {
-            return new Step(List.of(), Json.object().put("end", "WAITING").set("held", held.get()));
-        }
-        RecordSearch search = new RecordSearch(new GrpcShardReader(viewer, stream), time, RecordSearch.Budget.DEFAULT);
-        Map<Integer, Long> positions = request.path("positions").isArray()
-                ? positions(request.path("positions"), shards, direction)
-                : begin(viewer, request, topic, search, shards, direction);
-        Found found = search.step(shards, direction, positions, filter, limit, wantsMore);
-        ObjectNode json = Json.object();
-        json.put("end", found.end().name());
-        held.ifPresent(notice -> json.set("held", notice));
-        json.put("lookedAt", found.lookedAt());
-        json.put("bytes", found.bytes());
-        json.put("reachedMillis", found.reachedMillis());
-        json.put("skipped", found.skipped());
-        json.put("skipReason", found.skipReason());
-        json.set("began", array(positions));
-        json.set("positions", array(found.positions()));
-        return new Step(found.records(), json);
-    }
-
-    private static Map<Integer, Long> begin(
-            Viewer viewer,
-            JsonNode request,
-            TopicLayout topic,
-            RecordSearch search,
-            List<SearchedShard> shards,
-            Direction direction) {
-        String sequence = text(request, "sequence").strip();
-        if (!sequence.isEmpty()) {
-            return Map.of(shards.get(0).number(), SequenceNumber.parse(sequence).offset());
-        }
-        return text(request, "offset").isEmpty()
-                ? search.begin(shards, start(text(request, "from"), direction))
-                : topic.starts(viewer, text(request, "partition"), text(request, "offset"));
-    }
-
-    private static ArrayNode array(Map<Integer, Long> positions) {
-        ArrayNode array = JsonNodeFactory.instance.arrayNode();
-        positions.forEach((shard, offset) -> array.add(shard).add(offset));
-        return array;
     }
 
     private static String text(JsonNode request, String name) {
         return request.path(name).asText("");
-    }
-
-    private static List<SearchedShard> shards(
-            Visible visible, TopicLayout topic, JsonNode request, String sequence, RecordFilter filter) {
-        String stream = text(request, "stream");
-        List<SearchedShard> all =
-                Shards.all(visible, stream).stream().map(Shards::searched).toList();
-        if (sequence.isEmpty() && !text(request, "partition").isEmpty()) {
-            List<Integer> chain = topic.shards(text(request, "partition"));
-            return all.stream().filter(shard -> chain.contains(shard.number())).toList();
-        }
-        String wanted = sequence.isEmpty()
-                ? text(request, "shard")
-                : String.valueOf(SequenceNumber.parse(sequence).shardNumber());
-        if (wanted.isEmpty()) {
-            return topic.mayHaveKafkaRecords()
-                    ? all
-                    : all.stream()
-                            .filter(shard -> filter.mayBeIn(shard.range()))
-                            .toList();
-        }
-        List<SearchedShard> one = all.stream()
-                .filter(shard -> wanted.equals(String.valueOf(shard.number()))
-                        || wanted.equals(new ShardId(shard.number()).toString()))
-                .toList();
-        if (one.isEmpty()) {
-            throw new MillraceException(
-                    ErrorCode.RESOURCE_NOT_FOUND, "stream " + stream + " no longer has shard " + wanted + "");
-        }
-        return one;
-    }
-
-    private static SearchStart start(String from, Direction direction) {
-        return switch (from) {
-            case "" -> direction == Direction.FORWARD ? SearchStart.OLDEST : SearchStart.END;
-            case "oldest" -> SearchStart.OLDEST;
-            case "end" -> SearchStart.END;
-            default -> {
-                try {
-                    yield SearchStart.time(Long.parseLong(from));
-                } catch (NumberFormatException e) {
-                    throw new MillraceException(
-                            ErrorCode.VALIDATION, "'" + from + "' is not a number of milliseconds since 1970", e);
-                }
-            }
-        };
-    }
-
-    /** Shards that were opened since the last step are read from their beginning. */
-    private static Map<Integer, Long> positions(JsonNode given, List<SearchedShard> shards, Direction direction) {
-        Map<Integer, Long> positions = new HashMap<>();
-        int newest = -1;
-        for (int i = 0; i + 1 < given.size(); i += 2) {
-            positions.put(given.get(i).asInt(), Math.max(0, given.get(i + 1).asLong()));
-            newest = Math.max(newest, given.get(i).asInt());
-        }
-        for (SearchedShard shard : shards) {
-            if (direction == Direction.FORWARD && shard.number() > newest) {
-                positions.put(shard.number(), 0L);
-            }
-        }
-        return positions;
     }
 
     private static ObjectNode row(ReadRecord record, TopicLayout topic, ViewerFormats formats) {

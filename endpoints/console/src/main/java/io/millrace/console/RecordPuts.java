@@ -309,7 +309,7 @@ final class RecordPuts {
                 viewer.shardCalls(stream),
                 shards.values().stream().map(Shard::getShardId).toList());
         if (!held.isEmpty()) {
-            throw invalid("The tombstone might miss its key, because " + HeldNotice.describe(viewer, held)
+            throw invalid("The tombstone might miss its key, because " + ShardEnds.describe(viewer, held)
                     + ". Try again later, or enter a partition.");
         }
         RecordSearch search = new RecordSearch(new GrpcShardReader(viewer, stream), time, RecordSearch.Budget.DEFAULT);

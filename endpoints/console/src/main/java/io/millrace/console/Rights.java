@@ -18,6 +18,9 @@ record Rights(Viewer viewer) {
             "untag", "AdminService/UntagStream",
             "read", "StreamService/GetShardIterator");
 
+    private static final Map<String, String> ON_REMOVALS =
+            Map.of("endGrace", "AdminService/EndRetentionGrace", "listErasures", "ErasureLedgerService/ListErasures");
+
     private static final Map<String, String> ON_TOPIC = Map.of(
             "configure", "TopicService/ConfigureTopic",
             "grow", "TopicService/GrowTopic",
@@ -66,7 +69,23 @@ record Rights(Viewer viewer) {
                         PublicCalls.maySome(viewer, "AdminService/CreateStream", name -> named("streamName", name)))
                 .put(
                         "createTopic",
-                        PublicCalls.maySome(viewer, "TopicService/CreateTopic", name -> named("name", name)));
+                        PublicCalls.maySome(viewer, "TopicService/CreateTopic", name -> named("name", name)))
+                .put("list", PublicCalls.may(viewer, "AdminService/ListStreams", Json.object()))
+                .put("listDeleted", PublicCalls.may(viewer, "OperationsService/ListDeletedStreams", Json.object()));
+    }
+
+    ObjectNode onDeletedStream(String name, String uid) {
+        return may(
+                Map.of("undelete", "OperationsService/UndeleteStream", "purge", "OperationsService/PurgeStream"),
+                named("streamName", name).put("streamUid", uid));
+    }
+
+    /** Whether the viewer may give a hold up, or else restore it. */
+    boolean onHold(String stream, String holder, boolean releases) {
+        return PublicCalls.may(
+                viewer,
+                "AdminService/SetRetentionHold",
+                named("streamName", stream).put("holder", holder).put("released", releases));
     }
 
     ObjectNode onStream(String name) {
@@ -74,6 +93,10 @@ record Rights(Viewer viewer) {
         rights.setAll(may(Map.of("encrypt", SETTINGS), named("streamName", name).put("encryptionKeyId", "any")));
         rights.setAll(may(
                 Map.of("stopEncrypting", SETTINGS), named("streamName", name).put("encryptionKeyId", "")));
+        rights.setAll(may(ON_REMOVALS, named("streamName", name)));
+        rights.setAll(may(
+                Map.of("lengthen", "AdminService/UpdateRetention"),
+                named("streamName", name).put("direction", "INCREASE")));
         rights.setAll(may(ON_TOPIC, named("name", name)));
         return rights;
     }
@@ -110,6 +133,10 @@ record Rights(Viewer viewer) {
 
     ObjectNode onFunction(String name) {
         return may(ON_FUNCTION, named("name", name));
+    }
+
+    boolean mayListGroups() {
+        return PublicCalls.may(viewer, "GroupService/ListGroups", Json.object());
     }
 
     ObjectNode onGroup(String name) {

@@ -197,6 +197,8 @@ final class Site {
             case "streams" ->
                 StreamPages.list(visible, samples, text, parameters.getOrDefault("sort", "name"), number(parameters));
             case "stream" -> StreamPages.stream(visible, samples, name, number(parameters));
+            case "deleted-streams" -> RemovalPages.deleted(visible, text, number(parameters));
+            case "erasures" -> RemovalPages.erasures(visible, name);
             case "record" ->
                 RecordPages.record(
                         viewer,

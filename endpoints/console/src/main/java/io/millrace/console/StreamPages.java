@@ -141,6 +141,7 @@ final class StreamPages {
                 .put("encryptionKey", stream.getEncryptionKeyId())
                 .put("distribution", stream.getRecordDistribution().name());
         json.set("may", visible.rights().onStream(name));
+        RemovalPages.addTo(json, visible, stream);
         load.ifPresent(known -> {
             json.put("bytes", Json.rounded(known.getBytesPerSecond()));
             json.put("records", Json.rounded(known.getRecordsPerSecond()));
@@ -174,6 +175,7 @@ final class StreamPages {
                         .put("lagSeconds", status.hasLagMillis() ? status.getLagMillis() / 1000 : -1)
                         .put("problem", status.getProblem()));
         json.set("map", map(shards, load, usage));
+        json.put("mayListGroups", visible.rights().mayListGroups());
         json.set("groups", Json.array(visible.groupsOf(name), group -> GroupPages.summary(group, visible)));
         json.set("deliveries", Json.array(deliveries(visible, name), one -> DeliveryPages.row(one, visible)));
         visible.lookIfAllowed(

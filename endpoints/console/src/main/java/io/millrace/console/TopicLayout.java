@@ -57,6 +57,11 @@ final class TopicLayout {
                 .filter(response -> response.getTopicsCount() > 0);
     }
 
+    /** Returns the stream's UID, which is 0 if the viewer may not describe the topic. */
+    String uid() {
+        return Long.toString(topic.getStreamUid());
+    }
+
     boolean isFixed() {
         return topic.getPartitioning() == Partitioning.PARTITIONING_FIXED;
     }

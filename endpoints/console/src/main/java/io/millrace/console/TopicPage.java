@@ -49,7 +49,8 @@ final class TopicPage {
         Placements.of(topic)
                 .ifPresent(placement -> json.put(
                                 "placement", placement.partitioner().name().toLowerCase(Locale.ROOT))
-                        .put("ownPartitioners", placement.possible().isEmpty()));
+                        .put("ownPartitioners", placement.possible().isEmpty())
+                        .put("strayKeys", placement.hasStrayKeys()));
         if (topic.hasTier()) {
             json.putObject("tier")
                     .put("localBytes", topic.getTier().getLocalBytes())

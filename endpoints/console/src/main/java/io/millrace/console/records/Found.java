@@ -33,7 +33,7 @@ public record Found(
         ALL,
         /** The step has taken its time or its bytes; there may be more. */
         BUDGET,
-        /** Others read a shard as fast as it allows; the search can go on in a moment. */
+        /** Others read a shard as fast as it allows, or its replica is behind; the search can go on in a moment. */
         BUSY
     }
 }

@@ -59,25 +59,33 @@ public final class RecordSearch {
             Map<Integer, Long> positions,
             RecordFilter filter,
             int most) {
-        return step(shards, direction, positions, filter, most, record -> true);
+        return step(shards, direction, positions, Map.of(), filter, most, record -> true);
     }
 
     /**
      * Takes a step that a consumer of the records may end early.
      *
+     * @param bounds going forward, the offsets that must be reached before all records count as searched; going backward, the
+     *     oldest offsets to search. The default is 0.
      * @param wantsMore gets each record that is found. Once it returns false, it gets only the rest of the current aggregate.
      */
     public Found step(
             List<SearchedShard> shards,
             Direction direction,
             Map<Integer, Long> positions,
+            Map<Integer, Long> bounds,
             RecordFilter filter,
             int most,
             Predicate<ReadRecord> wantsMore) {
         int loaded = Math.max(MIN_LOADED, Math.min(most, 2 * most / Math.max(1, shards.size())));
         List<ShardCursor> cursors = shards.stream()
                 .filter(shard -> positions.containsKey(shard.number()))
-                .map(shard -> new ShardCursor(shard, direction, positions.getOrDefault(shard.number(), 0L), loaded))
+                .map(shard -> new ShardCursor(
+                        shard,
+                        direction,
+                        positions.getOrDefault(shard.number(), 0L),
+                        bounds.getOrDefault(shard.number(), 0L),
+                        loaded))
                 .toList();
         Step step = new Step(cursors, direction, time.monotonicNanos(), wantsMore);
         Found.End end;
@@ -115,7 +123,9 @@ public final class RecordSearch {
         }
 
         Found.End run(RecordFilter filter, int most) {
-            load(cursors);
+            if (!load(cursors)) {
+                return Found.End.BUSY;
+            }
             while (!heads.isEmpty()) {
                 if (records.size() >= most || isEnough) {
                     return Found.End.ENOUGH;
@@ -132,7 +142,9 @@ public final class RecordSearch {
                     if (isSpent()) {
                         return Found.End.BUDGET;
                     }
-                    load(List.of(next));
+                    if (!load(List.of(next))) {
+                        return Found.End.BUSY;
+                    }
                 }
             }
             return Found.End.ALL;
@@ -145,14 +157,17 @@ public final class RecordSearch {
                     List.copyOf(records), positions, end, lookedAt, lookedAtBytes, reachedMillis, skipped, skipReason);
         }
 
-        /** Until each has a record, or no more of them. */
-        private void load(List<ShardCursor> empty) {
+        /** Until each has a record, or no more of them. Returns false if a replica has to catch up first. */
+        private boolean load(List<ShardCursor> empty) {
             List<ShardCursor> waiting =
                     empty.stream().filter(ShardCursor::mayHaveMore).toList();
             while (!waiting.isEmpty()) {
                 List<ShardReader.Page> parts =
                         reader.read(waiting.stream().map(ShardCursor::wanted).toList());
                 for (int i = 0; i < parts.size(); i++) {
+                    if (waiting.get(i).isBehind(parts.get(i))) {
+                        return false;
+                    }
                     parts.get(i).records().forEach(record -> loadedBytes += record.data().length);
                     waiting.get(i).load(parts.get(i));
                 }
@@ -161,6 +176,7 @@ public final class RecordSearch {
                         .filter(cursor -> !cursor.hasNext() && cursor.mayHaveMore())
                         .toList();
             }
+            return true;
         }
 
         private void look(ReadRecord stored, RecordFilter filter) {

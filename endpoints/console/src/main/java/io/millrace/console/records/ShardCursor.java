@@ -15,6 +15,9 @@ final class ShardCursor {
 
     private final SearchedShard shard;
     private final Direction direction;
+    /** Going forward, the offset that the shard is known to have reached. Going backward, the oldest offset that is wanted. */
+    private final long bound;
+
     private final Deque<ReadRecord> loaded = new ArrayDeque<>();
     /** Offset of the next record; going backward, of the one after it. */
     private long position;
@@ -23,12 +26,13 @@ final class ShardCursor {
     private boolean atEnd;
 
     /** @param size records to load at first; later it takes more at a time */
-    ShardCursor(SearchedShard shard, Direction direction, long position, int size) {
+    ShardCursor(SearchedShard shard, Direction direction, long position, long bound, int size) {
         this.shard = shard;
         this.direction = direction;
         this.position = position;
+        this.bound = bound;
         this.size = Math.min(MAX_RECORDS, size);
-        atEnd = direction == Direction.BACKWARD && position == 0;
+        atEnd = direction == Direction.BACKWARD && position <= bound;
     }
 
     /** The one with the next record first. */
@@ -65,9 +69,16 @@ final class ShardCursor {
 
     /** What to load next. */
     Part wanted() {
-        long from = direction == Direction.FORWARD ? position : Math.max(0, position - size);
+        long from = direction == Direction.FORWARD ? position : Math.max(bound, position - size);
         int count = direction == Direction.FORWARD ? size : (int) (position - from);
         return new Part(shard, from, count);
+    }
+
+    /** Returns whether a page for {@link #wanted} comes from a replica that lacks records which are known to exist. */
+    boolean isBehind(ShardReader.Page page) {
+        return page.records().isEmpty()
+                && page.nextOffset() <= wanted().fromOffset()
+                && (direction == Direction.BACKWARD || position < bound);
     }
 
     /** Takes in what {@link #wanted} has brought. */
@@ -94,8 +105,8 @@ final class ShardCursor {
                 loaded.addFirst(record);
             }
         }
-        // Older ones have expired, or there were none.
-        atEnd = page.nextOffset() <= oldest || page.fromOffset() > oldest || page.fromOffset() == 0;
+        // Older ones have expired, or are not wanted.
+        atEnd = page.fromOffset() > oldest || page.fromOffset() <= bound;
         if (loaded.isEmpty() && !atEnd) {
             position = page.fromOffset();
         }

@@ -180,6 +180,48 @@ class RecordSearchTest {
         assertThat(found.records()).hasSize(3);
     }
 
+    private static FakeShards withRecords(int count) {
+        FakeShards cluster = new FakeShards(1000);
+        cluster.shard(0);
+        for (int i = 0; i < count; i++) {
+            cluster.put(0, i, "key", "data");
+        }
+        return cluster;
+    }
+
+    private Found step(FakeShards cluster, Direction direction, long position, long bound) {
+        return new RecordSearch(cluster, clock, Budget.DEFAULT)
+                .step(
+                        cluster.shards(),
+                        direction,
+                        Map.of(0, position),
+                        Map.of(0, bound),
+                        RecordFilter.ALL,
+                        100,
+                        record -> true);
+    }
+
+    @Test
+    void isNotCompleteOnAReplicaThatLacksRecordsOfItsLeader() {
+        FakeShards replica = withRecords(10);
+
+        assertThat(step(replica, Direction.FORWARD, 0, 12))
+                .returns(End.BUSY, Found::end)
+                .returns(10L, Found::lookedAt);
+        assertThat(step(replica, Direction.BACKWARD, 12, 0))
+                .returns(End.BUSY, Found::end)
+                .returns(0L, Found::lookedAt);
+        assertThat(step(replica, Direction.FORWARD, 0, 10).end()).isEqualTo(End.ALL);
+    }
+
+    @Test
+    void goesBackNoFurtherThanItsBound() {
+        Found found = step(withRecords(10), Direction.BACKWARD, 10, 7);
+
+        assertThat(found.end()).isEqualTo(End.ALL);
+        assertThat(found.records()).extracting(ReadRecord::offset).containsExactly(9L, 8L, 7L);
+    }
+
     @Test
     void keepsWhatItHasWhenOthersReadTooFast() {
         FakeShards cluster = new FakeShards(1);

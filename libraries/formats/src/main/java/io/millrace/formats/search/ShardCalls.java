@@ -29,25 +29,31 @@ public record ShardCalls(
 
     /** Returns the position behind the last record that readers can get. */
     public GetShardIteratorResponse latest(String shardId) {
-        return iterator(shardId, StartingPosition.newBuilder().setType(StartType.LATEST));
+        return iterators.apply(latestOf(stream, shardId));
+    }
+
+    /** Returns the request that {@link #latest} sends. */
+    public static GetShardIteratorRequest latestOf(String stream, String shardId) {
+        return request(stream, shardId, StartingPosition.newBuilder().setType(StartType.LATEST));
     }
 
     /** @param known any position in the shard */
     GetShardIteratorResponse at(SequenceNumber known, long offset) {
-        return iterator(
+        return iterators.apply(request(
+                stream,
                 new ShardId(known.shardNumber()).toString(),
                 StartingPosition.newBuilder()
                         .setType(StartType.AT_SEQUENCE_NUMBER)
                         .setSequenceNumber(
-                                new SequenceNumber(known.epochSeconds(), known.shardNumber(), offset).toString()));
+                                new SequenceNumber(known.epochSeconds(), known.shardNumber(), offset).toString())));
     }
 
-    private GetShardIteratorResponse iterator(String shardId, StartingPosition.Builder start) {
-        return iterators.apply(GetShardIteratorRequest.newBuilder()
+    private static GetShardIteratorRequest request(String stream, String shardId, StartingPosition.Builder start) {
+        return GetShardIteratorRequest.newBuilder()
                 .setStreamName(stream)
                 .setShardId(shardId)
                 .setStart(start)
-                .build());
+                .build();
     }
 
     /** Returns the gap in which an offset of a shard lies, if it does. */

@@ -309,7 +309,7 @@ export async function managesTopics(page) {
 
   await check(page, 'records: from an offset, across the shards of a partition', async () => {
     await go(page, '/streams/prices/records?start=offset&partition=0&offset=1');
-    const rows = page.locator('.records tbody tr');
+    const rows = page.locator('.records > table > tbody > tr:not(.detail)');
     await rows.nth(2).waitFor();
     const found = await Promise.all((await rows.all()).map(async (row) => (await cells(row)).filter((_, i) => i === 2 || i > 3).join(' ')));
     require(found.join() === 'p1 0 1,p2 0 2,p3 0 3', `the records are ${found}`);
@@ -327,7 +327,7 @@ export async function managesTopics(page) {
     const first = panel(page, 'Partitions').locator('tbody tr').first();
     await first.getByText('none').waitFor();
     await link(first, '4').waitFor();
-    await act(page, button(first, 'Set'), { 'Next offset': '3' }, 'Set the offset');
+    await act(page, button(first, 'Set'), { 'Next offset': '3', 'to confirm': 'pricing' }, 'Set the offset');
     await link(first, '1').waitFor();
     await accessible(page, 'a stopped Kafka consumer group');
   });

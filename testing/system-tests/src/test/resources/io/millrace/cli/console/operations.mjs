@@ -17,7 +17,7 @@ export async function resetsAKafkaGroup(page) {
     await dialog(page).getByLabel('Start at').selectOption('AT_TIMESTAMP');
     await dialog(page).getByText('Enter a time').waitFor();
     require(await button(dialog(page), 'Reset the consumer group').isDisabled(), 'a reset is possible without its preview');
-    await dialog(page).getByLabel('Time', { exact: true }).fill('2206-05-17T10:05');
+    await dialog(page).getByLabel(/^Time \(/).fill('2206-05-17T10:05');
     await dialog(page).getByLabel('Compare it with').selectOption('timestamp');
     await dialog(page).getByText('is in the future, so the group skips every record with an earlier timestamp').waitFor();
     const preview = await cells(dialog(page).locator('tbody tr'));
@@ -30,6 +30,11 @@ export async function resetsAKafkaGroup(page) {
     require(result === preview, `the result is ${result}`);
     await committed(2500);
 
+    // The way back outlasts a link and a reload.
+    await panel(page, 'Partitions').getByRole('link', { name: 'many' }).click();
+    await panel(page, 'Settings').waitFor();
+    await page.goBack();
+    await page.reload();
     const download = page.waitForEvent('download');
     await button(page, 'Save the old offsets').click();
     const saved = JSON.stringify(JSON.parse(readFileSync(await (await download).path(), 'utf8')));
