@@ -3,7 +3,6 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.cli.dev.DevCertificate;
@@ -27,14 +26,12 @@ import io.millrace.common.env.Timers;
 import io.millrace.common.record.UserRecord;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
-import io.millrace.testkit.Program;
 import io.millrace.testkit.TestHandlers;
 import io.millrace.testkit.Tool;
 import io.millrace.testkit.cluster.TestCluster;
 import io.millrace.testkit.cluster.TestClusterBuilder;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -267,20 +264,10 @@ class ConsoleIT {
 
     @TestFactory
     List<DynamicTest> aPersonWithABrowser() throws IOException {
-        try (Program browser = BrowserScript.start("console", task())) {
-            int exit = browser.exitCode(TIMEOUT);
-            List<DynamicTest> tests = browser.output()
-                    .lines()
-                    .filter(line -> line.startsWith("{"))
-                    .map(ConsoleIT::test)
-                    .toList();
-            assertThat(exit).as(browser.logTail()).isZero();
-            assertThat(tests).hasSizeGreaterThan(1);
-            return Stream.concat(
-                            tests.stream(),
-                            Stream.of(dynamicTest("a password from the console works", this::signInAsKim)))
-                    .toList();
-        }
+        return Stream.concat(
+                        BrowserScript.checks("console", task()).stream(),
+                        Stream.of(dynamicTest("a password from the console works", this::signInAsKim)))
+                .toList();
     }
 
     private void signInAsKim() throws Exception {
@@ -312,16 +299,5 @@ class ConsoleIT {
         task.put("provider", provider.name());
 
         return task;
-    }
-
-    private static DynamicTest test(String line) {
-        try {
-            JsonNode tried = JSON.readTree(line);
-            return dynamicTest(
-                    tried.path("name").asText(),
-                    () -> assertThat(tried.path("problem").asText()).isEmpty());
-        } catch (IOException e) {
-            throw new UncheckedIOException(line, e);
-        }
     }
 }

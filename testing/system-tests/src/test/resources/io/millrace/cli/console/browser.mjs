@@ -114,3 +114,24 @@ export async function accessible(page, where, rules) {
   const isWide = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
   require(!isWide, `${where} is wider than the window`);
 }
+
+/** Runs one of the actions that the test has offered, see BrowserScript.java. */
+export async function backstage(name) {
+  const answer = await fetch(task.actions[name], { method: 'POST', headers: { 'x-millrace-attempt': '1' }, body: '{}' });
+  require(answer.ok, `${name}: ${await answer.text()}`);
+}
+
+/** Requires that no table is cut off on a phone, and leaves pictures of both widths in target/pictures. */
+export async function fitsAPhone(page, name) {
+  const desktop = page.viewportSize();
+  const fullPage = !(await dialog(page).count());
+  await page.screenshot({ path: `${task.target}/pictures/${name}.png`, fullPage });
+  await page.setViewportSize({ width: 390, height: 844 });
+  try {
+    await page.screenshot({ path: `${task.target}/pictures/${name}-phone.png`, fullPage });
+    const cut = await page.locator('html, dialog, .scroll').evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth + 1).map((one) => one.ariaLabel ?? one.tagName));
+    require(!cut.length, `${name}: ${cut} is cut off on a phone`);
+  } finally {
+    await page.setViewportSize(desktop);
+  }
+}
