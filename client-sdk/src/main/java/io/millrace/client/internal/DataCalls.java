@@ -70,7 +70,11 @@ public final class DataCalls {
         }
         PutRecordsRequest whole = request.build();
         PutRecordsResponse response = calls.write(
-                timeout, (channel, left, reply) -> stub(channel, left).putRecords(whole, reply));
+                timeout,
+                (channel, left, reply) -> stub(channel, left).putRecords(whole, reply),
+                answer -> answer.getResultsCount() > 0
+                        && answer.getResultsList().stream()
+                                .allMatch(result -> result.getErrorCode().equals(ErrorCode.OVERLOADED.name())));
         return response.getResultsList().stream().map(DataCalls::entry).toList();
     }
 

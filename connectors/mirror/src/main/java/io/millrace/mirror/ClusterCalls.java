@@ -66,7 +66,7 @@ public final class ClusterCalls {
 
     /**
      * Makes a call that may be repeated. It tries other servers until the client's admin timeout, and repeats the call a few
-     * times if a server is overloaded or does not know the outcome.
+     * times if a server does not know the outcome.
      *
      * @throws MillraceException if that does not help; see {@link #isTransient}
      */
@@ -75,8 +75,7 @@ public final class ClusterCalls {
             try {
                 return calls.idempotent(method, request);
             } catch (MillraceException e) {
-                if ((e.code() != ErrorCode.OVERLOADED && e.code() != ErrorCode.OUTCOME_UNKNOWN)
-                        || attempt == MAX_ATTEMPTS) {
+                if (e.code() != ErrorCode.OUTCOME_UNKNOWN || attempt == MAX_ATTEMPTS) {
                     throw e;
                 }
                 calls.pause(BACKOFF.delay(attempt));

@@ -75,6 +75,13 @@ public final class Forwarding {
             // Rebuilt, so that the other server's transport headers do not travel on.
             MillraceException known = GrpcErrors.fromStatus(failure);
             boolean isGone = !GrpcErrors.isTyped(failure) && GrpcErrors.isConnectFailure(failure);
+            if (!GrpcErrors.isTyped(failure) && known.code() == ErrorCode.OVERLOADED) {
+                // The transport has ended the call. From a server, this code would mean that nothing was done.
+                known = new MillraceException(
+                        ErrorCode.OUTCOME_UNKNOWN,
+                        "the leading controller did not respond: " + known.getMessage(),
+                        known);
+            }
             caller.onError(GrpcErrors.toStatus(isGone ? withoutLeader(known) : known));
         }
 

@@ -71,7 +71,6 @@ public final class GrpcErasureClient implements ErasureClient {
             } catch (MillraceException e) {
                 boolean passing = e.code() == ErrorCode.OUTCOME_UNKNOWN
                         || e.code() == ErrorCode.UNAVAILABLE
-                        || e.code() == ErrorCode.OVERLOADED
                         || e.code() == ErrorCode.TIMEOUT
                         || e.code().deniesLeadership();
                 if (!passing || attempt == MAX_ATTEMPTS) {

@@ -18,7 +18,7 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
- * Calls that block the caller. A call that certainly did nothing (no leader, not connected) is tried again at another
+ * Calls that block the caller. A call that certainly did nothing (no leader, not connected, overloaded) is tried again at another
  * server until its time is over, one that only reads also after every other fault of a server; any other failure is the caller's.
  * Thread-safe; not for gRPC threads.
  */
@@ -103,7 +103,7 @@ public final class BlockingCalls {
             hint = failure.leaderEndpoint().filter(leader -> !leader.equals(endpoint));
             Duration wait =
                     hint.isPresent() ? Duration.ZERO : RetryPolicy.DEFAULT.next(failures, failure.retryAfter(), random);
-            if (end - environment.time().monotonicNanos() <= wait.toNanos()) {
+            if (!hasTimeAfter(wait, end, failure.code() == ErrorCode.OVERLOADED ? timeout : Duration.ZERO)) {
                 throw failure;
             }
             pause(wait);
@@ -123,6 +123,31 @@ public final class BlockingCalls {
                             ErrorCode.OUTCOME_UNKNOWN, "the server gave no definite response: " + e.getMessage(), e)
                     : e;
         }
+    }
+
+    /**
+     * Like {@link #write(Duration, Call)}, for a call that reports on each of its entries.
+     *
+     * @param isOverloaded whether a response rejects all of them with OVERLOADED; the last one is returned when the time is over
+     */
+    public <T> T write(Duration timeout, Call<T> call, Predicate<T> isOverloaded) {
+        long end = environment.time().monotonicNanos() + timeout.toNanos();
+        for (int failures = 1; ; failures++) {
+            T answer = write(Duration.ofNanos(end - environment.time().monotonicNanos()), call);
+            if (!isOverloaded.test(answer)) {
+                return answer;
+            }
+            Duration wait = RetryPolicy.DEFAULT.next(failures, Duration.ZERO, random);
+            if (!hasTimeAfter(wait, end, timeout)) {
+                return answer;
+            }
+            pause(wait);
+        }
+    }
+
+    /** An attempt with too little time would turn the certain rejection of an overloaded server into a timeout. */
+    private boolean hasTimeAfter(Duration wait, long endNanos, Duration timeout) {
+        return endNanos - environment.time().monotonicNanos() > wait.toNanos() + timeout.toNanos() / FIRST_OF;
     }
 
     /**
@@ -178,13 +203,15 @@ public final class BlockingCalls {
 
     /** True when the call certainly had no effect and may succeed at another server or later. */
     static boolean didNothing(MillraceException failure) {
-        return failure.code().deniesLeadership() || GrpcErrors.isConnectFailure(failure);
+        return failure.code().deniesLeadership()
+                || GrpcErrors.isConnectFailure(failure)
+                || (failure.code() == ErrorCode.OVERLOADED && !brokeOff(failure));
     }
 
     /** True when another server, or the same one later, may well answer a call that may be made twice. */
     private static boolean isFaultOfOneServer(MillraceException failure) {
         return didNothing(failure)
-                || (brokeOff(failure) && failure.code() != ErrorCode.OVERLOADED)
+                || brokeOff(failure)
                 || failure.code() == ErrorCode.UNAVAILABLE
                 || failure.code() == ErrorCode.TIMEOUT;
     }
