@@ -3,6 +3,7 @@ package io.millrace.node.queue.leader;
 import com.google.protobuf.ByteString;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
+import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.node.queue.leader.Handovers.Handover;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Receivers {
 
-    /** After its wait time, a receive waits this much longer for work that is already under way. */
+    /** After its wait time, a receive waits this much longer for work that is already under way. Then it is throttled, unless the queue is known to be empty. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     /** How far ahead the ends of timeouts and delays are looked up. */
@@ -124,7 +125,7 @@ final class Receivers {
         }
         while (!waiting.isEmpty() && supply.takeable() > promised && !handovers.holdsUpTakes()) {
             Receiver receiver = waiting.removeFirst();
-            if (receiver.abandoned.getAsBoolean() || nanos() - receiver.deadline > GRACE.toNanos()) {
+            if (receiver.abandoned.getAsBoolean()) {
                 receiver.answer.complete(List.of());
             } else {
                 take(receiver);
@@ -158,8 +159,13 @@ final class Receivers {
             boolean checked = feed == null || feed.isCaughtUp(receiver.ticket);
             // Callers expect to find the dead letters of a receive in the dead-letter queue once it has returned.
             boolean moving = receiver.madeDeadLetters && parts.mover().isBusy();
-            if (late > GRACE.toNanos() || (late >= 0 && empty && checked && !moving)) {
+            boolean overdue = late > GRACE.toNanos();
+            if (late >= 0 && empty && checked && (overdue || !moving)) {
                 receiver.answer.complete(List.of());
+            } else if (overdue) {
+                receiver.answer.completeExceptionally(new MillraceException(
+                        ErrorCode.OVERLOADED,
+                        "The queue may have messages, but it is too busy to hand them out in time. Try again."));
             } else {
                 needsCheck |= late >= 0 && !checked;
                 waiting.addLast(receiver);

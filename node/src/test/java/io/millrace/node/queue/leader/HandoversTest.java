@@ -4,6 +4,8 @@ import static io.millrace.node.queue.leader.QueueCalls.standard;
 import static io.millrace.node.queue.leader.QueueCalls.upTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.proto.api.v1.QueueMessage;
 import io.millrace.proto.api.v1.ReceiveMessagesRequest;
 import java.time.Duration;
@@ -51,6 +53,27 @@ class HandoversTest {
             abandon(queue, upTo(1).setAttemptId(attempt.isEmpty() ? "" : attempt + round), looksWhilePresent);
         }
         assertThat(counts(calls.receive(queue, upTo(1)))).containsExactly(1);
+    }
+
+    /** Each take is expected to get ten messages, so those of a hundred receives hold up the others until they are committed. */
+    @Test
+    void aReceiveThatOthersHoldUpIsThrottledAndNotToldThatTheQueueIsEmpty() {
+        SimulatedQueue queue = calls.create("work", standard());
+        IntStream.range(0, 1000).forEach(i -> calls.send(queue, "m" + i));
+        queue.delayCommits(Duration.ofSeconds(5));
+
+        var receives = IntStream.range(0, 120)
+                .mapToObj(i -> queue.leader().receive(upTo(10).build(), () -> false))
+                .toList();
+        calls.env.runFor(Duration.ofSeconds(20));
+
+        assertThat(receives.stream()
+                        .map(it -> it.handle((response, failure) -> failure == null
+                                        ? response.getMessagesCount()
+                                        : GrpcErrors.fromStatus(failure).code())
+                                .getNow(null))
+                        .map(String::valueOf))
+                .containsOnly("10", ErrorCode.OVERLOADED.toString());
     }
 
     @Test

@@ -88,6 +88,7 @@ final class SimulatedQueue {
     private int oldestKey = 1;
     private int plainBlocks;
     private int rejectedSettlements;
+    private Duration commitDelay = Duration.ZERO;
     private Duration readDelay = Duration.ZERO;
     private int blocksPerRead = 8;
     private boolean keysAvailable = true;
@@ -146,6 +147,10 @@ final class SimulatedQueue {
     }
 
     /** Makes every read of records slower, as a distant bucket does. */
+    void delayCommits(Duration delay) {
+        commitDelay = delay;
+    }
+
     void delayReads(Duration delay) {
         readDelay = delay;
     }
@@ -549,7 +554,7 @@ final class SimulatedQueue {
                 return CompletableFuture.completedFuture(new StepResult.Refused(ErrorCode.OVERLOADED, "overloaded"));
             }
             if (pending.isEmpty()) {
-                env.timers().after(delay(30), SimulatedQueue.this::commitPending);
+                env.timers().after(delay(30).plus(commitDelay), SimulatedQueue.this::commitPending);
             }
             pending.addLast(new Pending(step, block, new CompletableFuture<>()));
             return pending.getLast().result();
