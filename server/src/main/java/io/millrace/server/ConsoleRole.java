@@ -42,7 +42,8 @@ final class ConsoleRole implements AutoCloseable {
                 config.node().id() + "@" + config.advertisedEndpoint() + "/console",
                 services,
                 guard.ofConsole(),
-                executor);
+                executor,
+                context.newStallWatch());
         InetSocketAddress address =
                 new InetSocketAddress(config.listen().host(), config.console().port());
         try {

@@ -6,6 +6,7 @@ import io.millrace.common.env.Timers;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.tls.TlsFiles;
+import io.millrace.gateway.GatewayMemory;
 import io.millrace.gateway.GatewaySettings;
 import io.millrace.gateway.KinesisGateway;
 import io.millrace.gateway.auth.Authenticator;
@@ -63,8 +64,13 @@ final class GatewayRole implements AutoCloseable {
             Supplier<Readiness> readiness,
             Executor executor)
             throws IOException {
+        GatewayMemory memory = GatewayMemory.of(GatewaySettings.Limits.DEFAULT, context.newStallWatch());
         endpoint = new InProcessEndpoint(
-                config.node().id() + "@" + config.advertisedEndpoint(), services, guard.ofGateway(), executor);
+                config.node().id() + "@" + config.advertisedEndpoint(),
+                services,
+                guard.ofGateway(),
+                executor,
+                memory.responses());
         KinesisOperations operations = KinesisOperations.over(
                 endpoint.channel(),
                 context.environment(),
@@ -84,6 +90,7 @@ final class GatewayRole implements AutoCloseable {
                     unary,
                     operations.streaming(),
                     guard::gatewayConnection,
+                    memory,
                     context.environment(),
                     context.metrics());
         } catch (UncheckedIOException e) {

@@ -43,7 +43,8 @@ final class KafkaRole implements AutoCloseable {
                 "kafka-" + config.node().id() + "@" + config.advertisedEndpoint(),
                 services,
                 guard.ofConsole(),
-                executor);
+                executor,
+                context.newStallWatch());
         Backend backend = new Backend(
                 config.node().id(),
                 endpoint.channel(),

@@ -40,7 +40,8 @@ final class RegistryRole implements AutoCloseable {
                 config.node().id() + "@" + config.advertisedEndpoint() + "/registry",
                 services,
                 guard.ofConsole(),
-                executor);
+                executor,
+                context.newStallWatch());
         InetSocketAddress address =
                 new InetSocketAddress(config.listen().host(), config.registry().port());
         try {

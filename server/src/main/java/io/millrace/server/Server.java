@@ -243,7 +243,8 @@ public final class Server implements AutoCloseable {
                 interceptors,
                 standard.behind(guard.ofStandardServices()),
                 internal,
-                executor);
+                executor,
+                context.newStallWatch());
         closing.push(ports.add(frontEnd::close));
         closing.push(ports.add(standard::close));
         roles.node().ifPresent(role -> closing.push(role::endServices));

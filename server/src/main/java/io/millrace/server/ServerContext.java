@@ -4,6 +4,7 @@ import io.millrace.common.encryption.Keyring;
 import io.millrace.common.env.ClusterEnvironment;
 import io.millrace.common.env.Environment;
 import io.millrace.common.limits.Pressures;
+import io.millrace.common.limits.StallWatch;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.raft.FatalHandler;
 import io.prometheus.client.CollectorRegistry;
@@ -44,5 +45,10 @@ public record ServerContext(
     /** @param machine the machine's clocks, timers, randomness */
     public ServerContext(Environment machine, CollectorRegistry metrics, FatalHandler fatal) {
         this(ClusterEnvironment.of(machine), metrics, fatal);
+    }
+
+    /** Returns a watch for the transfers of one port. */
+    public StallWatch newStallWatch() {
+        return new StallWatch(environment, pressures);
     }
 }

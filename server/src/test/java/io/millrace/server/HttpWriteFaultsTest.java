@@ -43,6 +43,7 @@ import io.millrace.registry.WriteAccess;
 import io.millrace.registry.WriteContext;
 import io.millrace.server.grpc.InProcessEndpoint;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Stalls;
 import io.millrace.testkit.TestPorts;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
@@ -373,7 +374,11 @@ class HttpWriteFaultsTest {
             }
         };
         InProcessEndpoint endpoint = new InProcessEndpoint(
-                "writes-" + port, List.of(shards.bindService(), emptyRegistry()), List.of(), Runnable::run);
+                "writes-" + port,
+                List.of(shards.bindService(), emptyRegistry()),
+                List.of(),
+                Runnable::run,
+                new Stalls().watch());
         opened.add(endpoint);
         RegistryPort registry = new RegistryPort(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),

@@ -8,6 +8,7 @@ import io.millrace.common.env.Environment;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.limits.Pressure;
 import io.millrace.common.limits.Pressures;
+import io.millrace.common.limits.StallWatch;
 import io.millrace.web.WebServer;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
@@ -57,7 +58,8 @@ public final class Console implements AutoCloseable {
                     settings.address(),
                     settings.keys(),
                     site::answer,
-                    WebServer.Limits.DEFAULT.withIdleTimeout(settings.idleTimeout()));
+                    WebServer.Limits.DEFAULT.withIdleTimeout(settings.idleTimeout()),
+                    new StallWatch(environment, pressures));
             return new Console(web, samples, executor);
         } catch (IOException e) {
             samples.close();

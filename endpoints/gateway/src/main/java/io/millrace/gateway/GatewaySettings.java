@@ -1,6 +1,7 @@
 package io.millrace.gateway;
 
 import io.millrace.gateway.auth.Authenticator;
+import io.millrace.web.TransferMemory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -51,7 +52,7 @@ public record GatewaySettings(
      * What strangers can make the gateway hold on to.
      *
      * @param maxRequestBytes of one body; a larger one is refused. Ten MiB of records take fourteen in JSON
-     * @param maxBytesInFlight of all bodies that are being received or answered, and of all answers; above it HTTP 503
+     * @param maxBytesInFlight of each part of the {@link GatewayMemory}
      * @param maxConnections above it, a connection without an authenticated call in progress is closed
      * @param requestTimeout from a request's head to the last byte of its answer
      * @param streamTimeout the same for event streams
@@ -69,10 +70,9 @@ public record GatewaySettings(
 
         private static final int MIB = 1 << 20;
 
-        /** Fits a heap of 1 GiB. */
         public static final Limits DEFAULT = new Limits(
                 16 * MIB,
-                256L * MIB,
+                TransferMemory.heapShare(8, 16 * MIB),
                 10_000,
                 Duration.ofSeconds(30),
                 Duration.ofMinutes(6),

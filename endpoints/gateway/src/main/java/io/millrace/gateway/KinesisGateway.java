@@ -33,9 +33,11 @@ public final class KinesisGateway implements AutoCloseable {
             Collection<? extends Operation> operations,
             Collection<? extends StreamingOperation> streaming,
             Supplier<ConnectionQuota> quotas,
+            GatewayMemory memory,
             Environment environment,
             CollectorRegistry metrics) {
-        return new KinesisGateway(GatewayServer.start(settings, operations, streaming, quotas, environment, metrics));
+        return new KinesisGateway(
+                GatewayServer.start(settings, operations, streaming, quotas, memory, environment, metrics));
     }
 
     /** Returns the port to which the plaintext listener is bound. */

@@ -5,6 +5,7 @@ import io.millrace.common.env.SystemEnvironment;
 import io.millrace.gateway.auth.Authenticator;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.StreamingOperation;
+import io.millrace.testkit.Stalls;
 import io.prometheus.client.CollectorRegistry;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,6 +27,7 @@ public final class TestGateway implements AutoCloseable {
 
     private final SystemEnvironment environment = new SystemEnvironment();
     private final CollectorRegistry metrics = new CollectorRegistry();
+    private final Stalls stalls = new Stalls();
     private final KinesisGateway gateway;
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -39,7 +41,13 @@ public final class TestGateway implements AutoCloseable {
             Collection<? extends Operation> operations,
             Collection<? extends StreamingOperation> streaming) {
         gateway = KinesisGateway.start(
-                settings, operations, streaming, () -> ConnectionQuota.UNLIMITED, environment, metrics);
+                settings,
+                operations,
+                streaming,
+                () -> ConnectionQuota.UNLIMITED,
+                GatewayMemory.of(settings.limits(), stalls.watch()),
+                environment,
+                metrics);
     }
 
     public static GatewaySettings settings() {
@@ -65,6 +73,10 @@ public final class TestGateway implements AutoCloseable {
 
     public KinesisGateway gateway() {
         return gateway;
+    }
+
+    public Stalls stalls() {
+        return stalls;
     }
 
     public CollectorRegistry metrics() {

@@ -64,7 +64,7 @@ public final class KafkaPort implements AutoCloseable {
                 new Listings(listingThread, backend.environment().time(), pressures),
                 backend.metrics(),
                 id -> authenticator.secret(id).isPresent());
-        server = new KafkaServer(settings, backend, authenticator, handlers, responses, sessions);
+        server = new KafkaServer(settings, backend, authenticator, handlers, responses, sessions, pressures);
     }
 
     /** Returns the requests that are served, apart from those that a connection handles itself. */

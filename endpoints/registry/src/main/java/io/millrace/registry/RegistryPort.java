@@ -12,6 +12,7 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.limits.Lane;
 import io.millrace.common.limits.Pressure;
 import io.millrace.common.limits.Pressures;
+import io.millrace.common.limits.StallWatch;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.web.Uploads;
 import io.millrace.web.WebServer;
@@ -106,7 +107,14 @@ public final class RegistryPort implements AutoCloseable {
         changes = new FairQueue(CHANGES, threads, environment.time(), onPressure);
         checks = new FairQueue(CHECKS, threads, environment.time(), onPressure);
         writes = new Writes(writeContext, services, environment, producers, pressures, metrics);
-        web = WebServer.start("millrace-registry-http", address, keys, this::accept, limits, Optional.of(new Bodies()));
+        web = WebServer.start(
+                "millrace-registry-http",
+                address,
+                keys,
+                this::accept,
+                limits,
+                new StallWatch(environment, pressures),
+                Optional.of(new Bodies()));
     }
 
     private final class Bodies implements Uploads {

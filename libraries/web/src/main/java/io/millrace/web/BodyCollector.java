@@ -3,7 +3,7 @@ package io.millrace.web;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpObject;
 import com.linecorp.armeria.common.HttpRequest;
-import io.millrace.web.BytesInFlight.Reservation;
+import io.millrace.web.TransferMemory.Hold;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +16,7 @@ public final class BodyCollector implements Subscriber<HttpObject> {
 
     private static final int GROWTH = 3;
 
-    private final Reservation reservation;
+    private final Hold hold;
     private final int mostBytes;
     private final long declaredBytes;
     private byte[] bytes = new byte[0];
@@ -24,8 +24,8 @@ public final class BodyCollector implements Subscriber<HttpObject> {
     private final CompletableFuture<byte[]> body = new CompletableFuture<>();
     private @Nullable Subscription subscription;
 
-    private BodyCollector(Reservation reservation, int mostBytes, long declaredBytes) {
-        this.reservation = reservation;
+    private BodyCollector(Hold hold, int mostBytes, long declaredBytes) {
+        this.hold = hold;
         this.mostBytes = mostBytes;
         this.declaredBytes = declaredBytes;
     }
@@ -35,11 +35,11 @@ public final class BodyCollector implements Subscriber<HttpObject> {
      * connection does.
      */
     public static CompletableFuture<byte[]> collect(
-            HttpRequest request, EventExecutor executor, Reservation reservation, int mostBytes) {
+            HttpRequest request, EventExecutor executor, Hold hold, int mostBytes) {
         BodyCollector collector =
-                new BodyCollector(reservation, mostBytes, request.headers().contentLength());
+                new BodyCollector(hold, mostBytes, request.headers().contentLength());
         request.subscribe(collector, executor);
-        return collector.body;
+        return collector.body.whenComplete((body, failure) -> hold.complete());
     }
 
     @Override
@@ -60,11 +60,12 @@ public final class BodyCollector implements Subscriber<HttpObject> {
                 body.completeExceptionally(new TooLargeException());
                 return;
             }
-            if (!reservation.tryAdd(data.length())) {
+            if (!hold.tryAdd(data.length())) {
                 current.cancel();
                 body.completeExceptionally(new OverloadedException());
                 return;
             }
+            hold.moved(data.length());
             append(data.array());
         }
         current.request(1);

@@ -25,6 +25,7 @@ public final class ConnectionLimit {
     private static final int BATCH_DIVISOR = 64;
 
     private final int max;
+    private final Runnable onFull;
     private final Map<Channel, Connection> open = new ConcurrentHashMap<>();
     private final AtomicLong ticks = new AtomicLong();
 
@@ -41,6 +42,12 @@ public final class ConnectionLimit {
     }
 
     public ConnectionLimit(int max) {
+        this(max, () -> {});
+    }
+
+    /** @param onFull runs when connections are closed to make room */
+    public ConnectionLimit(int max, Runnable onFull) {
+        this.onFull = onFull;
         this.max = max;
     }
 
@@ -66,6 +73,7 @@ public final class ConnectionLimit {
         open.put(channel, new Connection(channel));
         var unused = channel.closeFuture().addListener(closed -> open.remove(channel));
         if (open.size() > max) {
+            onFull.run();
             evict();
         }
     }

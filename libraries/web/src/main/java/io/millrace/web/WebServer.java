@@ -2,6 +2,7 @@ package io.millrace.web;
 
 import com.linecorp.armeria.common.ContentTooLargeException;
 import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
@@ -16,6 +17,9 @@ import com.linecorp.armeria.server.HttpStatusException;
 import com.linecorp.armeria.server.RequestTimeoutException;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.StallWatch;
+import io.millrace.web.TransferMemory.Hold;
 import io.millrace.web.Uploads.Failure;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.AttributeKey;
@@ -38,7 +42,11 @@ public final class WebServer implements AutoCloseable {
     /** Bodies up to this size, such as those of sign-ins, are read even while stalled large ones hold all memory. */
     private static final int SMALL_BODY_BYTES = 8 * 1024;
 
-    private static final int MAX_LARGE_BODY_BYTES = 64 << 20;
+    /** Large requests, uploads and large answers may each take this part of the heap. */
+    private static final int HEAP_DIVISOR = 16;
+
+    private static final int MIN_MEMORY_BYTES = 16 << 20;
+    private static final int MAX_MEMORY_BYTES = 64 << 20;
 
     /** How long a server with uploads lets requests finish when it closes. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -114,9 +122,10 @@ public final class WebServer implements AutoCloseable {
             InetSocketAddress address,
             Optional<X509ExtendedKeyManager> keys,
             Function<Request, CompletionStage<Answer>> site,
-            Limits limits)
+            Limits limits,
+            StallWatch stalls)
             throws IOException {
-        return start(thread, address, keys, site, limits, Optional.empty());
+        return start(thread, address, keys, site, limits, stalls, Optional.empty());
     }
 
     /**
@@ -129,17 +138,25 @@ public final class WebServer implements AutoCloseable {
             Optional<X509ExtendedKeyManager> keys,
             Function<Request, CompletionStage<Answer>> site,
             Limits limits,
+            StallWatch stalls,
             Optional<Uploads> uploads)
             throws IOException {
         EventLoopGroup loop = EventLoopGroups.newEventLoopGroup(1, thread, true);
-        ConnectionLimit connections = new ConnectionLimit(limits.maxConnections());
-        BytesInFlight bodies = new BytesInFlight(MAX_LARGE_BODY_BYTES);
-        BytesInFlight uploaded = new BytesInFlight(MAX_LARGE_BODY_BYTES);
+        ConnectionLimit connections = new ConnectionLimit(
+                limits.maxConnections(), () -> stalls.pressures().note(Pressure.CONNECTIONS));
+        long capacity = Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, MIN_MEMORY_BYTES, MAX_MEMORY_BYTES);
+        TransferMemory small = new TransferMemory(Long.MAX_VALUE, stalls);
+        TransferMemory bodies = new TransferMemory(capacity, stalls);
+        TransferMemory uploaded = new TransferMemory(capacity, stalls);
+        TransferMemory answers = new TransferMemory(capacity, stalls);
         ServerBuilder builder = ServerDefaults.on(loop)
                 .serviceUnder("/", (context, request) -> {
                     boolean upload =
                             uploads.filter(it -> it.includes(context.path())).isPresent();
-                    return HttpResponse.of(body(context, request, upload ? uploaded : bodies, limits)
+                    TransferMemory large = upload ? uploaded : bodies;
+                    Hold received = HttpTransfers.hold(isSmall(request) ? small : large, context);
+                    return HttpResponse.of(BodyCollector.collect(
+                                    request, context.eventLoop(), received, limits.maxRequestBytes())
                             .thenCompose(body -> {
                                 connections.answering(context);
                                 if (upload) {
@@ -148,7 +165,7 @@ public final class WebServer implements AutoCloseable {
                                 }
                                 return site.apply(request(context, request.headers(), body));
                             })
-                            .thenApply(answer -> response(upload ? charged(answer, context, uploaded) : answer)));
+                            .thenApply(answer -> charged(answer, context, upload ? uploaded : answers)));
                 })
                 .errorHandler((context, failure) -> refusal(context, Exceptions.peel(failure), uploads))
                 .http2MaxStreamsPerConnection(MAX_STREAMS)
@@ -178,23 +195,22 @@ public final class WebServer implements AutoCloseable {
         server.close();
     }
 
-    private static CompletionStage<byte[]> body(
-            ServiceRequestContext context, HttpRequest request, BytesInFlight bodies, Limits limits) {
+    private static boolean isSmall(HttpRequest request) {
         long length = request.headers().contentLength();
-        boolean small = length >= 0 && length <= SMALL_BODY_BYTES;
-        BytesInFlight.Reservation reservation = (small ? new BytesInFlight(SMALL_BODY_BYTES) : bodies).reservation();
-        var unused = context.log().whenComplete().thenRun(reservation::release);
-        return BodyCollector.collect(request, context.eventLoop(), reservation, limits.maxRequestBytes());
+        return length >= 0 && length <= SMALL_BODY_BYTES;
     }
 
-    /** A large answer stays in memory for as long as its client does not read it. */
-    private static Answer charged(Answer answer, ServiceRequestContext context, BytesInFlight memory) {
-        if (answer.body().length > SMALL_BODY_BYTES) {
-            BytesInFlight.Reservation reservation = memory.reservation();
-            reservation.add(answer.body().length);
-            var unused = context.log().whenComplete().thenRun(reservation::release);
+    /** A large answer stays in memory for as long as its client does not read it. That of a GET is dropped while the memory is full. */
+    private static HttpResponse charged(Answer answer, ServiceRequestContext context, TransferMemory memory) {
+        if (answer.body().length <= SMALL_BODY_BYTES) {
+            return response(answer);
         }
-        return answer;
+        if (context.method() == HttpMethod.GET && !memory.admits(true)) {
+            return HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE);
+        }
+        Hold unsent = HttpTransfers.hold(memory, context);
+        unsent.add(answer.body().length);
+        return HttpTransfers.response(head(answer), HttpData.wrap(answer.body()), unsent);
     }
 
     /** Returns null for Armeria's own response. */
@@ -237,8 +253,12 @@ public final class WebServer implements AutoCloseable {
     }
 
     private static HttpResponse response(Answer answer) {
+        return HttpResponse.of(head(answer), HttpData.wrap(answer.body()));
+    }
+
+    private static ResponseHeaders head(Answer answer) {
         ResponseHeadersBuilder headers = ResponseHeaders.builder(answer.status());
         answer.headers().forEach(headers::set);
-        return HttpResponse.of(headers.contentLength(answer.body().length).build(), HttpData.wrap(answer.body()));
+        return headers.contentLength(answer.body().length).build();
     }
 }

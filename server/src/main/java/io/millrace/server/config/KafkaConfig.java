@@ -66,7 +66,10 @@ public record KafkaConfig(
                 fallback = "64MiB")
         DataSize memory,
 
-        @Setting(doc = "The maximum number of open connections. Further ones are closed.", fallback = "10000")
+        @Setting(
+                doc =
+                        "The maximum number of open connections. Beyond it, the newest of the address with the most is closed.",
+                fallback = "10000")
         int maxConnections,
 
         @Setting(

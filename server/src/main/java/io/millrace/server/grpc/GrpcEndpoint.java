@@ -8,9 +8,10 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
+import io.millrace.common.limits.StallWatch;
 import io.millrace.common.tls.TlsFiles;
-import io.millrace.proto.api.v1.StreamServiceGrpc;
 import io.millrace.server.config.ServerConfig;
+import io.millrace.web.TransferMemory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -48,7 +49,8 @@ public final class GrpcEndpoint implements AutoCloseable {
             List<ServerInterceptor> callers,
             List<ServerServiceDefinition> standard,
             List<ServerServiceDefinition> internal,
-            Executor executor)
+            Executor executor,
+            StallWatch stalls)
             throws IOException {
         InetSocketAddress address =
                 new InetSocketAddress(config.listen().host(), config.listen().grpcPort());
@@ -71,15 +73,15 @@ public final class GrpcEndpoint implements AutoCloseable {
             builder.intercept(new CalledAddress(config.advertisedEndpoint()));
         }
         // Netty's buffers are limited to the size of the heap, and these shares leave room for calls between servers.
-        long heap = Runtime.getRuntime().maxMemory();
-        builder.intercept(new ResponseMemory(StreamServiceGrpc.getGetRecordsMethod(), heap / 8, Runnable::run))
-                .intercept(new ResponseMemory(StreamServiceGrpc.getSubscribeMethod(), heap / 2, Runnable::run));
+        builder.intercept(ResponseTransfers.overNetwork(
+                new TransferMemory(TransferMemory.heapShare(2, GrpcLimits.MESSAGE_BYTES), stalls)));
         InlinePuts.install(builder, executor);
-        PutMemory.install(builder, heap / 4);
+        RequestTransfers.install(
+                builder, new TransferMemory(TransferMemory.heapShare(4, GrpcLimits.MESSAGE_BYTES), stalls));
+        Http2Streams.install(builder, tls.isPresent() ? Optional.of(TlsContexts.server(tls.get())) : Optional.empty());
         if (tls.isPresent()) {
             Duration age = config.tls().maxConnectionAge();
-            builder.sslContext(TlsContexts.server(tls.get()))
-                    .maxConnectionAge(age.toMillis(), TimeUnit.MILLISECONDS)
+            builder.maxConnectionAge(age.toMillis(), TimeUnit.MILLISECONDS)
                     .maxConnectionAgeGrace(GrpcLimits.graceAfter(age).toMillis(), TimeUnit.MILLISECONDS);
         }
         ClusterSecret secret = new ClusterSecret(config.cluster().secrets());

@@ -24,6 +24,11 @@ final class GrpcLimits {
 
     private GrpcLimits() {}
 
+    /** Returns whether a method, given by its full name, is public. The calls between servers have limits of their own. */
+    static boolean isForClients(String method) {
+        return method.startsWith("millrace.api.");
+    }
+
     /** How long calls may go on when their connection takes no new ones; then streams are broken, and begin again on another. */
     static Duration graceAfter(Duration maxConnectionAge) {
         Duration part = maxConnectionAge.dividedBy(4);

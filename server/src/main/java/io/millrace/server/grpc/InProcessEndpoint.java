@@ -9,7 +9,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.millrace.common.fetch.FetchBuffers;
-import io.millrace.proto.api.v1.StreamServiceGrpc;
+import io.millrace.common.limits.StallWatch;
+import io.millrace.web.TransferMemory;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -20,6 +21,22 @@ public final class InProcessEndpoint implements AutoCloseable {
     private final Server server;
     private final ManagedChannel channel;
 
+    /** Opens an endpoint whose responses have a budget of their own. */
+    public InProcessEndpoint(
+            String name,
+            List<ServerServiceDefinition> services,
+            List<ServerInterceptor> callers,
+            Executor executor,
+            StallWatch stalls)
+            throws IOException {
+        this(
+                name,
+                services,
+                callers,
+                executor,
+                new TransferMemory(TransferMemory.heapShare(8, GrpcLimits.MESSAGE_BYTES), stalls));
+    }
+
     /**
      * Opens it.
      *
@@ -27,10 +44,15 @@ public final class InProcessEndpoint implements AutoCloseable {
      * @param services what is served
      * @param callers say whose calls they are, and refuse some; the first is asked first
      * @param executor runs callbacks, and all handlers except those of small puts; owned by the caller
+     * @param responses the memory of the port that reads records here, which limits those reads
      * @throws IOException when the name is taken
      */
     public InProcessEndpoint(
-            String name, List<ServerServiceDefinition> services, List<ServerInterceptor> callers, Executor executor)
+            String name,
+            List<ServerServiceDefinition> services,
+            List<ServerInterceptor> callers,
+            Executor executor,
+            TransferMemory responses)
             throws IOException {
         List<ServerServiceDefinition> guarded = services.stream()
                 .map(service -> ServerInterceptors.interceptForward(service, callers))
@@ -39,10 +61,7 @@ public final class InProcessEndpoint implements AutoCloseable {
                 .addServices(guarded)
                 .intercept(new ErrorTranslation())
                 .intercept(new FetchBuffers());
-        // These responses wait on the heap.
-        long share = Runtime.getRuntime().maxMemory() / 8;
-        builder.intercept(new ResponseMemory(StreamServiceGrpc.getGetRecordsMethod(), share, executor))
-                .intercept(new ResponseMemory(StreamServiceGrpc.getSubscribeMethod(), share, executor));
+        builder.intercept(ResponseTransfers.inProcess(responses, executor));
         InlinePuts.install(builder, executor);
         server = builder.build().start();
         channel = InProcessChannelBuilder.forName(name).executor(executor).build();

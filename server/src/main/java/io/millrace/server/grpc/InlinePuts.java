@@ -73,11 +73,7 @@ final class InlinePuts implements ServerCallExecutorSupplier, ServerInterceptor 
 
     private static boolean beginsInline(ServerCall<?, ?> call) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        return isPut(method) || COMMITS.contains(method);
-    }
-
-    static boolean isPut(String method) {
-        return PUTS.contains(method);
+        return PUTS.contains(method) || COMMITS.contains(method);
     }
 
     private static boolean isSmall(Object request) {

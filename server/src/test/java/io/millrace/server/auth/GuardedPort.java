@@ -28,6 +28,7 @@ import io.millrace.server.grpc.GrpcEndpoint;
 import io.millrace.server.grpc.GrpcExecutor;
 import io.millrace.server.grpc.ServerChannels;
 import io.millrace.testkit.SimulatedEnvironment;
+import io.millrace.testkit.Stalls;
 import io.millrace.testkit.TestPorts;
 import io.prometheus.client.CollectorRegistry;
 import java.io.IOException;
@@ -94,7 +95,8 @@ final class GuardedPort implements AutoCloseable {
                 List.of(authentication, logging, authorization),
                 List.of(),
                 internal,
-                executor);
+                executor,
+                new Stalls().watch());
         open.add(endpoint);
         open.add(authorization);
         open.add(log);

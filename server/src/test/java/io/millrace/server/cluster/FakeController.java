@@ -15,6 +15,7 @@ import io.millrace.proto.storage.v1.MetadataRecord;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.grpc.GrpcEndpoint;
+import io.millrace.testkit.Stalls;
 import io.millrace.testkit.TestPorts;
 import java.io.IOException;
 import java.util.List;
@@ -34,7 +35,14 @@ final class FakeController extends ControllerServiceGrpc.ControllerServiceImplBa
     FakeController(ExecutorService executor) throws IOException {
         ServerConfig config = ConfigLoader.of(Map.of("listen.grpc-port", String.valueOf(TestPorts.next())));
         frontEnd = new GrpcEndpoint(
-                config, Optional.empty(), List.of(), List.of(), List.of(), List.of(bindService()), executor);
+                config,
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(bindService()),
+                executor,
+                new Stalls().watch());
     }
 
     String endpoint() {

@@ -22,6 +22,7 @@ import io.millrace.proto.internal.v1.ProposeResponse;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Stalls;
 import io.millrace.testkit.TestPorts;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -60,7 +61,8 @@ class GrpcEndpointTest {
                 NOBODY,
                 List.of(),
                 List.of(new InternalService().bindService()),
-                executor);
+                executor,
+                new Stalls().watch());
     }
 
     @AfterEach
@@ -169,8 +171,15 @@ class GrpcEndpointTest {
 
     @Test
     void saysWhichPortIsTaken() {
-        assertThatThrownBy(() ->
-                        new GrpcEndpoint(config, Optional.empty(), List.of(), NOBODY, List.of(), List.of(), executor))
+        assertThatThrownBy(() -> new GrpcEndpoint(
+                        config,
+                        Optional.empty(),
+                        List.of(),
+                        NOBODY,
+                        List.of(),
+                        List.of(),
+                        executor,
+                        new Stalls().watch()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot listen on 127.0.0.1:" + port + " (listen.grpc-port)");
     }

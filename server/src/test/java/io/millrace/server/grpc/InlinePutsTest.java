@@ -22,6 +22,7 @@ import io.millrace.proto.api.v1.SendMessagesRequest;
 import io.millrace.proto.api.v1.SendMessagesResponse;
 import io.millrace.proto.api.v1.ShardBlock;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
+import io.millrace.testkit.Stalls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -67,7 +68,11 @@ class InlinePutsTest {
             }
         };
         endpoint = new InProcessEndpoint(
-                "inline-puts", List.of(service.bindService(), queues.bindService()), List.of(), pool);
+                "inline-puts",
+                List.of(service.bindService(), queues.bindService()),
+                List.of(),
+                pool,
+                new Stalls().watch());
     }
 
     @AfterEach

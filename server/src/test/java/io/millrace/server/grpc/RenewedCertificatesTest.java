@@ -20,6 +20,7 @@ import io.millrace.proto.api.v1.ListStreamsResponse;
 import io.millrace.server.config.ConfigLoader;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.Stalls;
 import io.millrace.testkit.TestAuthority;
 import io.millrace.testkit.TestPorts;
 import java.io.IOException;
@@ -72,7 +73,8 @@ class RenewedCertificatesTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                executor);
+                executor,
+                new Stalls().watch());
         channels = new ServerChannels(config, Optional.of(calling), executor);
     }
 

@@ -109,6 +109,10 @@ record Answer(int status, String contentType, HttpData body, String error) {
     }
 
     HttpResponse toResponse(HttpHeaders common) {
+        return HttpResponse.of(head(common), body);
+    }
+
+    ResponseHeaders head(HttpHeaders common) {
         ResponseHeadersBuilder headers = ResponseHeaders.builder(status).add(common);
         if (!contentType.isEmpty()) {
             headers.set(HttpHeaderNames.CONTENT_TYPE, contentType);
@@ -118,6 +122,6 @@ record Answer(int status, String contentType, HttpData body, String error) {
             headers.set("smithy-protocol", "rpc-v2-cbor");
         }
         headers.contentLength(body.length());
-        return HttpResponse.of(headers.build(), body);
+        return headers.build();
     }
 }

@@ -11,9 +11,9 @@ import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.EventSink;
 import io.millrace.gateway.wire.BodyFormat;
 import io.millrace.gateway.wire.EventFrames;
-import io.millrace.web.BytesInFlight.Reservation;
+import io.millrace.web.HttpTransfers;
+import io.millrace.web.TransferMemory.Hold;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +26,7 @@ final class EventStream implements EventSink {
     private final HttpHeaders common;
     private final StructureShape shape;
     private final BodyFormat format;
-    private final Reservation reservation;
-
-    /** Whether there is no memory for an event of this size. */
-    private final IntPredicate isDropped;
-
+    private final Hold hold;
     private final AtomicBoolean ended = new AtomicBoolean();
 
     private volatile boolean started;
@@ -41,19 +37,12 @@ final class EventStream implements EventSink {
     private volatile String error = GatewayMetrics.NO_ERROR;
     private final AtomicBoolean cancellationTold = new AtomicBoolean();
 
-    EventStream(
-            HttpResponseWriter response,
-            HttpHeaders common,
-            StructureShape shape,
-            BodyFormat format,
-            Reservation reservation,
-            IntPredicate isDropped) {
-        this.isDropped = isDropped;
+    EventStream(HttpResponseWriter response, HttpHeaders common, StructureShape shape, BodyFormat format, Hold hold) {
         this.response = response;
         this.common = common;
         this.shape = shape;
         this.format = format;
-        this.reservation = reservation;
+        this.hold = hold;
     }
 
     /** The code of the failure that ended the stream, for metrics. */
@@ -98,13 +87,7 @@ final class EventStream implements EventSink {
         if (gone) {
             return;
         }
-        byte[] event = EventFrames.event(type, payload, shape);
-        if (isDropped.test(event.length)) {
-            // The client subscribes again after the last event that it has received.
-            shutDown();
-        } else {
-            write(event);
-        }
+        write(EventFrames.event(type, payload, shape));
     }
 
     @Override
@@ -145,7 +128,10 @@ final class EventStream implements EventSink {
                 error = failure.code();
                 send(Answer.failure(format, failure));
             }
-            response.close();
+            // An event that is being written goes out whole.
+            synchronized (this) {
+                response.close();
+            }
         }
     }
 
@@ -174,18 +160,19 @@ final class EventStream implements EventSink {
         }
     }
 
-    private void write(byte[] bytes) {
+    /** The steps of two frames must not mix. */
+    private synchronized void write(byte[] bytes) {
         ready = false;
-        reservation.add(bytes.length);
-        if (response.tryWrite(HttpData.wrap(bytes))) {
+        hold.add(bytes.length);
+        if (HttpTransfers.steps(HttpData.wrap(bytes)).stream().allMatch(response::tryWrite)) {
             var unused = response.whenConsumed().thenRun(() -> consumed(bytes.length));
         } else {
-            reservation.remove(bytes.length);
+            hold.remove(bytes.length);
         }
     }
 
     private void consumed(int bytes) {
-        reservation.remove(bytes);
+        hold.remove(bytes);
         ready = true;
         Runnable listener = readyListener;
         if (listener != null && !ended.get()) {

@@ -2,13 +2,12 @@ package io.millrace.gateway.http;
 
 import com.linecorp.armeria.common.HttpHeaders;
 import com.linecorp.armeria.common.HttpResponseWriter;
-import io.millrace.web.BytesInFlight.Reservation;
+import io.millrace.web.TransferMemory.Hold;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The open event streams, so that closing the gateway ends them. Thread-safe. */
@@ -21,14 +20,9 @@ final class EventStreams {
         this.metrics = metrics;
     }
 
-    EventStream open(
-            HttpResponseWriter response,
-            HttpHeaders common,
-            Call call,
-            Reservation reservation,
-            IntPredicate isDropped) {
-        EventStream stream = new EventStream(
-                response, common, call.model().event().orElseThrow(), call.format(), reservation, isDropped);
+    EventStream open(HttpResponseWriter response, HttpHeaders common, Call call, Hold hold) {
+        EventStream stream =
+                new EventStream(response, common, call.model().event().orElseThrow(), call.format(), hold);
         open.add(stream);
         metrics.streamOpened();
         return stream;

@@ -1,8 +1,8 @@
 package io.millrace.gateway.http;
 
+import io.millrace.gateway.GatewayMemory;
 import io.millrace.gateway.model.OperationModel;
 import io.millrace.gateway.model.ServiceModel;
-import io.millrace.web.BytesInFlight;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import io.prometheus.client.Gauge;
@@ -24,7 +24,7 @@ final class GatewayMetrics {
     private final Gauge streams;
     private final Set<String> errors = ConcurrentHashMap.newKeySet();
 
-    GatewayMetrics(CollectorRegistry registry, BytesInFlight bytes) {
+    GatewayMetrics(CollectorRegistry registry, GatewayMemory memory) {
         requests = Counter.build("millrace_gateway_requests_total", "Completed requests of the Kinesis API.")
                 .labelNames("operation", "error")
                 .register(registry);
@@ -40,7 +40,7 @@ final class GatewayMetrics {
                 .setChild(new Gauge.Child() {
                     @Override
                     public double get() {
-                        return bytes.held();
+                        return memory.held();
                     }
                 })
                 .register(registry);

@@ -8,11 +8,12 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServerPort;
 import io.millrace.common.auth.ConnectionQuota;
 import io.millrace.common.env.Environment;
+import io.millrace.common.limits.Pressure;
+import io.millrace.gateway.GatewayMemory;
 import io.millrace.gateway.GatewaySettings;
 import io.millrace.gateway.GatewaySettings.Limits;
 import io.millrace.gateway.operation.Operation;
 import io.millrace.gateway.operation.StreamingOperation;
-import io.millrace.web.BytesInFlight;
 import io.millrace.web.ConnectionLimit;
 import io.millrace.web.Connections;
 import io.millrace.web.GivenKeys;
@@ -69,18 +70,19 @@ public final class GatewayServer implements AutoCloseable {
             Collection<? extends Operation> operations,
             Collection<? extends StreamingOperation> streaming,
             Supplier<ConnectionQuota> quotas,
+            GatewayMemory memory,
             Environment environment,
             CollectorRegistry registry) {
-        BytesInFlight bytes = new BytesInFlight(settings.limits().maxBytesInFlight());
-        GatewayMetrics metrics = new GatewayMetrics(registry, bytes);
+        GatewayMetrics metrics = new GatewayMetrics(registry, memory);
         EventStreams streams = new EventStreams(metrics);
-        ConnectionLimit limit = new ConnectionLimit(settings.limits().maxConnections());
+        ConnectionLimit limit = new ConnectionLimit(
+                settings.limits().maxConnections(), () -> memory.pressures().note(Pressure.CONNECTIONS));
         KinesisService service = new KinesisService(
                 settings,
                 new Operations(operations, streaming),
                 limit,
                 new ConnectionQuotas(quotas),
-                bytes,
+                memory,
                 streams,
                 metrics,
                 environment);

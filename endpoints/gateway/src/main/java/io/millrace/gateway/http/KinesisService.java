@@ -18,6 +18,7 @@ import io.grpc.Context;
 import io.millrace.common.auth.Callers;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
+import io.millrace.gateway.GatewayMemory;
 import io.millrace.gateway.GatewaySettings;
 import io.millrace.gateway.auth.Authenticator;
 import io.millrace.gateway.model.OperationModel;
@@ -31,17 +32,16 @@ import io.millrace.proto.api.v1.Caller;
 import io.millrace.web.BodyCollector;
 import io.millrace.web.BodyCollector.OverloadedException;
 import io.millrace.web.BodyCollector.TooLargeException;
-import io.millrace.web.BytesInFlight;
-import io.millrace.web.BytesInFlight.Reservation;
 import io.millrace.web.ConnectionLimit;
+import io.millrace.web.HttpTransfers;
+import io.millrace.web.TransferMemory.Hold;
 import io.netty.util.AsciiString;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +52,9 @@ final class KinesisService implements HttpService {
     private static final AsciiString REQUEST_ID = HttpHeaderNames.of("x-amzn-RequestId");
     private static final AsciiString EXTENDED_ID = HttpHeaderNames.of("x-amz-id-2");
 
-    private static final int SMALL_RESPONSE_BYTES = 64 << 10;
+    /** The operations whose responses can have megabytes. */
+    private static final Set<String> READS =
+            Set.of("GetRecords", "ReceiveMessage", "ReceiveQueueRecords", "ReceiveDeadLetterQueueRecords");
 
     private final GatewaySettings settings;
     private final Operations operations;
@@ -60,7 +62,7 @@ final class KinesisService implements HttpService {
     private final SqsCalls sqs;
     private final ConnectionLimit connections;
     private final ConnectionQuotas quotas;
-    private final BytesInFlight bytes;
+    private final GatewayMemory memory;
     private final EventStreams streams;
     private final GatewayMetrics metrics;
     private final RequestIds ids;
@@ -71,7 +73,7 @@ final class KinesisService implements HttpService {
             Operations operations,
             ConnectionLimit connections,
             ConnectionQuotas quotas,
-            BytesInFlight bytes,
+            GatewayMemory memory,
             EventStreams streams,
             GatewayMetrics metrics,
             Environment environment) {
@@ -79,7 +81,7 @@ final class KinesisService implements HttpService {
         this.operations = operations;
         this.connections = connections;
         this.quotas = quotas;
-        this.bytes = bytes;
+        this.memory = memory;
         this.streams = streams;
         this.metrics = metrics;
         reader = new CallReader(
@@ -89,26 +91,33 @@ final class KinesisService implements HttpService {
         time = environment.time();
     }
 
-    /** Bodies come piece by piece, for each piece is paid for. Answers go whole, but for event streams. */
+    /** Bodies come piece by piece, for each piece is paid for. Answers go whole, except those whose progress must be seen. */
     @Override
     public ExchangeType exchangeType(RoutingContext routing) {
-        return reader.operation(routing.headers())
-                        .flatMap(OperationModel::event)
-                        .isPresent()
-                ? ExchangeType.BIDI_STREAMING
-                : ExchangeType.REQUEST_STREAMING;
+        return mayBeLarge(routing.headers()) ? ExchangeType.BIDI_STREAMING : ExchangeType.REQUEST_STREAMING;
+    }
+
+    /** A form names its operation in the body, which has not arrived yet. */
+    private boolean mayBeLarge(RequestHeaders headers) {
+        return reader.operation(headers)
+                .map(model -> model.event().isPresent() || READS.contains(model.name()))
+                .orElse(true);
     }
 
     @Override
     public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
-        Reservation reservation = bytes.reservation();
-        var unused = context.log().whenComplete().thenRun(reservation::release);
         Exchange exchange = new Exchange(
-                context, request.headers(), ids.requestId(), reservation, time.monotonicNanos(), Optional.empty());
+                context,
+                request.headers(),
+                ids.requestId(),
+                HttpTransfers.hold(memory.responses(), context),
+                mayBeLarge(request.headers()),
+                time.monotonicNanos(),
+                Optional.empty());
         CompletableFuture<HttpResponse> response = BodyCollector.collect(
                         request,
                         context.eventLoop(),
-                        reservation,
+                        HttpTransfers.hold(memory.requests(), context),
                         settings.limits().maxRequestBytes())
                 .handle((body, failure) -> failure == null
                         ? answer(exchange.of(reader.operation(request.headers(), body)), body)
@@ -125,6 +134,9 @@ final class KinesisService implements HttpService {
         }
         if (Preflight.isPreflight(headers)) {
             return CompletableFuture.completedFuture(respond(exchange, Answer.bare(200, GatewayMetrics.NO_ERROR)));
+        }
+        if (!memory.responses().admits(exchange.mayBeLarge())) {
+            return CompletableFuture.completedFuture(respond(exchange, Answer.overloaded(headers)));
         }
         Optional<String> sqsTarget = sqs.target(headers, body);
         boolean isKnown = sqsTarget.isPresent() || reader.namesOperation(headers, body);
@@ -187,10 +199,10 @@ final class KinesisService implements HttpService {
 
     /** The query protocol names the operation in the body, so the headers cannot provide the label for metrics. */
     private HttpResponse respondSqs(Exchange exchange, String target, Answer answer, HttpHeaders more) {
-        exchange.hold(answer);
         String operation = operations.model(target).map(GatewayMetrics::label).orElse(GatewayMetrics.NO_OPERATION);
         metrics.answered(operation, answer.error(), time.monotonicNanos() - exchange.startNanos());
-        return answer.toResponse(commonHeaders(exchange).toBuilder().add(more).build());
+        return send(
+                exchange, answer, commonHeaders(exchange).toBuilder().add(more).build());
     }
 
     private CompletionStage<HttpResponse> call(Exchange exchange, Call call) {
@@ -263,8 +275,7 @@ final class KinesisService implements HttpService {
         exchange.context()
                 .setRequestTimeout(TimeoutMode.SET_FROM_START, settings.limits().streamTimeout());
         HttpResponseWriter writer = HttpResponse.streaming();
-        EventStream stream =
-                streams.open(writer, commonHeaders(exchange), call, exchange.reservation(), dropsEvents(call));
+        EventStream stream = streams.open(writer, commonHeaders(exchange), call, exchange.unsent());
         var unused = writer.whenComplete().handle((done, failure) -> {
             streams.ended(stream, failure);
             count(exchange, stream.error());
@@ -275,7 +286,7 @@ final class KinesisService implements HttpService {
         } catch (RuntimeException failure) {
             stream.fail(kinesis(exchange, call, failure));
         }
-        return writer;
+        return HttpTransfers.watched(writer, exchange.unsent());
     }
 
     private Answer success(Exchange exchange, Call call, ObjectNode output) {
@@ -286,31 +297,10 @@ final class KinesisService implements HttpService {
         try {
             ChunkedBody body = new ChunkedBody();
             OutputWriter.write(call.format(), output, model.output(), body);
-            Answer answer = Answer.success(call.format(), body.finish());
-            return model.name().equals("GetRecords") && isDropped(answer.body().length())
-                    ? Answer.failure(
-                            call.format(),
-                            new AwsException(
-                                    "ProvisionedThroughputExceededException",
-                                    400,
-                                    "Too many records are waiting for slow readers on this server; try again."))
-                    : answer;
+            return Answer.success(call.format(), body.finish());
         } catch (RuntimeException failure) {
             return failed(exchange, call, failure);
         }
-    }
-
-    /** Reads can be repeated, and must leave half of the memory to other requests. Many may have begun while it was free. */
-    private boolean isDropped(int readBytes) {
-        return readBytes > SMALL_RESPONSE_BYTES
-                && bytes.held() > settings.limits().maxBytesInFlight() / 2;
-    }
-
-    /** A subscriber at LATEST learns its position from the first event. Without it, subscribing again would skip records. */
-    private IntPredicate dropsEvents(Call call) {
-        AtomicBoolean lacksPosition = new AtomicBoolean(
-                call.input().path("StartingPosition").path("Type").asText().equals("LATEST"));
-        return eventBytes -> !lacksPosition.getAndSet(false) && isDropped(eventBytes);
     }
 
     private static Answer failed(Exchange exchange, Call call, Throwable failure) {
@@ -345,9 +335,15 @@ final class KinesisService implements HttpService {
     }
 
     private HttpResponse respond(Exchange exchange, Answer answer) {
-        exchange.hold(answer);
         count(exchange, answer.error());
-        return LambdaRoutes.adapt(exchange.headers(), answer).toResponse(commonHeaders(exchange));
+        return send(exchange, LambdaRoutes.adapt(exchange.headers(), answer), commonHeaders(exchange));
+    }
+
+    private HttpResponse send(Exchange exchange, Answer answer, HttpHeaders common) {
+        exchange.unsent().add(answer.body().length());
+        return exchange.mayBeLarge()
+                ? HttpTransfers.response(answer.head(common), answer.body(), exchange.unsent())
+                : answer.toResponse(common);
     }
 
     private void count(Exchange exchange, String error) {
@@ -373,17 +369,13 @@ final class KinesisService implements HttpService {
             ServiceRequestContext context,
             RequestHeaders headers,
             String requestId,
-            Reservation reservation,
+            Hold unsent,
+            boolean mayBeLarge,
             long startNanos,
             Optional<OperationModel> operation) {
-        /** Charges a response until the exchange ends. */
-        void hold(Answer answer) {
-            reservation.add(answer.body().length());
-        }
-
         /** Returns the same exchange once its body has shown the operation. */
         Exchange of(Optional<OperationModel> named) {
-            return new Exchange(context, headers, requestId, reservation, startNanos, named);
+            return new Exchange(context, headers, requestId, unsent, mayBeLarge, startNanos, named);
         }
     }
 }

@@ -5,18 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.StallWatch;
 import io.millrace.gateway.GatewaySettings.Limits;
 import io.millrace.gateway.RecordedOperation;
 import io.millrace.gateway.TestGateway;
 import io.millrace.gateway.auth.Authenticator;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.testkit.Await;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +38,8 @@ class BoundsTest {
 
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
+    private static final int READ_BYTES = 30 * MIB;
+    private static final String READ_BODY = "{\"ShardIterator\":\"i\"}";
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final String HEAD =
@@ -135,24 +143,125 @@ class BoundsTest {
     }
 
     @Test
-    void throttlesLargeReadsWhileOthersHoldHalfOfTheMemory() throws Exception {
-        RecordedOperation read = new RecordedOperation("GetRecords")
-                .answeringBy(input -> CompletableFuture.completedFuture(JsonNodeFactory.instance
-                        .objectNode()
-                        .put(
-                                "NextShardIterator",
-                                input.get("ShardIterator").asText().equals("large") ? "x".repeat(70 * KIB) : "x")));
-        Limits limits = new Limits(100 * KIB, 100 * KIB, 100, LONG, LONG, LONG, Duration.ofSeconds(1));
-        gateway = new TestGateway(TestGateway.settings(Authenticator.acceptingAny(), limits), List.of(read), List.of());
+    void aBodyThatStopsHalfwayLosesItsMemoryToOneThatContinues() throws Exception {
+        start(MIB, MIB, 100, LONG, LONG);
+        try (Socket slow = sendPart(100 * KIB, 400 * KIB);
+                Socket frozen = sendPart(600 * KIB, MIB)) {
+            Await.until("both bodies are held", () -> held() == 700 * KIB);
+            for (int sent = 800; sent <= 900; sent += 100) {
+                gateway.stalls().pass(StallWatch.PATIENCE.minusMillis(100));
+                slow.getOutputStream().write(new byte[100 * KIB]);
+                int expected = sent * KIB;
+                Await.until("the slow body has grown", () -> held() == expected);
+            }
+            assertThat(gateway.stalls().ended()).isZero();
 
-        try (Socket unused = sendPart(60 * KIB, 63 * KIB)) {
-            Await.until("half of the memory is held", () -> held() >= 60 * KIB);
+            gateway.stalls().pass(StallWatch.INTERVAL);
 
-            assertThat(TestGateway.text(getRecords("large"))).contains("ProvisionedThroughputExceededException");
-            assertThat(getRecords("small").statusCode()).isEqualTo(200);
+            assertThat(isClosed(frozen)).isTrue();
+            slow.getOutputStream().write(new byte[100 * KIB]);
+            assertThat(slow.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 400");
+            assertThat(gateway.stalls().ended()).isOne();
         }
-        Await.until("the memory is free", () -> held() == 0);
-        assertThat(getRecords("large").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void anUnreadResponseLosesItsMemoryToOneThatIsReadSlowly() throws Exception {
+        startWithLargeReads(50 * MIB);
+        try (Socket slow = sendRead();
+                Socket frozen = sendRead()) {
+            Await.until("both responses are held", () -> held() >= 2 * READ_BYTES);
+            assertThat(getRecords().statusCode()).isEqualTo(503);
+            assertThat(gateway.send(gateway.json("ListStreams", "{}")).statusCode())
+                    .isEqualTo(200);
+
+            gateway.stalls().pass(StallWatch.PATIENCE.minusMillis(100));
+            // This is more than the sockets hold, so the server has seen progress.
+            slow.getInputStream().skipNBytes(READ_BYTES / 2);
+            assertThat(getRecords().statusCode()).isEqualTo(503);
+            gateway.stalls().pass(StallWatch.INTERVAL);
+
+            assertThat(gateway.stalls().ended()).isOne();
+            assertThat(frozen.getInputStream().transferTo(OutputStream.nullOutputStream()))
+                    .isLessThan(READ_BYTES);
+            assertThat(getRecords().body()).hasSizeGreaterThan(READ_BYTES);
+            slow.getInputStream().skipNBytes(READ_BYTES / 2);
+        }
+    }
+
+    @Test
+    void aStreamOfHttp2WithoutAWindowIsResetAndItsConnectionGoesOn() throws Exception {
+        startWithLargeReads(20 * MIB);
+        try (Socket client = open()) {
+            client.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            sendFrame(client, Http2FrameTypes.SETTINGS, 0, 0, "");
+            // The method POST, the scheme http and the path / are entries of HPACK's static table.
+            StringBuilder head = new StringBuilder("\u0083\u0086\u0084");
+            for (String[] field : new String[][] {
+                {":authority", "localhost"},
+                {"content-type", "application/x-amz-json-1.1"},
+                {"x-amz-target", "Kinesis_20131202.GetRecords"}
+            }) {
+                head.append((char) 0);
+                for (String text : field) {
+                    head.append((char) text.length()).append(text);
+                }
+            }
+            sendFrame(client, Http2FrameTypes.HEADERS, Http2Flags.END_HEADERS, 1, head.toString());
+            sendFrame(client, Http2FrameTypes.DATA, Http2Flags.END_STREAM, 1, READ_BODY);
+            awaitFrame(client, Http2FrameTypes.DATA);
+            sendFrame(client, Http2FrameTypes.PING, 0, 0, "12345678");
+            awaitFrame(client, Http2FrameTypes.PING);
+
+            gateway.stalls().pass(StallWatch.PATIENCE.minusMillis(100));
+            assertThat(getRecords().statusCode()).isEqualTo(503);
+            gateway.stalls().pass(StallWatch.INTERVAL);
+
+            awaitFrame(client, Http2FrameTypes.RST_STREAM);
+            sendFrame(client, Http2FrameTypes.PING, 0, 0, "12345678");
+            awaitFrame(client, Http2FrameTypes.PING);
+            Await.until("the response is released", () -> held() == 0);
+        }
+    }
+
+    private static void sendFrame(Socket socket, int type, int flags, int stream, String payload) throws IOException {
+        socket.getOutputStream()
+                .write(ByteBuffer.allocate(9 + payload.length())
+                        .putInt(payload.length() << 8 | type)
+                        .put((byte) flags)
+                        .putInt(stream)
+                        .put(payload.getBytes(StandardCharsets.ISO_8859_1))
+                        .array());
+    }
+
+    private static void awaitFrame(Socket socket, int type) throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        int start;
+        do {
+            start = in.readInt();
+            in.skipNBytes(5L + (start >>> 8));
+        } while ((start & 0xff) != type);
+    }
+
+    private void startWithLargeReads(int memory) {
+        RecordedOperation read = new RecordedOperation("GetRecords")
+                .answeringBy(input -> CompletableFuture.completedFuture(
+                        JsonNodeFactory.instance.objectNode().put("NextShardIterator", "x".repeat(READ_BYTES))));
+        Limits limits = new Limits(KIB, memory, 100, LONG, LONG, LONG, Duration.ofSeconds(1));
+        gateway = new TestGateway(
+                TestGateway.settings(Authenticator.acceptingAny(), limits),
+                List.of(read, new RecordedOperation("ListStreams")),
+                List.of());
+    }
+
+    private Socket sendRead() throws IOException {
+        Socket socket = open();
+        socket.setReceiveBufferSize(64 * KIB);
+        socket.getOutputStream()
+                .write((HEAD.replace("ListStreams", "GetRecords") + "Content-Length: " + READ_BODY.length() + "\r\n\r\n"
+                                + READ_BODY)
+                        .getBytes(StandardCharsets.ISO_8859_1));
+        return socket;
     }
 
     @Test
@@ -164,6 +273,8 @@ class BoundsTest {
             try (Socket third = open()) {
                 exchange(third);
                 assertThat(isClosed(first)).isTrue();
+                assertThat(gateway.stalls().watch().pressures().count(Pressure.CONNECTIONS))
+                        .isOne();
             }
             exchange(second);
         }
@@ -256,8 +367,8 @@ class BoundsTest {
                 List.of());
     }
 
-    private HttpResponse<byte[]> getRecords(String iterator) throws Exception {
-        return gateway.send(gateway.json("GetRecords", "{\"ShardIterator\":\"" + iterator + "\"}"));
+    private HttpResponse<byte[]> getRecords() throws Exception {
+        return gateway.send(gateway.json("GetRecords", READ_BODY));
     }
 
     private double held() {

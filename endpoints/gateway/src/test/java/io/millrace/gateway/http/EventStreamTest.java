@@ -9,19 +9,15 @@ import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
-import io.millrace.gateway.GatewaySettings.Limits;
 import io.millrace.gateway.RecordedStream;
 import io.millrace.gateway.TestGateway;
-import io.millrace.gateway.auth.Authenticator;
 import io.millrace.gateway.operation.AwsException;
 import io.millrace.gateway.operation.EventSink;
 import io.millrace.testkit.Await;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -138,52 +134,6 @@ class EventStreamTest {
     }
 
     @Test
-    void endsBeforeALargeEventWhileOthersHoldHalfOfTheMemoryAndSkipsNothing() throws Exception {
-        stream = new RecordedStream(sink -> {
-            sink.started();
-            sink.event("SubscribeToShardEvent", event("1", new byte[100]));
-            sink.event("SubscribeToShardEvent", event("2", new byte[100_000]));
-            sink.event("SubscribeToShardEvent", event("3", new byte[100]));
-            sink.complete();
-        });
-
-        try (Socket unused = startWithHalfOfTheMemoryHeld()) {
-            List<Message> messages =
-                    decode(gateway.send(gateway.json("SubscribeToShard", BODY)).body());
-
-            assertThat(messages).hasSize(2);
-            assertThat(messages.get(1).getPayload()).asString().contains("\"ContinuationSequenceNumber\":\"1\"");
-        }
-        Await.until("the memory is free", () -> held() == 0);
-        assertThat(decode(gateway.send(gateway.json("SubscribeToShard", BODY)).body()))
-                .hasSize(4);
-    }
-
-    @Test
-    void aSubscriberAtLatestAlwaysLearnsItsPosition() throws Exception {
-        stream = new RecordedStream(sink -> {
-            sink.started();
-            sink.event("SubscribeToShardEvent", event("1", new byte[100_000]));
-            sink.event("SubscribeToShardEvent", event("2", new byte[100_000]));
-            sink.complete();
-        });
-
-        try (Socket unused = startWithHalfOfTheMemoryHeld()) {
-            String fromStart = BODY.replace("LATEST", "TRIM_HORIZON");
-            assertThat(decode(gateway.send(gateway.json("SubscribeToShard", fromStart))
-                            .body()))
-                    .as("a start that can be repeated")
-                    .hasSize(1);
-
-            List<Message> messages =
-                    decode(gateway.send(gateway.json("SubscribeToShard", BODY)).body());
-
-            assertThat(messages).hasSize(2);
-            assertThat(messages.get(1).getPayload()).asString().contains("\"ContinuationSequenceNumber\":\"1\"");
-        }
-    }
-
-    @Test
     void waitsForASlowClient() throws Exception {
         int events = 100;
         int blob = 256 * 1024;
@@ -262,20 +212,6 @@ class EventStreamTest {
     private void start(Consumer<EventSink> onOpen) {
         stream = new RecordedStream(onOpen);
         gateway = new TestGateway(TestGateway.settings(), List.of(), List.of(stream));
-    }
-
-    /** Returns the connection that holds the memory. */
-    private Socket startWithHalfOfTheMemoryHeld() throws IOException {
-        Duration patient = Duration.ofMinutes(10);
-        Limits limits = new Limits(100_000, 100_000, 10, patient, patient, patient, Duration.ofSeconds(1));
-        gateway =
-                new TestGateway(TestGateway.settings(Authenticator.acceptingAny(), limits), List.of(), List.of(stream));
-        Socket holder = new Socket("127.0.0.1", gateway.port());
-        holder.getOutputStream()
-                .write(("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 70000\r\n\r\n" + " ".repeat(60_000))
-                        .getBytes(StandardCharsets.ISO_8859_1));
-        Await.until("half of the memory is held", () -> held() >= 60_000);
-        return holder;
     }
 
     private double held() {

@@ -159,6 +159,7 @@ final class Connection extends ChannelInboundHandlerAdapter
             checks.cancel(false);
         }
         frames.close();
+        memory.watch();
         login.close();
         refresh.close();
         if (waiting != null) {
@@ -186,12 +187,11 @@ final class Connection extends ChannelInboundHandlerAdapter
             }
         });
         channel.flush();
-        memory.watchSoon();
+        memory.watch();
     }
 
     private void memoryGranted() {
         timeouts.restartReading();
-        memory.granted();
         advance();
     }
 
@@ -528,6 +528,7 @@ final class Connection extends ChannelInboundHandlerAdapter
 
     private void pauseNow(Duration time) {
         pauses++;
+        memory.watch();
         var unused = channel.eventLoop()
                 .schedule(
                         () -> {

@@ -1,6 +1,7 @@
 package io.millrace.kafka.net;
 
 import io.millrace.common.auth.Callers;
+import io.millrace.common.limits.StallWatch;
 import io.millrace.kafka.api.ByteBudget;
 import io.millrace.kafka.protocol.BadRequestException;
 import io.millrace.kafka.protocol.Request;
@@ -9,25 +10,22 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges the requests and responses of one connection to the port's budgets, and closes the connection if it holds
- * memory for a stalled transfer while other requests wait for it. Used only on the channel's thread.
+ * Charges the requests and responses of one connection to the port's budgets, and shows their progress to the {@link StallWatch}. Used
+ * only on the channel's thread.
  */
 final class ConnectionMemory {
 
     /** Enough for a large token. */
     static final int MAX_UNAUTHENTICATED_BYTES = 64 * 1024;
 
-    /** How often a transfer that holds memory is checked for a stall. */
-    static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
-
+    private static final int STEP_BYTES = 128 * 1024;
     private static final int MAX_HANDSHAKE_BYTES = 4096;
     private static final int MIN_UNCOPIED_BYTES = 4096;
     private static final int SMALL_OBJECT_BYTES = 16 * 1024;
@@ -41,13 +39,14 @@ final class ConnectionMemory {
     private final Authentication authentication;
     private final FrameReader frames;
     private final Watched connection;
-    private final Progress receiving = new Progress();
-    private final Progress sending = new Progress();
+    private final Direction receiving;
+    private final Direction sending;
 
-    private RequestMemory.@Nullable Account account;
+    /** The watch reads it on its own thread. */
+    private volatile RequestMemory.@Nullable Account account;
+
     private @Nullable String owner;
     private int unsent;
-    private boolean watching;
 
     /** The connection, as the stall watch sees it. */
     interface Watched {
@@ -72,6 +71,11 @@ final class ConnectionMemory {
         this.authentication = authentication;
         this.frames = frames;
         this.connection = connection;
+        receiving = new Direction(
+                this::requestsWait, "it does not complete its request, and other requests are waiting for its memory");
+        sending = new Direction(
+                () -> requestsWait() || shared.responses.hasWaiters(),
+                "it does not read its responses, and other requests are waiting for their memory");
     }
 
     /** Returns the budgets to charge for a frame of the announced size. */
@@ -88,17 +92,20 @@ final class ConnectionMemory {
         if (!authentication.isComplete() && size > limit) {
             var unused = authentication.caller();
         }
-        receiving.restart(shared.nanos());
+        receiving.transfer.watch(false);
         if (!authentication.isComplete()) {
-            account = shared.unauthenticated.account(address);
-            return account;
+            return chargeTo(shared.unauthenticated.account(address));
         }
         if (owner == null) {
             String principal = authentication.caller().getPrincipal();
             owner = principal.equals(Callers.ANONYMOUS.getPrincipal()) ? address : principal;
         }
-        account = shared.requests.account(owner);
-        return account;
+        return chargeTo(shared.requests.account(owner));
+    }
+
+    private RequestMemory.Account chargeTo(RequestMemory.Account next) {
+        account = next;
+        return next;
     }
 
     /** Charges the objects of a parsed request to its frame. */
@@ -114,12 +121,7 @@ final class ConnectionMemory {
     }
 
     void received(int bytes) {
-        receiving.moved(bytes, shared.nanos());
-    }
-
-    /** Notes that the frame has its memory, so that the wait for it does not count as the client's stall. */
-    void granted() {
-        receiving.restart(shared.nanos());
+        receiving.transfer.moved(bytes);
     }
 
     /** Returns whether responses are waiting for the client to read them. */
@@ -148,11 +150,11 @@ final class ConnectionMemory {
         Claim ofPort = Claim.take(authentication.isComplete() ? shared.responses : shared.unauthenticated.all, size);
         // Other responses can be as large as their requests, so unread ones hold back the owner's next requests.
         Claim ofShare = Claim.take(Objects.requireNonNull(account).share(), fetched ? 0 : size);
-        if (unsent++ == 0) {
-            sending.restart(shared.nanos());
-        }
+        unsent++;
+        watch();
         for (ByteBuf step : steps.subList(0, steps.size() - 1)) {
-            var unused = channel.write(step).addListener(sent -> sending.restart(shared.nanos()));
+            int count = step.readableBytes();
+            var unused = channel.write(step).addListener(sent -> sending.transfer.moved(count));
         }
         ByteBuf bytes = steps.get(steps.size() - 1);
         int rest = bytes.readableBytes();
@@ -160,7 +162,8 @@ final class ConnectionMemory {
             ofPort.release();
             ofShare.release();
             unsent--;
-            sending.moved(rest, shared.nanos());
+            sending.transfer.moved(rest);
+            watch();
             written.run();
         });
     }
@@ -173,8 +176,8 @@ final class ConnectionMemory {
             if (part.isDirect() && part.remaining() >= MIN_UNCOPIED_BYTES) {
                 copyInSteps(parts.subList(copiedUpTo, i), steps);
                 copiedUpTo = i + 1;
-                for (int at = part.position(); at < part.limit(); at += Progress.STEP_BYTES) {
-                    steps.add(Unpooled.wrappedBuffer(part.slice(at, Math.min(Progress.STEP_BYTES, part.limit() - at))));
+                for (int at = part.position(); at < part.limit(); at += STEP_BYTES) {
+                    steps.add(Unpooled.wrappedBuffer(part.slice(at, Math.min(STEP_BYTES, part.limit() - at))));
                 }
             }
         }
@@ -188,7 +191,7 @@ final class ConnectionMemory {
         for (ByteBuffer part : parts) {
             while (part.hasRemaining()) {
                 if (!step.isWritable()) {
-                    int capacity = Math.min(left, Progress.STEP_BYTES);
+                    int capacity = Math.min(left, STEP_BYTES);
                     step = channel.alloc().ioBuffer(capacity, capacity);
                     steps.add(step);
                 }
@@ -201,30 +204,43 @@ final class ConnectionMemory {
         }
     }
 
-    /** Schedules a check for a stall if a transfer holds memory. */
-    void watchSoon() {
-        if (!watching && !connection.isClosing() && (hasUnsent() || frames.holdsReservation())) {
-            watching = true;
-            var unused = channel.eventLoop().schedule(this::watch, WATCH_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        }
+    /** Tells the watch which transfers wait for the client. A socket that the server does not read is not the client's fault. */
+    void watch() {
+        boolean isOpen = !connection.isClosing();
+        sending.transfer.watch(isOpen && hasUnsent());
+        receiving.transfer.watch(isOpen && frames.holdsReservation() && !connection.isPaused() && !hasUnsent());
     }
 
-    private void watch() {
-        watching = false;
-        long now = shared.nanos();
-        boolean requestsWait = account != null && account.isContended();
-        if (connection.isPaused() || hasUnsent()) {
-            receiving.restart(now); // The socket may not have been read.
+    private boolean requestsWait() {
+        RequestMemory.Account current = account;
+        return current != null && current.isContended();
+    }
+
+    private final class Direction implements StallWatch.Holder {
+
+        final StallWatch.Transfer transfer = shared.stalls.transfer(this);
+        private final BooleanSupplier othersWait;
+        private final String complaint;
+
+        Direction(BooleanSupplier othersWait, String complaint) {
+            this.othersWait = othersWait;
+            this.complaint = complaint;
         }
-        if (hasUnsent() && sending.hasStalled(now) && (requestsWait || shared.responses.hasWaiters())) {
-            connection.close(
-                    CloseReason.STALLED,
-                    "it does not read its responses, and other requests are waiting for their memory");
-        } else if (frames.holdsReservation() && receiving.hasStalled(now) && requestsWait) {
-            connection.close(
-                    CloseReason.STALLED,
-                    "it does not complete its request, and other requests are waiting for its memory");
+
+        @Override
+        public boolean isInTheWay() {
+            return othersWait.getAsBoolean();
         }
-        watchSoon();
+
+        /** The connections that were closed before this one may have freed enough. */
+        @Override
+        public void end() {
+            channel.eventLoop().execute(() -> {
+                if (transfer.isDue()) {
+                    connection.close(CloseReason.STALLED, complaint);
+                    watch();
+                }
+            });
+        }
     }
 }

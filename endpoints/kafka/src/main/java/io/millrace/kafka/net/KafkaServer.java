@@ -1,5 +1,7 @@
 package io.millrace.kafka.net;
 
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.tls.SessionResumption;
 import io.millrace.kafka.KafkaSettings;
 import io.millrace.kafka.api.Backend;
@@ -23,11 +25,11 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
 
 /** The listening sockets and the network threads of a Kafka port. Thread-safe. */
@@ -39,7 +41,7 @@ public final class KafkaServer implements AutoCloseable {
     private final EventLoopGroup loops;
     private final Shared shared;
     private final Map<String, SslContext> tls = new HashMap<>();
-    private final AtomicInteger connections = new AtomicInteger();
+    private final OpenConnections connections;
 
     /**
      * Starts listening.
@@ -53,9 +55,11 @@ public final class KafkaServer implements AutoCloseable {
             Authenticator authenticator,
             Handlers handlers,
             ByteBudget responses,
-            ByteBudget sessions)
+            ByteBudget sessions,
+            Pressures pressures)
             throws IOException {
-        shared = new Shared(settings, backend, authenticator, handlers, responses, sessions);
+        shared = new Shared(settings, backend, authenticator, handlers, responses, sessions, pressures);
+        connections = new OpenConnections(settings.maxConnections());
         for (Map.Entry<String, KafkaSettings.Tls> listener : settings.tls().entrySet()) {
             tls.put(listener.getKey(), context(listener.getValue()));
         }
@@ -96,19 +100,18 @@ public final class KafkaServer implements AutoCloseable {
     }
 
     private void accept(String listener, SocketChannel channel) {
-        int open = connections.incrementAndGet();
         shared.metrics.connections.inc();
-        var unused = channel.closeFuture().addListener(closed -> {
-            connections.decrementAndGet();
-            shared.metrics.connections.dec();
-        });
+        var unused = channel.closeFuture().addListener(closed -> shared.metrics.connections.dec());
         InetAddress address = channel.remoteAddress().getAddress();
-        if (open > shared.settings.maxConnections()) {
+        connections.add(address, channel).ifPresent(surplus -> {
+            shared.stalls.pressures().note(Pressure.CONNECTIONS);
             shared.closing(
-                    address.getHostAddress(),
+                    surplus.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "a client",
                     CloseReason.TOO_MANY_CONNECTIONS,
                     "the server has " + shared.settings.maxConnections() + " already; raise kafka.max-connections");
-            var unusedClose = channel.close();
+            var unusedClose = surplus.close();
+        });
+        if (!channel.isOpen()) {
             return;
         }
         SslContext context = tls.get(listener);

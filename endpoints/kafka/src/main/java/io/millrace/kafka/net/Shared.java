@@ -2,6 +2,8 @@ package io.millrace.kafka.net;
 
 import io.millrace.common.clock.ClockRule;
 import io.millrace.common.error.SafeText;
+import io.millrace.common.limits.Pressures;
+import io.millrace.common.limits.StallWatch;
 import io.millrace.kafka.KafkaSettings;
 import io.millrace.kafka.api.Backend;
 import io.millrace.kafka.api.ByteBudget;
@@ -38,6 +40,7 @@ final class Shared {
     final ByteBudget responses;
     final PortMetrics metrics;
     final ProducerDrain drain;
+    final StallWatch stalls;
 
     private final Map<CloseReason, Long> warnedNanos = new EnumMap<>(CloseReason.class);
     private final AtomicLong lastAcceptedMicros = new AtomicLong();
@@ -48,11 +51,13 @@ final class Shared {
             Authenticator authenticator,
             Handlers handlers,
             ByteBudget responses,
-            ByteBudget sessions) {
+            ByteBudget sessions,
+            Pressures pressures) {
         this.settings = settings;
         this.backend = backend;
         this.handlers = handlers;
         this.responses = responses;
+        stalls = new StallWatch(backend.environment(), pressures);
         drain = new ProducerDrain(backend);
         versions = new ApiVersions(handlers);
         mechanisms = new Mechanisms(authenticator, backend.environment().random("kafka-sasl"));

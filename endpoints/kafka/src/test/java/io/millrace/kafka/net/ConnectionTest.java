@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.common.auth.RateUsage;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.limits.StallWatch;
 import io.millrace.common.metadata.ClusterInfo;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -191,7 +192,7 @@ class ConnectionTest {
         send(channel, frame(produce(1, 900_000), 9, 0));
         assertThat(port.started).isEmpty();
         send(slow, new byte[1000]);
-        port.pass(ConnectionMemory.WATCH_INTERVAL, slow);
+        port.pass(StallWatch.INTERVAL, slow);
         channel.runPendingTasks();
 
         assertThat(slow.isOpen()).isFalse();
@@ -271,7 +272,7 @@ class ConnectionTest {
 
         CompletableFuture<Void> otherFetch = port.shared.responses.reserve(0);
         assertThat(otherFetch).isNotDone();
-        port.pass(ConnectionMemory.WATCH_INTERVAL, channel);
+        port.pass(StallWatch.INTERVAL, channel);
 
         assertThat(channel.isOpen()).isFalse();
         assertThat(otherFetch).isCompleted();

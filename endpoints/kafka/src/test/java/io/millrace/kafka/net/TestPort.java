@@ -7,6 +7,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.metadata.MetadataDelta;
 import io.millrace.common.metadata.MetadataImage;
@@ -53,6 +54,7 @@ final class TestPort implements Authenticator, AutoCloseable {
     static final int MAX_REQUEST_BYTES = 1 << 20;
 
     final SimulatedEnvironment environment = new SimulatedEnvironment(1);
+    final Pressures pressures = new Pressures(environment.time());
     final List<Started> started = new ArrayList<>();
     final Map<String, String> keys = new HashMap<>(Map.of("alice", "secret", "bob", "other"));
     final Shared shared;
@@ -85,7 +87,13 @@ final class TestPort implements Authenticator, AutoCloseable {
                 1,
                 null);
         shared = new Shared(
-                settings, backend, this, handlers, new ByteBudget(settings.memoryBytes()), new ByteBudget(0));
+                settings,
+                backend,
+                this,
+                handlers,
+                new ByteBudget(settings.memoryBytes()),
+                new ByteBudget(0),
+                pressures);
     }
 
     private MetadataImage image() {

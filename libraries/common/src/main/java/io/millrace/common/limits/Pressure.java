@@ -31,6 +31,15 @@ public enum Pressure {
     /** The reports of mirrors about streams that they have not created. */
     MIRROR_REPORTS("A mirror reports on too many streams that it has not created, so further such reports are rejected."
             + " Select fewer streams."),
+    /** The same memory, when calls cannot get any of it. */
+    PORT_MEMORY("Requests or unread responses fill a port's memory, so large calls wait or are rejected. Look for slow"
+            + " clients, or enlarge the heap."),
+    /** The places of long polls, fetches and queue calls. */
+    WAITING_CALLS("Too many calls wait for one stream, queue or share group, so further ones are turned away."
+            + " Use fewer pollers."),
+    /** The connections of a port. */
+    CONNECTIONS("A port has its maximum number of connections, so the server closes those of the address with the most."
+            + " Look for an application that leaks them."),
     ;
 
     private final String sentences;

@@ -22,7 +22,7 @@ public final class KinesisRequests {
     private final URI gateway;
     private final KinesisClient kinesis;
 
-    KinesisRequests(URI gateway) {
+    public KinesisRequests(URI gateway) {
         this.gateway = gateway;
         kinesis = KinesisClient.builder()
                 .endpointOverride(gateway)
@@ -33,7 +33,7 @@ public final class KinesisRequests {
                 .build();
     }
 
-    /** Returns the client, which is closed with the cluster. */
+    /** Returns the client, which a test cluster closes when it ends. */
     public KinesisClient sdk() {
         return kinesis;
     }

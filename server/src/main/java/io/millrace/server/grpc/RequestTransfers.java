@@ -11,44 +11,43 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
-import io.millrace.web.BytesInFlight;
+import io.millrace.web.TransferMemory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the memory of large puts, from their first bytes until their calls end. After an outage, every producer sends a full request at
- * once, and gRPC would buffer them all before the write budget sees any of them.
+ * Charges the large requests of clients to a {@link TransferMemory}, from their first bytes until their calls end. After an outage, every
+ * producer sends a full request at once, and gRPC would buffer them all before the write budget sees any of them.
  *
  * <p>A tracer charges the bytes as they arrive. If they do not fit, the call fails with OVERLOADED before its handler gets the request,
- * so nothing is stored. That frees its bytes for the other calls, and some therefore always complete. Puts {@linkplain InlinePuts begin
- * on their connection's thread}, which also runs the tracer.
+ * so nothing is stored. That frees its bytes for the other calls, and some therefore always complete.
  */
-final class PutMemory extends ServerStreamTracer.Factory implements ServerInterceptor {
+final class RequestTransfers extends ServerStreamTracer.Factory implements ServerInterceptor {
 
-    private static final Context.Key<Arrival> ARRIVAL = Context.key("put-memory");
+    private static final Context.Key<Arrival> ARRIVAL = Context.key("request-transfer");
     private static final ServerStreamTracer UNTRACED = new ServerStreamTracer() {};
 
-    private final BytesInFlight held;
+    private final TransferMemory memory;
 
-    private PutMemory(long maxBytes) {
-        held = new BytesInFlight(Math.max(maxBytes, 2L * GrpcLimits.MESSAGE_BYTES));
+    private RequestTransfers(TransferMemory memory) {
+        this.memory = memory;
     }
 
     /** Call this after {@link InlinePuts#install}, so that a rejected request reaches no other thread. */
-    static void install(ServerBuilder<?> server, long maxBytes) {
-        PutMemory memory = new PutMemory(maxBytes);
-        server.addStreamTracerFactory(memory).intercept(memory);
+    static void install(ServerBuilder<?> server, TransferMemory memory) {
+        RequestTransfers transfers = new RequestTransfers(memory);
+        server.addStreamTracerFactory(transfers).intercept(transfers);
     }
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-        return InlinePuts.isPut(method) ? new Arrival() : UNTRACED;
+        return GrpcLimits.isForClients(method) ? new Arrival(Http2Streams.ofNewCall()) : UNTRACED;
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Arrival arrival = ARRIVAL.get();
-        if (arrival == null) {
+        if (arrival == null || !call.getMethodDescriptor().getType().clientSendsOneMessage()) {
             return next.startCall(call, headers);
         }
         ClosableCall<Q, A> closable = new ClosableCall<>(call);
@@ -57,7 +56,6 @@ final class PutMemory extends ServerStreamTracer.Factory implements ServerInterc
             @Override
             public void onMessage(Q request) {
                 if (!arrival.isRejected) {
-                    arrival.call = null;
                     super.onMessage(request);
                 }
             }
@@ -71,15 +69,21 @@ final class PutMemory extends ServerStreamTracer.Factory implements ServerInterc
         };
     }
 
+    /** Its events come on the connection's thread. */
     private final class Arrival extends ServerStreamTracer {
 
-        private final BytesInFlight.Reservation reservation = held.reservation();
+        private final Http2Streams.Stream stream;
+        private TransferMemory.@Nullable Hold hold;
         private long arrived;
 
-        /** Null once the handler has the request, because a rejection must mean that nothing was stored. */
+        /** Null once the request is complete, because a rejection must mean that nothing was stored. */
         private volatile @Nullable ClosableCall<?, ?> call;
 
         private volatile boolean isRejected;
+
+        Arrival(Http2Streams.Stream stream) {
+            this.stream = stream;
+        }
 
         @Override
         public Context filterContext(Context context) {
@@ -91,18 +95,35 @@ final class PutMemory extends ServerStreamTracer.Factory implements ServerInterc
             arrived += bytes;
             long charged = Math.min(bytes, arrived - InlinePuts.MAX_INLINE_BYTES);
             ClosableCall<?, ?> open = call;
-            if (charged > 0 && open != null && !isRejected && !reservation.tryAdd(charged)) {
+            if (charged <= 0 || open == null || isRejected) {
+                return;
+            }
+            if (hold == null) {
+                hold = memory.hold(stream::reset);
+            }
+            hold.moved(bytes);
+            if (!hold.tryAdd(charged)) {
                 isRejected = true;
-                reservation.release();
+                hold.release();
                 open.fail(new MillraceException(
-                        ErrorCode.OVERLOADED, "This server has no memory for more large puts; try again."));
+                        ErrorCode.OVERLOADED, "This server has no memory for more large requests; try again."));
+            }
+        }
+
+        @Override
+        public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
+            call = null;
+            if (hold != null) {
+                hold.complete();
             }
         }
 
         @Override
         public void streamClosed(Status status) {
             call = null;
-            reservation.release();
+            if (hold != null) {
+                hold.release();
+            }
         }
     }
 }
