@@ -11,6 +11,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.limits.Limits;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.limits.ShardCapacity;
 import io.millrace.node.api.ImportApi;
 import io.millrace.node.api.NodeApi;
@@ -69,6 +70,7 @@ import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.serving.ServingContext;
+import io.millrace.node.serving.WaitingCalls;
 import io.millrace.node.share.ReadDenials;
 import io.millrace.node.share.SharePlane;
 import io.millrace.node.subscribe.SubscriptionEngine;
@@ -138,6 +140,7 @@ public final class DataPlane implements AutoCloseable {
      * @param placements decides whether a write agrees with the placement of keys
      * @param remote has the records that are neither on the replicas' disks nor in objects
      * @param place the bucket of tiered storage
+     * @param pressures is told when clients fill a queue or a budget
      * @param registry this server's metrics registry
      */
     public DataPlane(
@@ -156,6 +159,7 @@ public final class DataPlane implements AutoCloseable {
             RemoteBlocks remote,
             TierPlace place,
             ErasureParts erasureParts,
+            Pressures pressures,
             CollectorRegistry registry) {
         threads = new ServingThreads(settings.queues(), registry);
         Peers peers = new Peers(channels, settings.peerTimeout());
@@ -205,7 +209,12 @@ public final class DataPlane implements AutoCloseable {
         reader = new ShardReader(context, keys, tier.blocks(), threads.repairs());
         ShardEnd ends = new ShardEnd(context.catalog(), env.time());
         RecordPoller poller = new RecordPoller(
-                context, reader, ends, writes::completeBeforeMillis, threads.readersAtTip(), settings.waitingPolls());
+                context,
+                reader,
+                ends,
+                writes::completeBeforeMillis,
+                threads.readersAtTip(),
+                new WaitingCalls(settings.waitingPolls(), pressures));
         subscriptions = new SubscriptionEngine(
                 context,
                 reader,
@@ -234,11 +243,26 @@ public final class DataPlane implements AutoCloseable {
                 reader,
                 partitionThreads,
                 threads.queues(),
-                settings.waitingPolls());
+                new WaitingCalls(settings.waitingPolls(), pressures));
         shares.start(jobs, threads.shares(), channels);
         partitions = new PartitionApi(
-                context, freshness, writes.batches(), reader, shares::serve, partitionThreads, settings.waitingPolls());
-        queues = new QueuePlane(context, keys, writes, reader, channels, freshness, threads.queues(), registry);
+                context,
+                freshness,
+                writes.batches(),
+                reader,
+                shares::serve,
+                partitionThreads,
+                new WaitingCalls(settings.waitingPolls(), pressures));
+        queues = new QueuePlane(
+                context,
+                keys,
+                writes,
+                reader,
+                channels,
+                freshness,
+                threads.queues(),
+                new WaitingCalls(settings.waitingPolls(), pressures),
+                registry);
         imports = new ImportApi(context, freshness, new ImportWriter(env.time(), keys, disks), threads.retries());
         queueApi = new QueueApi(queues.router(), freshness);
         nodes = new NodeApi(
@@ -307,6 +331,7 @@ public final class DataPlane implements AutoCloseable {
             PlacementClaims placements,
             MasterKeys masterKeys,
             RemoteBlocks remote,
+            Pressures pressures,
             CollectorRegistry registry) {
         this(
                 settings,
@@ -324,6 +349,7 @@ public final class DataPlane implements AutoCloseable {
                 remote,
                 TierPlace.NONE,
                 ErasureParts.NONE,
+                pressures,
                 registry);
     }
 

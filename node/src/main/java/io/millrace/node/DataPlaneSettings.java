@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * @param batcher how log entries are made
  * @param linger least time between two log entries of small appends to a group; asked at each
  * @param peerTimeout how long a call to another node may take, besides what the client asked to wait
- * @param waitingPolls polls that may wait for records at once
+ * @param waitingPolls calls of each kind that may wait for one stream, queue or share group at once
  * @param queues how many tasks may wait for a thread
  * @param eventBytes most bytes of one pushed event; one block is always pushed
  * @param retentionInterval pause between two looks for expired records

@@ -144,6 +144,7 @@ final class NodeRole implements AutoCloseable {
                                 config.advertisedEndpoint(),
                                 channels,
                                 environment.time())),
+                context.pressures(),
                 context.metrics());
         context.metrics()
                 .register(

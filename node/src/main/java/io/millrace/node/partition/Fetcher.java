@@ -8,6 +8,7 @@ import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.node.cluster.Listening;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.serving.ServingContext;
+import io.millrace.node.serving.WaitingCalls;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
 import io.millrace.proto.api.v1.FetchBatchesResponse;
 import io.millrace.proto.api.v1.PartitionFetch;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Serves fetches. A waiting fetch holds a listener for each partition and a timer, but no thread and no records. Thread-safe. */
 final class Fetcher {
@@ -27,21 +27,20 @@ final class Fetcher {
     private final Lookups lookups;
     private final ShardReader reader;
     private final Executor wakeUps;
-    private final int maxWaiting;
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final WaitingCalls waiting;
 
     /**
      * Creates a fetcher.
      *
      * @param wakeUps runs fetches whose partitions have changed; may throw OVERLOADED
-     * @param maxWaiting the maximum number of waiting fetches; further ones are answered at once
+     * @param waiting limits the waiting fetches, by their first topic; further ones are answered at once
      */
-    Fetcher(ServingContext context, Lookups lookups, ShardReader reader, Executor wakeUps, int maxWaiting) {
+    Fetcher(ServingContext context, Lookups lookups, ShardReader reader, Executor wakeUps, WaitingCalls waiting) {
         this.context = context;
         this.lookups = lookups;
         this.reader = reader;
         this.wakeUps = wakeUps;
-        this.maxWaiting = maxWaiting;
+        this.waiting = waiting;
     }
 
     /**
@@ -128,8 +127,8 @@ final class Fetcher {
         }
 
         private boolean listen(List<Lookup> partitions) {
-            if (waiting.incrementAndGet() > maxWaiting) {
-                waiting.decrementAndGet();
+            String topic = partitions.isEmpty() ? "" : request.getPartitions(0).getStreamName();
+            if (!waiting.enter(topic)) {
                 return false;
             }
             listening = true;
@@ -151,7 +150,7 @@ final class Fetcher {
             var unused = response.whenComplete((done, failure) -> {
                 timer.cancel();
                 listeners.forEach(Listening::stop);
-                waiting.decrementAndGet();
+                waiting.leave(topic);
             });
             if (arrived) {
                 signal();

@@ -8,6 +8,7 @@ import io.millrace.node.cluster.MetadataFreshness;
 import io.millrace.node.peer.Replies;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.serving.ServingContext;
+import io.millrace.node.serving.WaitingCalls;
 import io.millrace.node.write.BatchWriter;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.AppendBatchesResponse;
@@ -52,7 +53,7 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
      * Creates the service.
      *
      * @param shares serves a call of a share group, whose wait ends when its future is completed
-     * @param maxWaiting the maximum number of waiting fetches
+     * @param waiting limits the waiting fetches
      */
     public PartitionApi(
             ServingContext context,
@@ -61,7 +62,7 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
             ShardReader reader,
             Function<ShareRecordsRequest, CompletableFuture<ShareRecordsResponse>> shares,
             Threads threads,
-            int maxWaiting) {
+            WaitingCalls waiting) {
         this.shares = shares;
         this.context = context;
         this.writer = writer;
@@ -70,7 +71,7 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
         searches = threads.searches();
 
         lookups = new Lookups(context, freshness, threads.wakeUps());
-        fetcher = new Fetcher(context, lookups, reader, threads.wakeUps(), maxWaiting);
+        fetcher = new Fetcher(context, lookups, reader, threads.wakeUps(), waiting);
         offsets = new PartitionOffsets(lookups, reader, threads.searches());
     }
 

@@ -20,6 +20,7 @@ import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.serving.OriginRecorder;
 import io.millrace.node.serving.ServingContext;
+import io.millrace.node.serving.WaitingCalls;
 import io.millrace.node.write.WritePath;
 import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.UpdateStreamSettingsRequest;
@@ -58,6 +59,7 @@ public final class QueuePlane implements AutoCloseable {
             Channels channels,
             MetadataFreshness freshness,
             Executor pool,
+            WaitingCalls calls,
             CollectorRegistry registry) {
         this.pool = pool;
         ClusterView view = context.view();
@@ -73,7 +75,7 @@ public final class QueuePlane implements AutoCloseable {
                 request -> updateStream(channels, view, request),
                 new OriginRecorder(view, channels));
         led = new LedQueues(view, catalog, this::lead);
-        router = new QueueRouter(view, context.env(), channels, catalog, led, pool);
+        router = new QueueRouter(view, context.env(), channels, catalog, led, pool, calls);
         QueueMaintenance maintenance = new QueueMaintenance(
                 view, catalog, led, writes, freshness, new QueueMetrics().register(registry), pool);
         timer = context.env().timers().every(MAINTENANCE_INTERVAL, new Coalesced(pool, maintenance::run)::request);

@@ -22,13 +22,13 @@ import io.millrace.node.peer.Origin;
 import io.millrace.node.peer.Routes;
 import io.millrace.node.queue.leader.LedQueue;
 import io.millrace.node.queue.leader.QueueDefinition;
+import io.millrace.node.serving.WaitingCalls;
 import io.millrace.proto.api.v1.QueueServiceGrpc;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -39,9 +39,6 @@ import java.util.function.Predicate;
  * is retried for a few seconds, so that clients rarely notice an election. Thread-safe.
  */
 public final class QueueRouter {
-
-    /** Bounds the receives that wait, and with them the tasks of all queues. */
-    private static final int MAX_CALLS = 20_000;
 
     private static final Duration MAX_RETRY_TIME = Duration.ofSeconds(5);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
@@ -61,16 +58,25 @@ public final class QueueRouter {
     private final QueueCatalog catalog;
     private final LedQueues led;
     private final Executor pool;
-    private final Semaphore calls = new Semaphore(MAX_CALLS);
+
+    /** Bounds the receives that wait, and with them the tasks of all queues. */
+    private final WaitingCalls calls;
 
     QueueRouter(
-            ClusterView view, Environment env, Channels channels, QueueCatalog catalog, LedQueues led, Executor pool) {
+            ClusterView view,
+            Environment env,
+            Channels channels,
+            QueueCatalog catalog,
+            LedQueues led,
+            Executor pool,
+            WaitingCalls calls) {
         this.view = view;
         this.env = env;
         this.channels = channels;
         this.catalog = catalog;
         this.led = led;
         this.pool = pool;
+        this.calls = calls;
     }
 
     /**
@@ -91,14 +97,22 @@ public final class QueueRouter {
 
     /** @param context the caller, its deadline and its cancellation */
     public <Q, A> CompletableFuture<A> route(Call<Q, A> call, Origin origin, Context context) {
-        if (!calls.tryAcquire()) {
+        // Waiting receives must leave room for the sends that would end their wait.
+        String kind = call.method().getBareMethodName() + " calls for queue " + call.queue();
+        if (!calls.enter(kind)) {
             return CompletableFuture.failedFuture(new MillraceException(
-                    ErrorCode.OVERLOADED,
-                    "This server is handling " + MAX_CALLS + " queue requests, which is its limit. Try again."));
+                    ErrorCode.OVERLOADED, "This server is handling too many " + kind + ". Try again."));
         }
         Routing<Q, A> routing = new Routing<>(call, origin, context);
         routing.attempt();
-        return routing.answer.whenComplete((answer, failure) -> calls.release());
+        return routing.answer.whenComplete((answer, failure) -> {
+            calls.leave(kind);
+            if (failure instanceof MillraceException known
+                    && known.code() == ErrorCode.OVERLOADED
+                    && call.method().equals(QueueServiceGrpc.getReceiveMessagesMethod())) {
+                calls.noteRejection();
+            }
+        });
     }
 
     /** The attempts of one call. One thread at a time. */

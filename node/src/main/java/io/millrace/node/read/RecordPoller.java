@@ -16,13 +16,13 @@ import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.serving.ServingContext;
+import io.millrace.node.serving.WaitingCalls;
 import io.millrace.node.shard.OpenTransaction;
 import io.millrace.node.shard.ShardOffsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToLongFunction;
 
 /**
@@ -43,15 +43,14 @@ public final class RecordPoller {
     private final ToLongFunction<GroupId> completeBefore;
     private final RemotePolls remote;
     private final Executor wakeUps;
-    private final int maxWaiting;
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final WaitingCalls waiting;
 
     /**
      * Creates a poller.
      *
      * @param completeBefore gives a time such that all earlier records of a group are applied here, or 0
      * @param wakeUps runs polls whose shard has changed; may read from disk and may throw OVERLOADED
-     * @param maxWaiting the maximum number of waiting polls; further ones are rejected with OVERLOADED
+     * @param waiting limits the waiting polls; further ones are rejected with OVERLOADED
      */
     public RecordPoller(
             ServingContext context,
@@ -59,14 +58,14 @@ public final class RecordPoller {
             ShardEnd ends,
             ToLongFunction<GroupId> completeBefore,
             Executor wakeUps,
-            int maxWaiting) {
+            WaitingCalls waiting) {
         this.context = context;
         this.reader = reader;
         this.ends = ends;
         this.completeBefore = completeBefore;
         this.remote = new RemotePolls(context);
         this.wakeUps = wakeUps;
-        this.maxWaiting = maxWaiting;
+        this.waiting = waiting;
     }
 
     /**
@@ -92,11 +91,6 @@ public final class RecordPoller {
         }
     }
 
-    /** Returns the number of waiting polls. */
-    public int waiting() {
-        return waiting.get();
-    }
-
     private CompletableFuture<ReadBatch> poll(LocalPoll poll) {
         long began = context.env().time().monotonicNanos();
         return attemptOrAsk(poll).thenCompose(first -> {
@@ -109,12 +103,12 @@ public final class RecordPoller {
     }
 
     private CompletableFuture<ReadBatch> await(LocalPoll poll) {
-        if (waiting.incrementAndGet() > maxWaiting) {
-            waiting.decrementAndGet();
+        String stream = poll.stream().name();
+        if (!waiting.enter(stream)) {
             return CompletableFuture.failedFuture(new MillraceException(
                     ErrorCode.OVERLOADED,
-                    "more than " + maxWaiting
-                            + " polls are waiting on this node; retry later, or poll without waiting"));
+                    "too many polls are waiting for stream " + stream
+                            + " on this node; retry later, or poll without waiting"));
         }
         boolean wasLeaving = isLeaving(poll);
         LongPoll<ReadBatch> wait = new LongPoll<>(
@@ -128,7 +122,7 @@ public final class RecordPoller {
                         context.env().timers(),
                         Duration.ofMillis(Math.min(
                                 poll.request().waitMillis(), wasLeaving ? LEAVING_WAIT_MILLIS : Integer.MAX_VALUE)))
-                .whenComplete((batch, failure) -> waiting.decrementAndGet());
+                .whenComplete((batch, failure) -> waiting.leave(stream));
     }
 
     private static boolean isLeaving(LocalPoll poll) {

@@ -15,6 +15,7 @@ import io.millrace.node.partition.PartitionRead;
 import io.millrace.node.partition.ZoneReads;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.serving.ServingContext;
+import io.millrace.node.serving.WaitingCalls;
 import io.millrace.node.sharestate.Claim;
 import io.millrace.node.sharestate.Holder;
 import io.millrace.proto.api.v1.FetchBatchesRequest;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -69,7 +69,7 @@ final class ShareCall {
             LedShares shares,
             ShardReader reader,
             Executor wakeUps,
-            Semaphore waiting) {}
+            WaitingCalls waiting) {}
 
     /** A partition of the request. It has no share if all its shards have expired. */
     private record Target(Lookup lookup, CompletableFuture<Optional<LedShare>> share) {}
@@ -316,7 +316,7 @@ final class ShareCall {
             failedBefore = true;
             expireAfter(ERROR_WAIT_MILLIS);
         }
-        if (!listening && node.waiting().tryAcquire()) {
+        if (!listening && node.waiting().enter(request.getGroupName())) {
             listening = true;
             List<AutoCloseable> listeners = new ArrayList<>();
             try {
@@ -326,7 +326,7 @@ final class ShareCall {
             } finally {
                 var unused = fetched.whenComplete((done, failure) -> {
                     listeners.forEach(Listening::stop);
-                    node.waiting().release();
+                    node.waiting().leave(request.getGroupName());
                 });
             }
             expireAfter(Math.min(request.getWaitMillis(), MAX_WAIT_MILLIS));

@@ -16,6 +16,7 @@ import io.millrace.node.partition.Lookups;
 import io.millrace.node.partition.PartitionApi;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.serving.ServingContext;
+import io.millrace.node.serving.WaitingCalls;
 import io.millrace.proto.api.v1.ShareRecordsRequest;
 import io.millrace.proto.api.v1.ShareRecordsResponse;
 import io.millrace.proto.internal.v1.MeasureShardsRequest;
@@ -23,7 +24,6 @@ import io.millrace.proto.internal.v1.MeasureShardsResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 
 /** Assembles what serves share groups on a node (ADR 0132). Thread-safe. */
 public final class SharePlane implements AutoCloseable {
@@ -45,7 +45,7 @@ public final class SharePlane implements AutoCloseable {
      * Creates the parts.
      *
      * @param callbacks runs short tasks, and must not reject them
-     * @param maxWaiting the maximum number of waiting calls; further ones are answered at once
+     * @param waiting limits the waiting calls; further ones are answered at once
      */
     public SharePlane(
             ServingContext context,
@@ -54,7 +54,7 @@ public final class SharePlane implements AutoCloseable {
             ShardReader reader,
             PartitionApi.Threads threads,
             Executor callbacks,
-            int maxWaiting) {
+            WaitingCalls waiting) {
         LedShares shares = new LedShares(context.env().time(), reader, callbacks, threads.searches());
         definitions = new ShareDefinitions(coordinator, context.env().time());
         node = new ShareCall.Node(
@@ -64,7 +64,7 @@ public final class SharePlane implements AutoCloseable {
                 shares,
                 reader,
                 threads.wakeUps(),
-                new Semaphore(maxWaiting));
+                waiting);
         measures = new ShareMeasures(context.view(), shares, reader.positions());
         sweeper = new ShareSweeper(context.view(), freshness, definitions, shares);
         ticks = context.env().timers().every(TICK, new Coalesced(callbacks, shares::tick)::request);

@@ -12,6 +12,7 @@ import io.millrace.common.grpc.Channels;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamStatus;
@@ -49,6 +50,8 @@ public final class ServingNode implements AutoCloseable {
 
     public final LateNews news;
     public final DataPlane plane;
+    public final Pressures pressures;
+
     private final Server server;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final String run;
@@ -58,6 +61,7 @@ public final class ServingNode implements AutoCloseable {
         this.run = run;
         cluster = new FakeCluster(id);
         Channels toOthers = this::channel;
+        pressures = new Pressures(env.time());
         news = new LateNews(cluster);
         plane = new DataPlane(
                 settings,
@@ -74,6 +78,7 @@ public final class ServingNode implements AutoCloseable {
                 },
                 MasterKeys.ofKeyring(() -> List.of("the passphrase of the tests"), env.random("keyring")),
                 RemoteBlocks.NONE,
+                pressures,
                 registry);
         try {
             server = InProcessServerBuilder.forName(run + "grpc:" + name)

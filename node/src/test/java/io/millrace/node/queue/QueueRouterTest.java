@@ -12,6 +12,8 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.MetadataRecords;
 import io.millrace.common.metadata.StreamStatus;
 import io.millrace.common.queue.Queues;
@@ -19,6 +21,7 @@ import io.millrace.node.fake.FakeCluster;
 import io.millrace.node.fake.ManualEnvironment;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.peer.Origin;
+import io.millrace.node.serving.WaitingCalls;
 import io.millrace.proto.api.v1.QueueServiceGrpc;
 import io.millrace.proto.api.v1.ReceiveMessagesRequest;
 import io.millrace.proto.api.v1.SendMessagesRequest;
@@ -38,6 +41,7 @@ class QueueRouterTest {
 
     private final ManualEnvironment env = new ManualEnvironment();
     private final FakeCluster cluster = new FakeCluster(new NodeId("self"));
+    private final Pressures pressures = new Pressures(env.time());
     private int attempts;
 
     @ParameterizedTest
@@ -61,11 +65,25 @@ class QueueRouterTest {
                 .isEqualTo(ErrorCode.NO_LEADER);
     }
 
+    @Test
+    void waitingReceivesLeaveRoomForSends() {
+        QueueRouter router = router(ErrorCode.NO_LEADER, ErrorCode.NO_LEADER);
+        for (int i = 0; i < 10; i++) {
+            var receive = start(
+                    router, QueueServiceGrpc.getReceiveMessagesMethod(), ReceiveMessagesRequest.getDefaultInstance());
+            assertThat(receive.isCompletedExceptionally()).isEqualTo(i >= 3);
+        }
+
+        assertThat(start(router, QueueServiceGrpc.getSendMessagesMethod(), SendMessagesRequest.getDefaultInstance()))
+                .isNotDone();
+        assertThat(pressures.count(Pressure.WAITING_CALLS)).isEqualTo(7);
+    }
+
     private ErrorCode send(ErrorCode first, ErrorCode later) {
         return route(QueueServiceGrpc.getSendMessagesMethod(), SendMessagesRequest.getDefaultInstance(), first, later);
     }
 
-    private <Q, A> ErrorCode route(MethodDescriptor<Q, A> method, Q request, ErrorCode first, ErrorCode later) {
+    private QueueRouter router(ErrorCode first, ErrorCode later) {
         cluster.learn(
                 Samples.cluster(),
                 Samples.node(LEADER),
@@ -84,10 +102,18 @@ class QueueRouterTest {
         LedQueues none = new LedQueues(cluster, catalog, (replica, queue) -> {
             throw new AssertionError("this node leads nothing");
         });
-        QueueRouter router = new QueueRouter(
-                cluster, env, endpoint -> new Failing(attempts++ == 0 ? first : later), catalog, none, Runnable::run);
+        return new QueueRouter(
+                cluster,
+                env,
+                endpoint -> new Failing(attempts++ == 0 ? first : later),
+                catalog,
+                none,
+                Runnable::run,
+                new WaitingCalls(3, pressures));
+    }
 
-        CompletableFuture<A> answer = router.route(
+    private static <Q, A> CompletableFuture<A> start(QueueRouter router, MethodDescriptor<Q, A> method, Q request) {
+        return router.route(
                 new QueueRouter.Call<>(
                         "jobs",
                         method,
@@ -97,6 +123,10 @@ class QueueRouterTest {
                         Duration.ZERO),
                 Origin.CLIENT,
                 Context.ROOT);
+    }
+
+    private <Q, A> ErrorCode route(MethodDescriptor<Q, A> method, Q request, ErrorCode first, ErrorCode later) {
+        CompletableFuture<A> answer = start(router(first, later), method, request);
         for (int i = 0; i < 10; i++) {
             env.advance(Duration.ofSeconds(1));
         }

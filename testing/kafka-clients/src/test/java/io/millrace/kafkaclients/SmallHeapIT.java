@@ -207,7 +207,9 @@ class SmallHeapIT {
                     statuses.add(new String(reader.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
                 }
                 assertThat(isAlive()).isTrue();
-                assertThat(statuses).as(server::logTail).contains("HTTP/1.1 200")
+                assertThat(statuses)
+                        .as(server::logTail)
+                        .contains("HTTP/1.1 200")
                         .hasSizeGreaterThan(1)
                         .isSubsetOf("HTTP/1.1 200", "HTTP/1.1 400", "HTTP/1.1 503");
             } finally {
