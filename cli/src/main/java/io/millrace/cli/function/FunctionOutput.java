@@ -94,6 +94,13 @@ final class FunctionOutput {
                             + stall.since().truncatedTo(ChronoUnit.SECONDS)
                             + (stall.server().isEmpty() ? "" : " on " + stall.server()) + ": " + stall.reason());
         }
+        if (function.stalled().stream().anyMatch(it -> it.reason().contains("at the batch of "))
+                && !settings.bisect()) {
+            row.accept(
+                    "",
+                    "To find the record that the handler rejects, run: millrace function update " + function.name()
+                            + " --bisect");
+        }
         return lines;
     }
 

@@ -114,6 +114,17 @@ final class BatchLane {
         return records;
     }
 
+    /** Names the batch that is called next. Any of its records may be the one that the handler rejects. The lane must not be empty. */
+    String describeBatch(int maxRecords) {
+        Retry retry = retries.peek();
+        List<EventRecord> batch = head(maxRecords, entry -> retry == null || entry.position.isBefore(retry.end()));
+        String first = entries.element().record.id();
+        return batch.size() <= 1
+                ? "record " + first
+                : "the batch of " + batch.size() + " records from " + first + " to "
+                        + batch.getLast().id();
+    }
+
     /** Makes the first records the batch that is called next. */
     void retry(int records, int attempts) {
         Position end = entries.stream()
@@ -141,7 +152,7 @@ final class BatchLane {
 
     void failed(StepResult result, long nowMillis) {
         failingSinceMillis = failingSinceMillis == 0 ? nowMillis : failingSinceMillis;
-        failure = QuotedText.shortened(result.reason(), Functions.MAX_REASON - 100);
+        failure = QuotedText.shortened(result.reason(), Functions.MAX_REASON - 200);
         failureStatus = result.status();
     }
 

@@ -465,9 +465,7 @@ public final class BatchPlan {
             if (lane.failingSinceMillis > 0 && (window != null || !lane.entries.isEmpty())) {
                 int attempts = Math.max(lane.attempts(), finalAttempts);
                 String reason = lane.obstacle.isEmpty() ? lane.failure : lane.obstacle;
-                String record = lane.entries.isEmpty()
-                        ? ""
-                        : "at record " + lane.entries.element().record.id() + ", ";
+                String record = lane.entries.isEmpty() ? "" : "at " + lane.describeBatch(rules.batchSize()) + ", ";
                 all.add(new Stall(
                         Stall.Cause.DESTINATION,
                         lane.failingSinceMillis,

@@ -207,7 +207,19 @@ class BatchPlanTest {
 
         assertThat(List.of(answer(StepResult.deferred("refused")), answer(StepResult.deferred("refused"))))
                 .containsOnly("CALL 01");
-        assertThat(plan.stall(now)).contains(new Stall(Stall.Cause.DESTINATION, now - 1000, "at record 0, refused"));
+        assertThat(plan.stall(now))
+                .contains(new Stall(
+                        Stall.Cause.DESTINATION, now - 1000, "at the batch of 2 records from 0 to 1, refused"));
+    }
+
+    @Test
+    void aStallNamesTheFailedBatchAndNotTheRecordsBehindIt() {
+        use(new BatchRules(4, 0, 1, 5, 0, false, 0, true, true));
+        take(0, 1, 2);
+        var unused = answer(ERROR);
+        take(3);
+
+        assertThat(plan.stall(now).orElseThrow().reason()).startsWith("at the batch of 3 records from 0 to 2, ");
     }
 
     @Test
