@@ -3,12 +3,14 @@ package io.millrace.cli;
 import io.millrace.client.DeliveryClient;
 import io.millrace.client.DeliveryDescription;
 import io.millrace.client.DeliveryDescription.Status;
+import io.millrace.client.FailedRecords;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectDestination;
 import io.millrace.client.RecordDecoding;
 import io.millrace.client.RecordEnvelope;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.RetriedErrors;
+import io.millrace.client.RetryDescription;
 import io.millrace.client.SearchDestination;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -150,7 +152,34 @@ public final class FakeDeliveries implements DeliveryClient {
 
     @Override
     public Optional<RetriedErrors> retryErrors(String name, String after) {
-        return errors.stream().filter(it -> it.object().compareTo(after) > 0).findFirst();
+        throw new UnsupportedOperationException();
+    }
+
+    /** How the next retry ends. */
+    public RetryDescription.State retryEnd = RetryDescription.State.COMPLETED;
+
+    @Override
+    public RetryDescription startRetry(String name) {
+        return new RetryDescription("1", "a", RetryDescription.State.RUNNING, 0, 0, 0, "", "");
+    }
+
+    @Override
+    public Optional<RetryDescription> describeRetry(String name, String id) {
+        return Optional.of(new RetryDescription(
+                id,
+                "a",
+                retryEnd,
+                errors.size(),
+                errors.stream().mapToLong(RetriedErrors::delivered).sum(),
+                errors.stream().mapToLong(RetriedErrors::left).sum(),
+                errors.isEmpty() ? "" : errors.getLast().reason(),
+                ""));
+    }
+
+    @Override
+    public Optional<FailedRecords> countErrors(String name) {
+        return Optional.of(
+                new FailedRecords(errors.stream().mapToLong(RetriedErrors::left).sum(), false));
     }
 
     @Override

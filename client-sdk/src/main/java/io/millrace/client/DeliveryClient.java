@@ -151,13 +151,59 @@ public interface DeliveryClient {
     /**
      * Retries the records in the next error object of a delivery, using the current definition of the delivery. Records
      * that still cannot be delivered remain in the error output. To retry all errors, call this method repeatedly, passing
-     * the object name from the previous result, until the result is empty. A call may take minutes.
+     * the object name from the previous result, until the result is empty. A call may take minutes. Prefer {@link #startRetry}, which
+     * never overlaps with another retry.
      *
      * @param name the name of the delivery
      * @param after the object name from the previous result, or an empty string to start with the first object
      * @return the outcome for the object, or empty if there are no more objects
-     * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if the bucket cannot be read,
+     * @throws io.millrace.common.error.MillraceException with INVALID_ARGUMENT if the bucket cannot be read or such a retry is running,
      *     RESOURCE_IN_USE until an upgrade from 0.2.0 is finalized, or UNSUPPORTED if the server does not have the {@code delivery} role
      */
     Optional<RetriedErrors> retryErrors(String name, String after);
+
+    /**
+     * Has a server retry the whole error output of a delivery. The retry goes on if this client closes.
+     *
+     * @param name the name of the delivery
+     * @return the new retry, or the one that is already running
+     * @throws MillraceException with RESOURCE_IN_USE until an upgrade from 0.2.0 is finalized
+     */
+    default RetryDescription startRetry(String name) {
+        throw new UnsupportedOperationException("startRetry");
+    }
+
+    /**
+     * Describes a retry of a delivery's error output.
+     *
+     * @param name the name of the delivery
+     * @param id the ID of the retry, or an empty string for the running or latest one
+     * @return the retry, or empty if no ID is given and the servers remember none
+     * @throws MillraceException with UNAVAILABLE while a server that may be running it does not respond
+     */
+    default Optional<RetryDescription> describeRetry(String name, String id) {
+        return Optional.empty();
+    }
+
+    /**
+     * Makes the running retry of a delivery end after its current object.
+     *
+     * @param name the name of the delivery
+     * @return that retry, or else the latest one that the servers remember
+     */
+    default Optional<RetryDescription> stopRetry(String name) {
+        return Optional.empty();
+    }
+
+    /**
+     * Counts the undelivered records in the error output of a delivery, which a server reads from the bucket.
+     *
+     * @param name the name of the delivery
+     * @return the count, or empty if the server is too old to count
+     * @throws MillraceException with UNAVAILABLE if the bucket cannot be read, or UNSUPPORTED if the server does not have the
+     *     {@code delivery} role
+     */
+    default Optional<FailedRecords> countErrors(String name) {
+        return Optional.empty();
+    }
 }

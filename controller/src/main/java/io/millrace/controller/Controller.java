@@ -345,7 +345,7 @@ public final class Controller implements AutoCloseable {
     }
 
     /** Falls back to the last persisted time between a restart of all servers and their first heartbeats. */
-    private long nowMillis() {
+    long nowMillis() {
         ClusterTime kept = image().cluster().time();
         return env.time().clusterTime().isKnown() || !kept.isKnown()
                 ? env.time().wallMillis()
@@ -378,6 +378,7 @@ public final class Controller implements AutoCloseable {
                         stateMachine::coordination,
                         coordination.stalls(),
                         coordination.undelivered(),
+                        channels,
                         env,
                         config.sealing()),
                 new SchemaApi(face, calls, stateMachine::registry),

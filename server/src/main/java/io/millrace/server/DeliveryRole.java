@@ -12,13 +12,18 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.grpc.Channels;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.grpc.Reply;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.delivery.DeliveryEngine;
 import io.millrace.delivery.DeliveryErasures;
+import io.millrace.delivery.retry.RetryRunner;
 import io.millrace.delivery.sink.Places;
 import io.millrace.delivery.sink.ReservedFolders;
 import io.millrace.functions.FunctionEngine;
 import io.millrace.functions.call.FailureEnvelopes;
+import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliveryRetry;
+import io.millrace.proto.api.v1.DeliveryRetryRequest;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.FailureDestination;
 import io.millrace.proto.api.v1.FunctionServiceGrpc;
@@ -33,12 +38,15 @@ import io.millrace.proto.api.v1.ReportFunctionResponse;
 import io.millrace.proto.api.v1.RetryErrorsRequest;
 import io.millrace.proto.api.v1.RetryErrorsResponse;
 import io.millrace.proto.api.v1.UpdateQueueRequest;
+import io.millrace.proto.internal.v1.ControlRetriesRequest;
+import io.millrace.proto.internal.v1.ControlRetriesResponse;
 import io.millrace.proto.storage.v1.SuccessfulBackup;
 import io.millrace.server.config.ServerConfig;
 import io.millrace.server.config.TlsConfig;
 import io.millrace.server.erasure.OutputSearch;
 import io.millrace.server.grpc.ClusterSecret;
 import io.millrace.workers.WorkInProgress;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -57,6 +65,8 @@ final class DeliveryRole implements AutoCloseable {
     private final Places places;
     private final FunctionEngine functions;
     private final OutputSearch outputs;
+    private final RetryRunner retries;
+    private final Channels channels;
     private @Nullable MillraceClient client;
 
     /**
@@ -74,6 +84,8 @@ final class DeliveryRole implements AutoCloseable {
         this.config = config;
         this.context = context;
         this.image = image;
+        this.channels = channels;
+        retries = new RetryRunner(context.environment().time()::wallMillis);
         DeliveryArns names =
                 new DeliveryArns(config.gateway().region(), config.gateway().accountId());
         EndpointKeys secrets = new EndpointKeys(sealing, context.environment().random("function-progress"));
@@ -172,20 +184,65 @@ final class DeliveryRole implements AutoCloseable {
         } catch (MillraceException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return engine.retryErrors(request.getName(), request.getAfter()).handle((outcome, failure) -> {
-            if (failure != null) {
-                return RetryErrorsResponse.newBuilder()
-                        .setReason(String.valueOf(GrpcErrors.unwrap(failure).getMessage()))
-                        .build();
-            }
-            return outcome.map(it -> RetryErrorsResponse.newBuilder()
-                            .setObject(it.object())
-                            .setDelivered(it.delivered())
-                            .setLeft(it.left())
-                            .setReason(it.reason())
-                            .build())
-                    .orElseGet(RetryErrorsResponse::getDefaultInstance);
-        });
+        return requireNoRetry(request.getName())
+                .thenCompose(none -> engine.retryErrors(request.getName(), request.getAfter()))
+                .handle((outcome, failure) -> {
+                    if (failure != null) {
+                        return RetryErrorsResponse.newBuilder()
+                                .setReason(String.valueOf(
+                                        GrpcErrors.unwrap(failure).getMessage()))
+                                .build();
+                    }
+                    return outcome.map(it -> RetryErrorsResponse.newBuilder()
+                                    .setObject(it.object())
+                                    .setDelivered(it.delivered())
+                                    .setLeft(it.left())
+                                    .setReason(it.reason())
+                                    .build())
+                            .orElseGet(RetryErrorsResponse::getDefaultInstance);
+                });
+    }
+
+    /** If the controllers cannot tell, the lease of each object still keeps two runs consistent. */
+    private CompletableFuture<Void> requireNoRetry(String name) {
+        return Reply.<DeliveryRetry>to(reply -> DeliveryServiceGrpc.newStub(channels.to(config.advertisedEndpoint()))
+                        .withDeadlineAfter(REPORT_SECONDS, TimeUnit.SECONDS)
+                        .describeDeliveryRetry(
+                                DeliveryRetryRequest.newBuilder().setName(name).build(), reply))
+                .exceptionally(unknown -> DeliveryRetry.getDefaultInstance())
+                .thenAccept(retry -> {
+                    if (Deliveries.isRunning(retry)) {
+                        throw new IllegalStateException("A server is already retrying the errors of " + name
+                                + ". Watch it with `millrace delivery retry-errors " + name + "`.");
+                    }
+                });
+    }
+
+    ControlRetriesResponse control(ControlRetriesRequest request) {
+        String id = request.getDeliveryId();
+        Optional<Delivery> delivery = delivery(id);
+        if (request.getAction() == ControlRetriesRequest.Action.ACTION_START) {
+            retries.start(
+                    id,
+                    request.getRetryId(),
+                    after -> engine.retryErrors(
+                            delivery(id)
+                                    .orElseThrow(() -> new IllegalStateException("the delivery was deleted"))
+                                    .getName(),
+                            after));
+        } else if (request.getAction() == ControlRetriesRequest.Action.ACTION_STOP) {
+            retries.stop(id, request.getRetryId());
+        }
+        return ControlRetriesResponse.newBuilder()
+                .addAllRetries(retries.of(id))
+                .setVersion(delivery.map(Delivery::getVersion).orElse(0L))
+                .build();
+    }
+
+    private Optional<Delivery> delivery(String id) {
+        return Deliveries.in(image.get()).stream()
+                .filter(it -> it.getId().equals(id))
+                .findFirst();
     }
 
     CompletableFuture<ListErrorsResponse> listErrors(ListErrorsRequest request) {

@@ -210,6 +210,8 @@ public final class Server implements AutoCloseable {
         internal.add(new IdentityApi(identity).bindService());
         OutputErasureApi outputs = new OutputErasureApi(config.has(Role.DELIVERY));
         internal.add(outputs.bindService());
+        RetryRunnerApi retries = new RetryRunnerApi();
+        internal.add(retries.bindService());
         internal.replaceAll(service -> ServerInterceptors.intercept(service, calls));
         roles.node().ifPresent(role -> closing.push(role::close));
         List<ServerServiceDefinition> open = roles.openServices(controllers, channels);
@@ -298,6 +300,7 @@ public final class Server implements AutoCloseable {
                     new DeliveryRole(config, context, channels, live::sealing, roles.usableImage(cluster));
             closing.push(deliveries::close);
             deliveryErrors.begin(deliveries);
+            retries.begin(deliveries);
             outputs.begin(deliveries.outputs());
         }
         closing.push(() -> leave(raft, roles));

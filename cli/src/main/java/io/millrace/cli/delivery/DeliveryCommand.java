@@ -10,17 +10,18 @@ import io.millrace.cli.option.WaitOptions;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.Json;
-import io.millrace.cli.terminal.ProgressDisplay;
 import io.millrace.cli.terminal.Table;
+import io.millrace.client.DeliveryClient;
 import io.millrace.client.DeliveryDescription;
 import io.millrace.client.DeliveryFormat;
+import io.millrace.client.FailedRecords;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectCompression;
 import io.millrace.client.ObjectDestination;
 import io.millrace.client.RecordDecoding;
 import io.millrace.client.RecordEnvelope;
 import io.millrace.client.RemoteDestination;
-import io.millrace.client.RetriedErrors;
+import io.millrace.client.RetryDescription;
 import io.millrace.client.StartPosition;
 import java.io.IOException;
 import java.io.InputStream;
@@ -246,12 +247,17 @@ public final class DeliveryCommand {
 
     @Command(
             name = "list",
-            description = "List the deliveries.",
+            description = "List the deliveries, with the number of failed records in their error outputs.",
             footer = {"", "Examples:", "  millrace delivery list"})
     int list(@Mixin ConnectionOptions connection, @Mixin OutputOption output) throws IOException {
         return connection.run(cluster -> {
             List<DeliveryDescription> all = cluster.deliveries().list();
-            return output.print(all.stream().map(DeliveryCommand::json).toList(), () -> table(all));
+            Map<String, FailedRecords> failed = DeliveryErrors.count(connection, cluster.deliveries(), all);
+            return output.print(
+                    all.stream()
+                            .map(it -> DeliveryErrors.with(json(it), Optional.ofNullable(failed.get(it.name()))))
+                            .toList(),
+                    () -> table(all, failed));
         });
     }
 
@@ -263,7 +269,10 @@ public final class DeliveryCommand {
             throws IOException {
         return connection.run(cluster -> {
             DeliveryDescription it = cluster.deliveries().describe(named.name);
-            Map<String, Object> json = json(it);
+            Optional<FailedRecords> failed =
+                    Optional.ofNullable(DeliveryErrors.count(connection, cluster.deliveries(), List.of(it))
+                            .get(it.name()));
+            Map<String, Object> json = DeliveryErrors.with(json(it), failed);
             cluster.deliveries().describeTable(named.name).ifPresent(table -> {
                 json.put("dataFiles", table.dataFiles());
                 json.put("deleteFiles", table.deleteFiles());
@@ -414,38 +423,30 @@ public final class DeliveryCommand {
     @Command(
             name = "retry-errors",
             description = "Retry the records in a delivery's error output, using its current definition. Records "
-                    + "that fail again remain there.",
+                    + "that fail again remain there. A server runs the retry, which goes on if you interrupt the command. "
+                    + "If one is running already, the command watches it.",
             footer = {"", "Examples:", "  millrace delivery retry-errors archive"})
-    int retryErrors(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin Named named)
+    int retryErrors(
+            @Mixin ConnectionOptions connection,
+            @Mixin OutputOption output,
+            @Mixin Named named,
+            @Option(
+                            names = "--stop",
+                            description = "Make the running retry end after its current object, and wait for that.")
+                    boolean stop)
             throws IOException {
         return connection.run(cluster -> {
-            long objects = 0;
-            long delivered = 0;
-            long left = 0;
-            String reason = "";
-            try (ProgressDisplay progress = connection.progress("delivering again", ProgressDisplay.Unit.ITEMS)) {
-                Optional<RetriedErrors> next = cluster.deliveries().retryErrors(named.name, "");
-                while (next.isPresent()) {
-                    RetriedErrors object = next.get();
-                    objects++;
-                    delivered += object.delivered();
-                    left += object.left();
-                    reason = reason.isEmpty() ? object.reason() : reason;
-                    progress.update(delivered, 0, objects + " objects, " + left + " records left");
-                    next = cluster.deliveries().retryErrors(named.name, object.object());
-                }
-            }
-            Map<String, Object> json = Json.object();
-            json.put("objects", objects);
-            json.put("delivered", delivered);
-            json.put("left", left);
-            json.put("reason", reason);
-            String line = objects == 0
-                    ? "there are no records in the error output of " + named.name
-                    : delivered + " records from " + objects + " objects were delivered, and " + left + " remain"
-                            + (reason.isEmpty() ? "" : ": " + reason);
-            output.print(json, () -> List.of(line));
-            return reason.isEmpty() ? ExitCode.OK : ExitCode.REFUSED;
+            DeliveryClient client = cluster.deliveries();
+            RetryDescription running = stop
+                    ? client.stopRetry(named.name)
+                            .filter(RetryDescription::isRunning)
+                            .orElseThrow(() -> CommandFailure.refused("no retry of " + named.name + " is running"))
+                    : client.startRetry(named.name);
+            RetryDescription ended = DeliveryErrors.watch(connection, client, named.name, running);
+            output.print(DeliveryErrors.json(ended), () -> List.of(DeliveryErrors.line(named.name, ended)));
+            boolean isComplete = ended.state() == RetryDescription.State.COMPLETED
+                    && ended.reason().isEmpty();
+            return stop || isComplete ? ExitCode.OK : ExitCode.REFUSED;
         });
     }
 
@@ -506,10 +507,15 @@ public final class DeliveryCommand {
         return it.endpoint().isEmpty() ? it.destination().bucket() : it.endpoint();
     }
 
-    private static List<String> table(List<DeliveryDescription> deliveries) {
-        Table table = Table.of("NAME", "STREAM", "BUCKET", "STATUS", "REASON");
-        deliveries.forEach(
-                it -> table.row(it.name(), it.stream(), place(it), it.status().name(), it.reason()));
+    private static List<String> table(List<DeliveryDescription> deliveries, Map<String, FailedRecords> failed) {
+        Table table = Table.of("NAME", "STREAM", "BUCKET", "STATUS", ">ERRORS", "REASON");
+        deliveries.forEach(it -> table.row(
+                it.name(),
+                it.stream(),
+                place(it),
+                it.status().name(),
+                DeliveryErrors.text(Optional.ofNullable(failed.get(it.name()))),
+                it.reason()));
         return table.lines();
     }
 

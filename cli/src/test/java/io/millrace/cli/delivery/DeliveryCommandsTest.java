@@ -13,6 +13,7 @@ import io.millrace.client.ObjectDestination;
 import io.millrace.client.PostgresDestination;
 import io.millrace.client.RedshiftDestination;
 import io.millrace.client.RetriedErrors;
+import io.millrace.client.RetryDescription;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.SearchDestination.Rotation;
 import io.millrace.client.SplunkDestination;
@@ -171,6 +172,18 @@ class DeliveryCommandsTest {
         cli.cluster.deliveries.errors.add(new RetriedErrors("b", 1, 2, "not JSON"));
         assertThat(cli.run("delivery", "retry-errors", "lake")).isEqualTo(ExitCode.REFUSED);
         assertThat(cli.out).contains("4 records from 2 objects were delivered, and 2 remain: not JSON");
+        assertThat(cli.run("delivery", "list")).isZero();
+        assertThat(cli.out).containsPattern("ACTIVE +2");
+    }
+
+    @Test
+    void aRetryThatHasNotTriedEveryObjectIsNoSuccess() {
+        create();
+        for (RetryDescription.State end : List.of(RetryDescription.State.STOPPED, RetryDescription.State.INTERRUPTED)) {
+            cli.cluster.deliveries.retryEnd = end;
+            assertThat(cli.run("delivery", "retry-errors", "lake")).isEqualTo(ExitCode.REFUSED);
+            assertThat(cli.out).containsIgnoringCase(end.name()).doesNotContain("no records");
+        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.millrace.common.env.RandomSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
+import io.millrace.common.grpc.Channels;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.calls.AdminCalls;
 import io.millrace.controller.command.MetadataCommands;
@@ -72,6 +73,7 @@ public final class DeliveryApi implements BindableService {
     private final EndpointKeys endpointKeys;
     private final Stalls stalls;
     private final ReportedTables tables;
+    private final DeliveryRetries retries;
     private final UndeliveredRecords undelivered;
     private final RandomSource random;
 
@@ -87,6 +89,7 @@ public final class DeliveryApi implements BindableService {
             Supplier<CoordinationState> groups,
             Stalls stalls,
             UndeliveredRecords undelivered,
+            Channels channels,
             Environment env,
             Supplier<SealingKeys> sealing) {
         this.backend = backend;
@@ -95,6 +98,7 @@ public final class DeliveryApi implements BindableService {
         this.endpointKeys = new EndpointKeys(sealing, env.random("endpoint-keys"));
         this.stalls = stalls;
         this.tables = new ReportedTables(env.time());
+        this.retries = new DeliveryRetries(cycle::possibleServers, channels);
         this.undelivered = undelivered;
         this.random = env.random("delivery-ids");
     }
@@ -135,6 +139,15 @@ public final class DeliveryApi implements BindableService {
                                 AdminCommands.tags(request.getTagsMap()),
                                 request.getRemovedKeysList()),
                         this::changed)
+                .readLater(
+                        DeliveryServiceGrpc.getStartDeliveryRetryMethod(),
+                        request -> retries.start(find(request.getName()), drawId()))
+                .readLater(
+                        DeliveryServiceGrpc.getDescribeDeliveryRetryMethod(),
+                        request -> retries.describe(find(request.getName()), request.getId()))
+                .readLater(
+                        DeliveryServiceGrpc.getStopDeliveryRetryMethod(),
+                        request -> retries.stop(find(request.getName()), request.getId()))
                 .build();
     }
 

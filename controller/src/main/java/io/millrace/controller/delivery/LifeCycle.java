@@ -4,6 +4,7 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.metadata.Definitions;
+import io.millrace.common.metadata.NodeInfo;
 import io.millrace.controller.calls.AdminBackend;
 import io.millrace.controller.command.MetadataCommands;
 import io.millrace.controller.coordination.CoordinationState;
@@ -86,6 +87,18 @@ record LifeCycle(String kind, AdminBackend backend, Supplier<CoordinationState> 
     boolean isKnownToLackServers() {
         Liveness heard = backend.liveness();
         return time.monotonicNanos() - heard.sinceNanos() > heard.timeoutNanos() && !hasServers();
+    }
+
+    /** Returns the servers that may run deliveries, which include those that a new leader has not heard yet. */
+    List<NodeInfo> possibleServers() {
+        Liveness heard = backend.liveness();
+        long nowNanos = time.monotonicNanos();
+        return backend.image().nodes().values().stream()
+                .filter(node -> heard.isAlive(node.id(), nowNanos))
+                .filter(node -> heard.report(node.id())
+                        .map(report -> report.roles().contains("delivery"))
+                        .orElse(true))
+                .toList();
     }
 
     /** Returns whether a running server has the role that runs deliveries and functions. */

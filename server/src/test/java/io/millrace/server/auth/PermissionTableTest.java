@@ -34,6 +34,7 @@ import io.millrace.proto.internal.v1.NodeServiceGrpc;
 import io.millrace.proto.internal.v1.OutputErasureServiceGrpc;
 import io.millrace.proto.internal.v1.PurgeServiceGrpc;
 import io.millrace.proto.internal.v1.QueueTransferServiceGrpc;
+import io.millrace.proto.internal.v1.RetryRunnerServiceGrpc;
 import io.millrace.proto.internal.v1.SettingsServiceGrpc;
 import io.millrace.proto.internal.v1.ShareGroupServiceGrpc;
 import io.millrace.proto.internal.v1.SweepServiceGrpc;
@@ -67,6 +68,7 @@ class PermissionTableTest {
             MembershipServiceGrpc.getServiceDescriptor(),
             NodeServiceGrpc.getServiceDescriptor(),
             OutputErasureServiceGrpc.getServiceDescriptor(),
+            RetryRunnerServiceGrpc.getServiceDescriptor(),
             PurgeServiceGrpc.getServiceDescriptor(),
             SweepServiceGrpc.getServiceDescriptor(),
             MoveServiceGrpc.getServiceDescriptor(),

@@ -2,12 +2,14 @@ package io.millrace.client.internal.admin;
 
 import io.millrace.client.DeliveryClient;
 import io.millrace.client.DeliveryDescription;
+import io.millrace.client.FailedRecords;
 import io.millrace.client.NewDelivery;
 import io.millrace.client.ObjectDestination;
 import io.millrace.client.RecordDecoding;
 import io.millrace.client.RecordEnvelope;
 import io.millrace.client.RemoteDestination;
 import io.millrace.client.RetriedErrors;
+import io.millrace.client.RetryDescription;
 import io.millrace.client.SearchDestination;
 import io.millrace.client.TableDescription;
 import io.millrace.client.internal.net.BlockingCalls;
@@ -16,11 +18,15 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.proto.api.v1.DeleteDeliveryRequest;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryErrorServiceGrpc;
+import io.millrace.proto.api.v1.DeliveryRetry;
+import io.millrace.proto.api.v1.DeliveryRetryRequest;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc.DeliveryServiceStub;
 import io.millrace.proto.api.v1.DescribeDeliveryRequest;
 import io.millrace.proto.api.v1.ListDeliveriesRequest;
 import io.millrace.proto.api.v1.ListDeliveriesResponse;
+import io.millrace.proto.api.v1.ListErrorsRequest;
+import io.millrace.proto.api.v1.ListErrorsResponse;
 import io.millrace.proto.api.v1.PauseDeliveryRequest;
 import io.millrace.proto.api.v1.ResumeDeliveryRequest;
 import io.millrace.proto.api.v1.RetryErrorsRequest;
@@ -39,6 +45,9 @@ public final class GrpcDeliveryClient extends ServiceCalls<DeliveryServiceStub> 
 
     /** A function may take 5 minutes, and an endpoint 3. */
     private static final Duration LONGEST_RETRY = Duration.ofMinutes(15);
+
+    /** A list of deliveries must not wait long for a bucket that is down. */
+    private static final Duration LONGEST_COUNT = Duration.ofSeconds(5);
 
     private final BlockingCalls calls;
 
@@ -180,5 +189,51 @@ public final class GrpcDeliveryClient extends ServiceCalls<DeliveryServiceStub> 
                 ? Optional.empty()
                 : Optional.of(new RetriedErrors(
                         answer.getObject(), answer.getDelivered(), answer.getLeft(), answer.getReason()));
+    }
+
+    @Override
+    public RetryDescription startRetry(String name) {
+        return retry(call(retryRequest(name, ""), DeliveryServiceStub::startDeliveryRetry))
+                .orElseThrow();
+    }
+
+    @Override
+    public Optional<RetryDescription> describeRetry(String name, String id) {
+        return retry(read(retryRequest(name, id), DeliveryServiceStub::describeDeliveryRetry));
+    }
+
+    @Override
+    public Optional<RetryDescription> stopRetry(String name) {
+        return retry(call(retryRequest(name, ""), DeliveryServiceStub::stopDeliveryRetry));
+    }
+
+    private static DeliveryRetryRequest retryRequest(String name, String id) {
+        return DeliveryRetryRequest.newBuilder().setName(name).setId(id).build();
+    }
+
+    private static Optional<RetryDescription> retry(DeliveryRetry retry) {
+        return Optional.of(retry)
+                .filter(it -> !it.getId().isEmpty())
+                .map(it -> new RetryDescription(
+                        it.getId(),
+                        it.getServer(),
+                        RetryDescription.State.valueOf(it.getState().name().replace("STATE_", "")),
+                        it.getObjects(),
+                        it.getDelivered(),
+                        it.getLeft(),
+                        it.getReason(),
+                        it.getFailure()));
+    }
+
+    @Override
+    public Optional<FailedRecords> countErrors(String name) {
+        ListErrorsResponse listed = calls.call(
+                LONGEST_COUNT,
+                (channel, left, reply) -> DeliveryErrorServiceGrpc.newStub(channel)
+                        .withDeadlineAfter(left.toNanos(), TimeUnit.NANOSECONDS)
+                        .listErrors(ListErrorsRequest.newBuilder().setName(name).build(), reply));
+        return Optional.of(listed)
+                .filter(ListErrorsResponse::hasRecordCount)
+                .map(it -> new FailedRecords(it.getRecordCount(), it.getMoreRecords()));
     }
 }

@@ -82,9 +82,7 @@ public record FailedRecord(ConsumerRecord record, int number, Stage stage, Optio
                         Stage.STORED,
                         deliveryId);
             }
-            String origin =
-                    read.path("esDocumentId").asText(read.path("recordId").asText());
-            Matcher known = ORIGIN.matcher(origin);
+            Matcher known = origin(read);
             boolean isKnown = known.matches();
             ConsumerRecord record = new ConsumerRecord(
                     isKnown && known.group(1) != null ? known.group(1) : stream,
@@ -104,6 +102,17 @@ public record FailedRecord(ConsumerRecord record, int number, Stage stage, Optio
         } catch (IOException e) {
             throw new IllegalArgumentException("it is not JSON: " + e.getMessage(), e);
         }
+    }
+
+    private static Matcher origin(JsonNode line) {
+        return ORIGIN.matcher(
+                line.path("esDocumentId").asText(line.path("recordId").asText()));
+    }
+
+    /** Returns the sequence number that a line names, alone or in the ID of its record, or an empty string. */
+    public static String sequenceNumber(JsonNode line) {
+        Matcher origin = origin(line);
+        return line.path("sequenceNumber").asText(origin.matches() ? origin.group(2) : "");
     }
 
     static SequenceNumber madeUp(int place) {

@@ -10,6 +10,7 @@ import io.millrace.delivery.format.ObjectBytes;
 import io.millrace.delivery.name.ReceiptNames;
 import io.millrace.delivery.shard.FailedLoads;
 import io.millrace.delivery.shard.RetriedRange;
+import io.millrace.delivery.shard.StagedRange;
 import io.millrace.delivery.shard.Target;
 import io.millrace.objectstore.ObjectStore;
 import io.millrace.objectstore.ObjectStoreException;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -82,18 +84,20 @@ public final class ErrorListing {
         retried.removeIf(object -> !isDone.getOrDefault(object, false));
         objects.removeAll(retried);
         retried.removeIf(object -> FailedLoads.isReport(target.output(), object));
+        ListErrorsResponse.Builder listing = ListErrorsResponse.newBuilder()
+                .setIncomplete(incomplete)
+                .setRecordCount(0)
+                .setMoreRecords(incomplete || objects.size() > MAX_OBJECTS);
         List<DeliveryError> errors = new ArrayList<>();
         for (String object : Stream.concat(latest(objects).stream(), latest(retried).stream())
                 .toList()) {
             Optional<RetryReceipt> receipt =
                     isDone.containsKey(object) ? new RetryLease(store, "", object).read(MAX_BYTES) : Optional.empty();
-            if (errors.addAll(errors(store, target, source, object, receipt))) {
+            if (errors.addAll(errors(store, target, source, object, receipt, listing))) {
                 objects.add(object);
             }
         }
-        return ListErrorsResponse.newBuilder()
-                .setObjectCount(objects.size())
-                .setIncomplete(incomplete)
+        return listing.setObjectCount(objects.size())
                 .addAllErrors(
                         errors.stream().sorted(LATEST_FIRST).limit(MAX_ERRORS).toList())
                 .build();
@@ -132,8 +136,14 @@ public final class ErrorListing {
                 .toList();
     }
 
+    /** Returns the last errors of an object, and adds its counts to the listing. */
     private static List<DeliveryError> errors(
-            ObjectStore store, Target target, ErrorSource source, String object, Optional<RetryReceipt> receipt) {
+            ObjectStore store,
+            Target target,
+            ErrorSource source,
+            String object,
+            Optional<RetryReceipt> receipt,
+            ListErrorsResponse.Builder listing) {
         ObjectBytes stored = new ObjectBytes();
         // A retry may have deleted the object since it was listed.
         try (InputStream in = store.read(object, 0, MAX_BYTES).orElseGet(InputStream::nullInputStream)) {
@@ -144,21 +154,41 @@ public final class ErrorListing {
             throw new ObjectStoreException("cannot read the object " + object + ": " + e.getMessage(), e);
         }
         Deque<DeliveryError> errors = new ArrayDeque<>();
-        Stream<String> lines = plain(stored, target).lines();
-        receipt.map(it -> open(lines, it, source))
-                .orElse(lines)
-                .flatMap(line -> error(source, object, line).stream())
-                .forEach(error -> {
-                    errors.addFirst(error);
-                    if (errors.size() > MAX_ERRORS) {
-                        errors.removeLast();
-                    }
-                });
-        if (receipt.filter(it ->
-                        it.staged().stream().anyMatch(range -> range.lines().length() == 0))
-                .isPresent()) {
+        String text = plain(stored, target);
+        if (stored.length() >= MAX_BYTES || !text.endsWith("\n")) {
+            listing.setMoreRecords(true);
+        }
+        boolean isForeign = false;
+        Iterator<JsonNode> entries = receipt.map(it -> open(text.lines(), it, source))
+                .orElseGet(text::lines)
+                .flatMap(line -> entry(line).stream())
+                .iterator();
+        while (entries.hasNext()) {
+            JsonNode entry = entries.next();
+            if (source.isForeign(entry)) {
+                isForeign = true;
+                continue;
+            }
+            // The report of a failed load stands for all its records.
+            listing.setRecordCount(
+                    listing.getRecordCount() + entry.path("records").asLong(1));
+            errors.addFirst(error(object, entry));
+            if (errors.size() > MAX_ERRORS) {
+                errors.removeLast();
+            }
+        }
+        long interrupted = receipt.stream()
+                .flatMap(it -> it.staged().stream())
+                .filter(range -> range.lines().length() == 0)
+                .mapToLong(StagedRange::records)
+                .sum();
+        if (interrupted > 0) {
+            listing.setRecordCount(listing.getRecordCount() + interrupted);
             errors.add(notice(object, RetriedRange.INTERRUPTED));
+        } else if (errors.isEmpty() && isForeign) {
+            listing.setForeignObjectCount(listing.getForeignObjectCount() + 1);
         } else if (errors.isEmpty() && receipt.filter(RetryReceipt::isDone).isEmpty()) {
+            listing.setMoreRecords(true);
             errors.add(notice(object, "The object does not begin with a readable error of this delivery."));
         }
         return List.copyOf(errors);
@@ -198,20 +228,23 @@ public final class ErrorListing {
         return plain.toString(StandardCharsets.UTF_8);
     }
 
-    private static Optional<DeliveryError> error(ErrorSource source, String object, String line) {
+    private static Optional<JsonNode> entry(String line) {
         try {
-            return Optional.of(JSON.readTree(line))
-                    .filter(json -> json.has("errorMessage") && !source.isForeign(json))
-                    .map(json -> DeliveryError.newBuilder()
-                            .setObject(object)
-                            .setArrivalMillis(json.path("arrivalTimestamp").asLong())
-                            .setSequenceNumber(text(json, "sequenceNumber"))
-                            .setCode(text(json, "errorCode"))
-                            .setMessage(text(json, "errorMessage"))
-                            .build());
+            return Optional.of(JSON.readTree(line)).filter(json -> json.has("errorMessage"));
         } catch (IOException notJson) {
             return Optional.empty();
         }
+    }
+
+    private static DeliveryError error(String object, JsonNode entry) {
+        return DeliveryError.newBuilder()
+                .setObject(object)
+                .setArrivalMillis(entry.path("arrivalTimestamp").asLong())
+                .setSequenceNumber(QuotedText.shortened(FailedRecord.sequenceNumber(entry), MAX_TEXT))
+                .setPartitionKey(text(entry, "partitionKey"))
+                .setCode(text(entry, "errorCode"))
+                .setMessage(text(entry, "errorMessage"))
+                .build();
     }
 
     private static String text(JsonNode json, String member) {

@@ -144,9 +144,10 @@ class ErrorRetryTest {
                 ObjectStore.Traits.NONE);
         Target later = TestShard.target(Compression.NONE);
 
-        assertThat(ErrorListing.of(shard.store, later, new ErrorSource("s", 0)).getErrorsList())
-                .singleElement()
-                .returns("", DeliveryError::getSequenceNumber);
+        assertThat(ErrorListing.of(shard.store, later, new ErrorSource("s", 0)))
+                .returns(0, ListErrorsResponse::getErrorsCount)
+                .returns(0L, ListErrorsResponse::getRecordCount)
+                .returns(1, ListErrorsResponse::getForeignObjectCount);
         Outcome outcome =
                 shard.retry(environment, later, Steps.NONE).next("s", "").orElseThrow();
         assertThat(outcome.reason()).contains("an earlier delivery of this name");
@@ -214,7 +215,7 @@ class ErrorRetryTest {
                 .isEmpty();
         assertThat(failed.store.lines("data/")).hasSize(2);
         assertThat(ErrorListing.of(failed.store, TRANSFORMED, new ErrorSource("s", 0)))
-                .isEqualTo(ListErrorsResponse.getDefaultInstance());
+                .isEqualTo(ListErrorsResponse.newBuilder().setRecordCount(0).build());
     }
 
     @Test

@@ -3,11 +3,15 @@ package io.millrace.access.service;
 import static io.millrace.access.service.Call.call;
 import static io.millrace.access.service.IndirectPermissions.UPDATE_DESTINATION;
 
+import io.grpc.MethodDescriptor;
 import io.millrace.access.Permission;
 import io.millrace.access.ResourceNames;
 import io.millrace.access.service.PublicService.Handler;
+import io.millrace.common.feature.FeatureLevels;
 import io.millrace.proto.api.v1.CreateDeliveryRequest;
 import io.millrace.proto.api.v1.DeliveryKind;
+import io.millrace.proto.api.v1.DeliveryRetry;
+import io.millrace.proto.api.v1.DeliveryRetryRequest;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DescribeDeliveryRequest;
@@ -113,9 +117,22 @@ final class DeliveryActions {
             call(DeliveryServiceGrpc.getTagDeliveryMethod(), Effect.QUOTES)
                     .needsSome(TAGS, DeliveryActions::tagging, (it, names) -> names.delivery(it.getName()))
                     .changingTags(it -> it.getTagsMap(), it -> it.getRemovedKeysList())
-                    .logs("name tags removed_keys"));
+                    .logs("name tags removed_keys"),
+            retry(DeliveryServiceGrpc.getStartDeliveryRetryMethod()).logs("name id"),
+            retry(DeliveryServiceGrpc.getDescribeDeliveryRetryMethod()).routine(),
+            retry(DeliveryServiceGrpc.getStopDeliveryRetryMethod()));
 
     private DeliveryActions() {}
+
+    /** The reason in each response may quote a record. */
+    private static Call<DeliveryRetryRequest> retry(MethodDescriptor<DeliveryRetryRequest, DeliveryRetry> method) {
+        return call(method, Effect.READS)
+                .needs("millrace:RetryDeliveryErrors", (it, names) -> names.delivery(it.getName()))
+                .needsComputed(
+                        List.of(IndirectPermissions.READ_SOURCE),
+                        (it, names) -> IndirectPermissions.readSourceOf(it.getName(), names))
+                .since(FeatureLevels.RETRY_RECEIPTS, "the receipts that retry-errors writes");
+    }
 
     private static List<Permission> withSchemas(List<Permission> source, DeliverySpec spec, ResourceNames names) {
         List<Permission> schemas =

@@ -8,6 +8,8 @@ import io.millrace.common.metadata.Definitions;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliveryRetry;
+import io.millrace.proto.api.v1.DeliveryRetryOrBuilder;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.IcebergTable;
@@ -144,5 +146,11 @@ public final class Deliveries {
                 throw new IllegalArgumentException(
                         "definition stage " + definition.getStageValue() + " is not supported by this version");
         };
+    }
+
+    /** Returns whether a retry may still send records. */
+    public static boolean isRunning(DeliveryRetryOrBuilder retry) {
+        return retry.getState() == DeliveryRetry.State.STATE_RUNNING
+                || retry.getState() == DeliveryRetry.State.STATE_STOPPING;
     }
 }

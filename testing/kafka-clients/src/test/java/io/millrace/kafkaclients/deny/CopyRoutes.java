@@ -9,6 +9,7 @@ import io.millrace.proto.api.v1.CreateFunctionRequest;
 import io.millrace.proto.api.v1.DeleteDeliveryRequest;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryErrorServiceGrpc;
+import io.millrace.proto.api.v1.DeliveryRetryRequest;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DeliverySpec;
 import io.millrace.proto.api.v1.DeliveryStatus;
@@ -178,6 +179,11 @@ final class CopyRoutes {
         intruder.attempt(
                 DeliveryErrorServiceGrpc.getRetryErrorsMethod(),
                 RetryErrorsRequest.newBuilder().setName(name).build());
+        DeliveryRetryRequest retry =
+                DeliveryRetryRequest.newBuilder().setName(name).build();
+        intruder.attempt(DeliveryServiceGrpc.getStartDeliveryRetryMethod(), retry);
+        intruder.attempt(DeliveryServiceGrpc.getDescribeDeliveryRetryMethod(), retry);
+        intruder.attempt(DeliveryServiceGrpc.getStopDeliveryRetryMethod(), retry);
         intruder.attempt(
                 DeliveryServiceGrpc.getPauseDeliveryMethod(),
                 PauseDeliveryRequest.newBuilder().setName(name).build());
