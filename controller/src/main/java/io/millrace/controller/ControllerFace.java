@@ -129,6 +129,7 @@ record ControllerFace(
                         Kind.MIRROR.ofAll(controller.mirrors().problems(image())),
                         Kind.RESTORE.ofAll(MirrorStreams.unfinishedRestores(image())),
                         Kind.ERASURE.ofAll(ErasureLedger.unreadableStreams(image())),
+                        Kind.SLOW_ERASURE.ofAll(ErasureLedger.overdue(image(), controller.nowMillis())),
                         Kind.BALANCER.ofAll(balancer.report().imbalances()),
                         Kind.PLACEMENT.ofAll(duties.imbalances()),
                         controller.purger().findings(image()),

@@ -52,6 +52,7 @@ public record Finding(Kind kind, String text) {
         EARLY_PURGE(Level.WARNING),
         BACKUP(Level.WARNING),
         PRUNING(Level.WARNING),
+        SLOW_ERASURE(Level.WARNING),
         RESTORE(Level.WARNING),
         IDLE_GROUPS(Level.WARNING),
         AUTHOR(Level.WARNING),

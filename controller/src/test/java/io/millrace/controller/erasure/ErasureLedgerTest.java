@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.millrace.common.erasure.ErasureBounds;
 import io.millrace.common.erasure.KeyHashes;
 import io.millrace.common.error.ErrorCode;
+import io.millrace.common.metadata.ErasureLedger;
 import io.millrace.common.metadata.ErasureLedger.Row;
 import io.millrace.controller.cluster.command.BackupCommands;
 import io.millrace.controller.command.World;
@@ -56,6 +57,23 @@ class ErasureLedgerTest {
         long young = erase(10, true, "bea").getNumber();
         world.accept(EXPIRE);
         assertThat(world.image().erasures().all()).extracting(Row::number).containsExactly(young);
+    }
+
+    @Test
+    void anErasureThatAFollowerLacksForAnHourIsOverdue() {
+        world.accept(follow(mirror()));
+        long number = erase(10, true, "ann").getNumber();
+        assertThat(ErasureLedger.overdue(world.image(), world.nowMillis())).isEmpty();
+
+        world.wait(World.DAY);
+        assertThat(ErasureLedger.overdue(world.image(), world.nowMillis()))
+                .singleElement()
+                .asString()
+                .startsWith("An erasure in stream s is not finished")
+                .contains("west lacks it");
+
+        world.accept(follow(mirror().setReceived(number).setApplied(number)));
+        assertThat(ErasureLedger.overdue(world.image(), world.nowMillis())).isEmpty();
     }
 
     @Test

@@ -9,9 +9,11 @@ import io.millrace.proto.storage.v1.ErasureGone;
 import io.millrace.proto.storage.v1.ErasureRecord;
 import io.millrace.proto.storage.v1.FormerOutputs;
 import io.millrace.proto.storage.v1.MetadataRecord;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
@@ -33,6 +35,9 @@ public record ErasureLedger(
         TreePMap<Long, FormerOutputs> formerOutputs) {
     public static final ErasureLedger NONE =
             new ErasureLedger(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+
+    private static final Duration OVERDUE = Duration.ofHours(1);
+    private static final int MAX_OVERDUE = 20;
 
     /**
      * An entry. It stays encoded, because its objects would take several times the memory.
@@ -114,6 +119,39 @@ public record ErasureLedger(
                 .flatMap(uid -> image.stream(uid).stream())
                 .map(ErasureLedger::unreadable)
                 .toList();
+    }
+
+    /** Returns a sentence for some of the streams with an erasure that the servers, a mirror or a place of backups should long have. */
+    public static List<String> overdue(MetadataImage image, long nowMillis) {
+        ErasureLedger ledger = image.erasures();
+        return ledger.rows().keySet().stream()
+                .flatMap(uid -> image.stream(uid).stream())
+                .flatMap(stream -> ledger
+                        .lacking(stream.uid(), nowMillis - OVERDUE.toMillis())
+                        .map(obstacle -> "An erasure in stream " + DeletedStreams.publicName(stream)
+                                + " is not finished after an hour, because " + obstacle
+                                + ". See `millrace erasure list`.")
+                        .stream())
+                .limit(MAX_OVERDUE)
+                .toList();
+    }
+
+    private Optional<String> lacking(long streamUid, long beforeMillis) {
+        List<Row> old = rows.getOrDefault(streamUid, TreePMap.empty()).values().stream()
+                .filter(row -> row.recordedMillis() < beforeMillis)
+                .toList();
+        if (old.stream().anyMatch(row -> row.state() == ErasureEntry.State.STATE_PENDING)) {
+            return Optional.of("the servers have not applied it");
+        }
+        return followersOf(streamUid).stream()
+                .filter(follower -> {
+                    // A backup is never changed, so its place only has to store the entry.
+                    long done = follower.getStreamUid() == 0 ? follower.getReceived() : follower.getApplied();
+                    return old.stream()
+                            .anyMatch(row -> row.number() > done && row.entry().getNeededNumber() > done);
+                })
+                .findFirst()
+                .map(follower -> follower.getName() + " lacks it");
     }
 
     /** Returns the places of backups, and the mirrors of a stream. */
