@@ -1,6 +1,7 @@
 package io.millrace.cli.access;
 
 import io.millrace.cli.connection.ConnectionOptions;
+import io.millrace.cli.input.Confirmation;
 import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.Json;
 import io.millrace.cli.terminal.Table;
@@ -82,9 +83,14 @@ public final class AccessKeyCommand {
     int delete(
             @Mixin ConnectionOptions connection,
             @Mixin OutputOption output,
-            @Parameters(paramLabel = "ID", description = "ID of the access key.") String id)
+            @Parameters(paramLabel = "ID", description = "ID of the access key.") String id,
+            @Mixin Confirmation confirm)
             throws IOException {
         return connection.run(cluster -> {
+            confirm.ask(
+                    connection.terminal(),
+                    "Deleting the last administrator's key can lock everybody out. Delete access key " + id + "?",
+                    "nothing was deleted");
             cluster.admin().deleteAccessKey(id);
             return output.print(
                     Map.of("id", id, "status", "DELETED"), () -> List.of("access key " + id + " is deleted"));

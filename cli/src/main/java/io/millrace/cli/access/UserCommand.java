@@ -182,6 +182,24 @@ public final class UserCommand {
     }
 
     @Command(
+            name = "join",
+            description = "Add a user to a group.",
+            footer = {"", "Examples:", "  millrace user join ada analysts"})
+    int join(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin Membership membership)
+            throws IOException {
+        return membership.change(connection, output, true);
+    }
+
+    @Command(
+            name = "leave",
+            description = "Remove a user from a group.",
+            footer = {"", "Examples:", "  millrace user leave ada analysts"})
+    int leave(@Mixin ConnectionOptions connection, @Mixin OutputOption output, @Mixin Membership membership)
+            throws IOException {
+        return membership.change(connection, output, false);
+    }
+
+    @Command(
             name = "trust",
             description = "Show, set or remove the trust policy of a role, which says who may assume it.",
             footer = {
@@ -314,6 +332,31 @@ public final class UserCommand {
                 List<String> policies = new ArrayList<>(before.policies());
                 change.accept(before.name(), policies);
                 IdentityDescription after = new IdentityDescription(before.name(), policies, before.groups());
+                cluster.access().putIdentity(after);
+                return show(output, after);
+            });
+        }
+    }
+
+    /** One group of one user. */
+    static final class Membership {
+
+        @Parameters(index = "0", paramLabel = "NAME", description = NAME)
+        private String name = "";
+
+        @Parameters(index = "1", paramLabel = "GROUP", description = "Name of the group, without group/.")
+        private String group = "";
+
+        int change(ConnectionOptions connection, OutputOption output, boolean joins) throws IOException {
+            return connection.run(cluster -> {
+                IdentityDescription before = existing(cluster.access(), name);
+                List<String> groups = new ArrayList<>(before.groups());
+                if (joins && !groups.contains(group)) {
+                    groups.add(group);
+                } else if (!joins && !groups.remove(group)) {
+                    throw CommandFailure.refused(before.name() + " is not in group " + group + "; it is in " + groups);
+                }
+                IdentityDescription after = new IdentityDescription(before.name(), before.policies(), groups);
                 cluster.access().putIdentity(after);
                 return show(output, after);
             });

@@ -10,12 +10,14 @@ import io.millrace.cli.option.OutputOption;
 import io.millrace.cli.terminal.CommandFailure;
 import io.millrace.cli.terminal.ExitCode;
 import io.millrace.cli.terminal.Human;
+import io.millrace.cli.terminal.Times;
 import io.millrace.client.QueueClient;
 import io.millrace.client.QueueDescription;
 import io.millrace.client.QueueSettings;
 import io.millrace.client.QueueStats;
 import io.millrace.client.StartPosition;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.queue.Queues;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -132,9 +134,11 @@ public final class QueueCommand {
         }
         connection.declare(files -> files.changed(DeclaredQueue.class, queue.name(), DeclaredQueue::new)
                 .update(options.settings()));
-        return connection.run(cluster -> output.print(
-                QueueViews.json(cluster.queues().update(queue.name(), options.settings())),
-                () -> List.of("queue '" + queue.name() + "' is updated")));
+        return connection.run(cluster -> {
+            QueueDescription updated = cluster.queues().update(queue.name(), options.settings());
+            pendingRetention(cluster, updated).ifPresent(connection::remark);
+            return output.print(QueueViews.json(updated), () -> List.of("queue '" + queue.name() + "' is updated"));
+        });
     }
 
     @Command(
@@ -158,8 +162,39 @@ public final class QueueCommand {
             throws IOException {
         return connection.run(cluster -> {
             QueueViews.Counted counted = counted(cluster, cluster.queues().describe(queue.name()));
+            pendingRetention(cluster, counted.queue()).ifPresent(connection::remark);
             return output.print(QueueViews.json(counted), () -> QueueViews.details(counted));
         });
+    }
+
+    private static Optional<String> pendingRetention(Cluster cluster, QueueDescription queue) {
+        if (queue.stream().isPresent()) {
+            return Optional.empty();
+        }
+        try {
+            return cluster.admin()
+                    .describeRetention(Queues.ownStream(queue.name()))
+                    .graceEnd()
+                    .map(end -> "The new retention deletes older messages from " + Times.of(end)
+                            + " on. Change it back before then to keep them.");
+        } catch (MillraceException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /** Names the queues whose dead letters go to this one, as far as the caller may list them. */
+    private static Optional<String> useAsDeadLetterQueue(Cluster cluster, String name) {
+        try {
+            List<String> sources = cluster.queues().list().stream()
+                    .filter(it -> it.settings().deadLetterQueue().equals(Optional.of(name)))
+                    .map(QueueDescription::name)
+                    .toList();
+            return Optional.of("Queue '" + name + "' is the dead-letter queue of " + String.join(", ", sources)
+                            + ", whose dead letters have nowhere to go without it.")
+                    .filter(it -> !sources.isEmpty());
+        } catch (MillraceException unknown) {
+            return Optional.empty();
+        }
     }
 
     /** A queue that cannot be counted, for example because it has no leader, is still shown. */
@@ -245,6 +280,7 @@ public final class QueueCommand {
             @Mixin Confirmation confirm)
             throws IOException {
         return connection.run(cluster -> {
+            useAsDeadLetterQueue(cluster, queue.name()).ifPresent(connection::remark);
             confirm.ask(
                     connection.terminal(),
                     "Delete queue '" + queue.name() + "' with all its messages?",

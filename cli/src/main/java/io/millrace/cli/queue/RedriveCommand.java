@@ -103,6 +103,10 @@ final class RedriveCommand implements Callable<Integer> {
             throw CommandFailure.usage("--rate applies only to moves between queues");
         }
         long restored = queues.restoreAll(queue.name());
+        if (restored == 0 && queues.describe(queue.name()).stream().isEmpty()) {
+            connection.remark("No queue has '" + queue.name()
+                    + "' as its dead-letter queue. To move its messages, name their destination with --to QUEUE.");
+        }
         return output.print(
                 Map.of("restored", restored), () -> List.of(Human.count(restored, "dead letter") + " restored"));
     }

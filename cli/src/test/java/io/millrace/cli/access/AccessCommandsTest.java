@@ -47,6 +47,13 @@ class AccessCommandsTest {
                 .containsExactly(new IdentityDescription("user/billing", List.of("Consumer", "Producer"), List.of()));
         assertThat(cli.run("user", "list")).isZero();
         assertThat(cli.out).contains("user/billing").contains("Consumer, Producer");
+        assertThat(cli.run("user", "join", "billing", "old")).isZero();
+        assertThat(cli.run("user", "join", "billing", "new")).isZero();
+        assertThat(cli.run("user", "leave", "billing", "old")).isZero();
+        assertThat(cli.run("user", "leave", "billing", "old")).isEqualTo(ExitCode.REFUSED);
+        assertThat(cli.cluster.access.identities())
+                .containsExactly(
+                        new IdentityDescription("user/billing", List.of("Consumer", "Producer"), List.of("new")));
     }
 
     @Test
