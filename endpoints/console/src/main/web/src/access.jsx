@@ -2,6 +2,7 @@ import { useContext, useState } from 'preact/hooks';
 import { Acls } from './acls.jsx';
 import { call, get, post, usePoll } from './api.js';
 import { count, time, word } from './format.js';
+import { FirstOf, NotAllowed } from './partial.jsx';
 import { Search } from './streams.jsx';
 import { Action, Command, Copy, Delete, Empty, Field, Me, Page, Panel, Stale, State, Table, Waiting } from './ui.jsx';
 
@@ -18,18 +19,28 @@ function userFields({ name, policies, groups }, all) {
   ];
 }
 
-/** What makes of a user what the window says. The command line does not change groups. */
+/** Returns the commands that give a user the policies and groups in the dialog. They add before they remove. */
 function changes(user, values) {
-  const name = word(shown(user.name));
+  const each = (verb, some, others) => some.filter((one) => !others.includes(one)).map((one) => `user ${verb} ${word(shown(user.name))} ${word(one)}`);
   const policies = split(values.policies);
   const groups = split(values.groups);
-  if (groups.join() !== user.groups.join()) {
-    return [`user delete ${name}`, `user create ${name}${flags('policy', policies)}${flags('group', groups)}`];
-  }
+  return [...each('attach', policies, user.policies), ...each('join', groups, user.groups), ...each('detach', user.policies, policies), ...each('leave', user.groups, groups)];
+}
+
+const LOCKOUT = 'Make sure that somebody else can still administer the cluster, because nobody can undo this otherwise.';
+
+/** Whether a change may take an administrator's rights away. */
+const demotes = (user, { policies, groups }) =>
+  user.isAdministrator && !split(policies).includes('Administrator') && (user.policies.includes('Administrator') || user.groups.some((group) => !split(groups).includes(group)));
+
+function keyConsequences(key, { administratorKeys }) {
   return [
-    ...policies.filter((policy) => !user.policies.includes(policy)).map((policy) => `user attach ${name} ${word(policy)}`),
-    ...user.policies.filter((policy) => !policies.includes(policy)).map((policy) => `user detach ${name} ${word(policy)}`),
-  ];
+    'Calls that it signs are refused at once.',
+    key.isOwn && 'You are signed in with this key, so your session ends.',
+    key.isAdministrator && administratorKeys === 1 && `It is the last administrator's key in this list. ${LOCKOUT}`,
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 function Password({ user, reload }) {
@@ -46,6 +57,7 @@ function Password({ user, reload }) {
         kind="small"
         title={`Set the password of ${name}`}
         text={`Kafka clients and clients of the schema registry sign in with it.${hasPassword ? ' It replaces the current password.' : ''}`}
+        destroys={hasPassword ? name : undefined}
         via={(body) => post('password', body)}
         fields={[
           { name: 'password', label: 'New password', type: 'password', required: true },
@@ -62,6 +74,7 @@ function Password({ user, reload }) {
         kind="small quiet-danger"
         title={`Delete the password of ${name}`}
         text="This ends the connections that used it."
+        destroys={name}
         run="AccessService/AlterPasswords"
         request={() => ({ user: name, removeAll: true })}
         command={() => `user password delete ${word(name)}`}
@@ -91,20 +104,22 @@ function Users({ data, reload }) {
   return (
     <Panel title="Users" aside={create}>
       {data.identities.length ? (
-        <Table label="Users" head={['Name', 'Policies', '>ACLs', '-Password', '-User groups', 'Actions']}>
+        <Table cards label="Users" head={['Name', 'Policies', '>ACLs', 'Password', 'User groups', 'Actions']}>
           {data.identities.map((user) => (
             <tr key={user.name}>
               <td>{shown(user.name)}</td>
               <td class="text">{user.policies.join(', ') || <span class="soft">none</span>}</td>
               <td class="number">{user.acls === undefined ? '?' : count(user.acls)}</td>
-              <td class="extra">{user.kafkaName && (user.hasPassword ? 'set' : <span class="soft">{user.hasPassword === false ? 'none' : '?'}</span>)}</td>
-              <td class="extra">{user.groups.join(', ')}</td>
+              <td>{user.kafkaName && (user.hasPassword ? 'set' : <span class="soft">{user.hasPassword === false ? 'none' : '?'}</span>)}</td>
+              <td>{user.groups.join(', ')}</td>
               <td class="buttons">
                 <Action
                   may={user.may.change}
                   label="Change"
                   kind="small"
                   title={`Change ${shown(user.name)}`}
+                  text={(values) => demotes(user, values) && `This can take away an administrator's rights. ${LOCKOUT}`}
+                  destroys={(values) => (demotes(user, values) ? shown(user.name) : undefined)}
                   run="AccessService/PutIdentity"
                   fields={userFields(user, data.policies)}
                   request={({ policies, groups }) => ({ identity: { name: user.name, policies: split(policies), groups: split(groups) } })}
@@ -118,7 +133,7 @@ function Users({ data, reload }) {
                   name={shown(user.name)}
                   kind="small"
                   may={user.may.remove}
-                  text="It may do nothing any more."
+                  text={`It loses its policies and groups.${user.isAdministrator ? ` It is an administrator. ${LOCKOUT}` : ''}`}
                   run="AccessService/DeleteIdentity"
                   request={() => ({ name: user.name })}
                   command={() => `user delete ${word(shown(user.name))}`}
@@ -131,6 +146,7 @@ function Users({ data, reload }) {
       ) : (
         <Empty>{data.allIdentities ? 'Nobody has that in the name.' : 'No users yet. A key without a user may do everything.'}</Empty>
       )}
+      <FirstOf shown={data.identities.length} matching={data.matchingIdentities} what="users" />
     </Panel>
   );
 }
@@ -173,12 +189,12 @@ function Keys({ data, reload }) {
         </div>
       )}
       {data.keys.length ? (
-        <Table label="Access keys" head={['Key', 'User', '-For', '-Made', 'Actions']}>
+        <Table cards label="Access keys" head={['Key', 'User', 'For', '-Made', 'Actions']}>
           {data.keys.map((key) => (
             <tr key={key.id}>
               <td class="mono">{key.id}</td>
               <td>{key.user || <State level="warn">everything</State>}</td>
-              <td class="extra">{key.description}</td>
+              <td class="text">{key.description}</td>
               <td class="extra">{time(key.createdMillis)}</td>
               <td>
                 <Delete
@@ -186,7 +202,7 @@ function Keys({ data, reload }) {
                   name={key.id}
                   kind="small"
                   may={key.may.remove}
-                  text="Calls that it signs are refused at once."
+                  text={keyConsequences(key, data)}
                   run="AccountService/DeleteAccessKey"
                   request={() => ({ id: key.id })}
                   command={() => `access-key delete ${key.id}`}
@@ -199,6 +215,7 @@ function Keys({ data, reload }) {
       ) : (
         <Empty>{data.allKeys ? 'No key has that in its name.' : 'No access keys yet.'}</Empty>
       )}
+      <FirstOf shown={data.keys.length} matching={data.matchingKeys} what="keys" />
     </Panel>
   );
 }
@@ -212,7 +229,7 @@ const EXAMPLE = JSON.stringify(
 function Policies({ data, reload }) {
   const { may } = data;
   const [open, setOpen] = useState();
-  const show = async (name) => setOpen(open?.name === name ? undefined : await get('policy', { name }));
+  const show = async (name) => setOpen(open?.name === name ? undefined : await get('policy', { name }).catch((error) => ({ name, error })));
   const put = (label, name, document) => (
     <Action
       key={name}
@@ -220,6 +237,8 @@ function Policies({ data, reload }) {
       label={label}
       kind="small"
       title={name ? `Change ${name}` : 'Create a policy'}
+      text={name && 'The new document replaces the present one, which is not kept. It applies to all users of the policy at once.'}
+      destroys={name}
       run="AccessService/PutPolicy"
       fields={[
         ...(name ? [] : [{ name: 'name', label: 'Name', required: true }]),
@@ -269,25 +288,29 @@ function Policies({ data, reload }) {
           open?.name === policy.name && (
             <tr key={`${policy.name} document`} class="detail">
               <td colSpan={3}>
-                <pre>{open.document}</pre>
-                {!policy.builtIn && put('Change', policy.name, open.document)}
+                {open.error ? <Waiting error={open.error} /> : <pre>{open.document}</pre>}
+                {!policy.builtIn && !open.error && put('Change', policy.name, open.document)}
               </td>
             </tr>
           ),
         ])}
       </Table>
+      <FirstOf shown={data.policies.length} matching={data.matchingPolicies} what="policies" />
     </Panel>
   );
 }
 
-function Simulate() {
+/** An outcome is shown only for the question in the form, and only until this page changes any permissions. */
+function Simulate({ edits }) {
   const { region, account } = useContext(Me);
   const [values, setValues] = useState({
     principal: '',
     action: 'kinesis:PutRecord',
     resource: `arn:aws:kinesis:${region}:${account}:stream/*`,
   });
-  const [outcome, setOutcome] = useState();
+  const [answer, setAnswer] = useState();
+  const outcome = answer?.values === values && answer.edits === edits ? answer.outcome : undefined;
+  const setOutcome = (result) => setAnswer({ values, edits, outcome: result });
   const set = (name) => (event) => setValues({ ...values, [name]: event.target.value });
   const ask = async (event) => {
     event.preventDefault();
@@ -329,7 +352,12 @@ function Simulate() {
 
 export function Access() {
   const [text, setText] = useState('');
-  const { data, error, reload } = usePoll('access', { q: text }, 30);
+  const { data, error, reload: load } = usePoll('access', { q: text }, 30);
+  const [edits, setEdits] = useState(0);
+  const reload = () => {
+    setEdits(edits + 1);
+    load();
+  };
   return (
     <Page title="Access">
       <div class="tools">
@@ -341,10 +369,10 @@ export function Access() {
       ) : (
         <>
           <Users data={data} reload={reload} />
-          {data.acls ? <Acls data={data} reload={reload} /> : <p class="notice soft">ACLs and passwords are not shown, because you lack millrace:DescribeAcls.</p>}
-          {data.keys && <Keys data={data} reload={reload} />}
-          {data.policies && <Policies data={data} reload={reload} />}
-          {data.may.simulate && <Simulate />}
+          {data.acls ? <Acls data={data} reload={reload} /> : <NotAllowed to="see ACLs and passwords">That requires millrace:DescribeAcls.</NotAllowed>}
+          {data.keys ? <Keys data={data} reload={reload} /> : <NotAllowed to="see access keys" />}
+          {data.policies ? <Policies data={data} reload={reload} /> : <NotAllowed to="see policies" />}
+          {data.may.simulate && <Simulate edits={edits} />}
         </>
       )}
     </Page>

@@ -1,4 +1,5 @@
-import { count, word } from './format.js';
+import { word } from './format.js';
+import { FirstOf } from './partial.jsx';
 import { Action, Empty, Panel, State, Table } from './ui.jsx';
 
 const TYPES = { TOPIC: ['Topic', 'topic'], GROUP: ['Consumer group', 'group'], TRANSACTIONAL_ID: ['Transactional ID', 'transactional-id'], CLUSTER: ['Cluster'] };
@@ -68,7 +69,7 @@ export function Acls({ data, reload }) {
   return (
     <Panel title="ACLs" aside={create}>
       {acls.length ? (
-        <Table label="ACLs" head={['Principal', 'Effect', 'Operation', 'Resource', '-Host', 'Actions']}>
+        <Table cards label="ACLs" head={['Principal', 'Effect', 'Operation', 'Resource', 'Host', 'Actions']}>
           {acls.map(({ isUnknownUser, ...acl }) => (
             <tr key={JSON.stringify(acl)}>
               <td class="text">
@@ -79,7 +80,7 @@ export function Acls({ data, reload }) {
               </td>
               <td>{label(acl.operation)}</td>
               <td class="text">{resource(acl)}</td>
-              <td class="extra">{acl.host === '*' ? <span class="soft">any</span> : acl.host}</td>
+              <td>{acl.host === '*' ? <span class="soft">any</span> : acl.host}</td>
               <td class="buttons">
                 <Action
                   may={may.removeAcl}
@@ -100,11 +101,7 @@ export function Acls({ data, reload }) {
       ) : (
         <Empty>{allAcls ? 'No ACL has that in its principal or resource.' : 'There are no ACLs.'}</Empty>
       )}
-      {matchingAcls > acls.length && (
-        <p class="soft">
-          These are the first {count(acls.length)} of {count(matchingAcls)} ACLs. Search to see others.
-        </p>
-      )}
+      <FirstOf shown={acls.length} matching={matchingAcls} what="ACLs" />
     </Panel>
   );
 }

@@ -6,7 +6,7 @@ import { Action, Empty, Page, Panel, Stale, State, Table, Waiting } from './ui.j
 function Moves({ moves }) {
   if (!moves.length) return <Empty>No partition is moving.</Empty>;
   return (
-    <Table label="Moves" head={['Stream', '>Partition', '->From group', '>To group', 'Phase', '->Offsets left']}>
+    <Table cards label="Moves" head={['Stream', '>Partition', '->From group', '>To group', 'Phase', '->Offsets left']}>
       {moves.map((move) => (
         <tr key={`${move.stream}/${move.partition}/${move.phase}`}>
           <td class="text">
@@ -15,7 +15,7 @@ function Moves({ moves }) {
           <td class="number">{move.partition}</td>
           <td class="number extra">{move.from}</td>
           <td class="number">{move.to}</td>
-          <td class="text">
+          <td class="text reason">
             <State level={move.problem ? 'warn' : undefined}>{move.phase.toLowerCase().replace('_', ' ')}</State>{' '}
             <span class="soft">{move.problem}</span>
           </td>
@@ -34,6 +34,7 @@ export function Balance() {
     <Action
       may={data.mayPause}
       label={label}
+      keepsTarget
       title={`${label} the balancer`}
       text={data.paused ? 'It moves partitions again when the load is uneven.' : 'It begins no more moves. Moves that have begun continue.'}
       run="OperationsService/PauseBalancer"

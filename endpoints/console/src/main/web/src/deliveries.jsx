@@ -1,9 +1,10 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { call, usePoll } from './api.js';
-import { count, duration, plural, rate, short, time, timeOfRecord, word } from './format.js';
+import { useEffect, useState } from 'preact/hooks';
+import { usePoll } from './api.js';
+import { Errors, isRunning } from './errors.jsx';
+import { count, duration, rate, short, time, word } from './format.js';
 import { deliveryPath, groupPath, schemaPath, streamPath } from './router.jsx';
 import { Behind } from './overview.jsx';
-import { Action, Command, Empty, Page, Panel, Stale, State, Table, Waiting } from './ui.jsx';
+import { Action, Empty, Page, Panel, Stale, State, Table, Waiting } from './ui.jsx';
 import { Figure } from './usage.jsx';
 
 const LEVELS = { active: 'good', stalled: 'bad', failed: 'bad', paused: 'warn' };
@@ -20,9 +21,29 @@ const STEPS = {
 
 const FORMATS = { JSON: 'JSON', TEXT: 'Text', BYTES: 'Bytes', PARQUET: 'Parquet', ORC: 'ORC' };
 
-const stateOf = (delivery) => (delivery.stalledSinceMillis ? 'stalled' : delivery.status.replace('DELIVERY_', '').toLowerCase());
+const stateOf = (delivery) => (delivery.isStalled ? 'stalled' : delivery.status.replace('DELIVERY_', '').toLowerCase());
 
 const DeliveryState = ({ delivery }) => <State level={LEVELS[stateOf(delivery)]}>{stateOf(delivery)}</State>;
+
+const failedCount = ({ records, isLowerBound }) => `${count(records)}${isLowerBound ? '+' : ''}`;
+
+function Failed({ delivery: { failed, name } }) {
+  if (!failed) return <span class="soft">unknown</span>;
+  return failed.records ? (
+    <a href={deliveryPath(name)}>
+      <State level="bad">{failedCount(failed)}</State>
+    </a>
+  ) : (
+    failedCount(failed)
+  );
+}
+
+/** A record in the error output is not pending any more, but a delivery that has any has not caught up. */
+function Lag({ delivery: { lag, failed } }) {
+  if (!lag) return '–';
+  const isComplete = failed && !failed.records && !failed.isLowerBound && !lag.records;
+  return lag.millis || isComplete ? <Behind millis={lag.millis} /> : <span class="soft">{lag.records ? '–' : 'none pending'}</span>;
+}
 
 function PauseOrResume({ delivery, kind, reload }) {
   const { name, may } = delivery;
@@ -33,6 +54,7 @@ function PauseOrResume({ delivery, kind, reload }) {
       may={may[verb]}
       label={label}
       kind={kind}
+      keepsTarget
       title={`${label} ${name}`}
       text={verb === 'resume' ? 'It checks its destination and continues where it stopped.' : 'It keeps its position for as long as the stream retains the records.'}
       run={`DeliveryService/${label}Delivery`}
@@ -45,14 +67,14 @@ function PauseOrResume({ delivery, kind, reload }) {
 }
 
 export const DeliveryTable = ({ deliveries, withStream, reload }) => (
-  <Table label="Deliveries" head={['Name', 'Status', ...(withStream ? ['-Stream'] : []), '-Destination', '->Pending records', '>Lag', 'Action']}>
+  <Table cards label="Deliveries" head={['Name', 'Status', ...(withStream ? ['-Stream'] : []), '-Destination', '->Pending records', '>Failed records', '>Lag', 'Action']}>
     {deliveries.map((delivery) => (
       <tr key={delivery.name}>
         <td>
           <a href={deliveryPath(delivery.name)}>{delivery.name}</a>
         </td>
         <td class="text reason">
-          <DeliveryState delivery={delivery} /> <span class="soft extra">{delivery.reason}</span>
+          <DeliveryState delivery={delivery} /> <span class="soft">{delivery.reason}</span>
         </td>
         {withStream && (
           <td class="extra">
@@ -63,7 +85,12 @@ export const DeliveryTable = ({ deliveries, withStream, reload }) => (
           <span class="soft">{delivery.kind}</span> {delivery.to}
         </td>
         <td class="number extra">{delivery.lag ? short(delivery.lag.records) : '–'}</td>
-        <td class="number">{delivery.lag ? <Behind millis={delivery.lag.millis} /> : '–'}</td>
+        <td class="number">
+          <Failed delivery={delivery} />
+        </td>
+        <td class="number">
+          <Lag delivery={delivery} />
+        </td>
         <td>
           <PauseOrResume delivery={delivery} kind="small" reload={reload} />
         </td>
@@ -90,112 +117,29 @@ export function Deliveries() {
   );
 }
 
-/** Retries one object of the error output after the other, until none is left or the user stops or leaves. */
-function useRetry(name, onEnd) {
-  const [progress, setProgress] = useState();
-  const isWanted = useRef(false);
-  const stop = () => {
-    isWanted.current = false;
-  };
-  useEffect(() => stop, []);
-  const start = async () => {
-    isWanted.current = true;
-    let now = { isRunning: true, delivered: 0, left: 0 };
-    try {
-      for (let after = ''; isWanted.current; ) {
-        setProgress(now);
-        const { object, delivered = 0, left = 0, reason } = await call('DeliveryErrorService/RetryErrors', { name, after });
-        if (!object && reason) throw new Error(reason);
-        if (!object) break;
-        now = { ...now, delivered: now.delivered + Number(delivered), left: now.left + Number(left), reason: now.reason || reason };
-        after = object;
-      }
-    } catch (error) {
-      now.problem = error.code === 'TIMEOUT' ? 'An object takes longer than the console waits. Use the command below.' : error.message;
-    }
-    setProgress({ ...now, isRunning: false });
-    onEnd();
-  };
-  return { progress, start, stop };
-}
-
-const ErrorTable = ({ errors, stream }) => (
-  <Table label="Records that were not delivered" head={['Record', '-Code', 'Message', '-Object']}>
-    {errors.map(({ arrivalMillis, sequenceNumber, code, message, object }, index) => {
-      const arrival = arrivalMillis > 0 && arrivalMillis < 8.64e15 ? timeOfRecord(Number(arrivalMillis)) : 'unknown';
-      return (
-        <tr key={index}>
-          <td class="time">
-            {sequenceNumber ? <a href={streamPath(stream, `/records?${new URLSearchParams({ start: 'sequence', sequence: sequenceNumber })}`)}>{arrival}</a> : arrival}
-          </td>
-          <td class="extra">{code}</td>
-          <td class="text reason">{message}</td>
-          <td class="key soft extra" title={object}>
-            {object.split('/').pop()}
-          </td>
-        </tr>
-      );
-    })}
-  </Table>
+const TableFiles = ({ table }) => (
+  <Panel title="Table">
+    {table.warning && <p class="notice warn">{table.warning}</p>}
+    {table.compactionFailure && <p class="notice bad">Its files cannot be merged: {table.compactionFailure}</p>}
+    <dl>
+      <dt>Data files</dt>
+      <dd>{count(table.dataFiles)}</dd>
+      <dt>Delete files</dt>
+      <dd>{count(table.deleteFiles)}</dd>
+    </dl>
+  </Panel>
 );
 
-/** The list is not polled, because it is read from the bucket. */
-function Errors({ delivery }) {
-  const { name, may } = delivery;
-  const [{ listed, error }, setState] = useState({});
-  const load = async () => {
-    if (!may.listErrors) return;
-    setState(await call('DeliveryErrorService/ListErrors', { name }).then((answer) => ({ listed: answer }), (refusal) => ({ error: refusal })));
-  };
-  useEffect(() => void load(), []);
-  const { progress, start, stop } = useRetry(name, load);
-  const buttons = (
-    <span class="actions">
-      {may.listErrors && (
-        <button type="button" class="small" onClick={load}>
-          Refresh
-        </button>
-      )}
-      {may.retry && (
-        <button type="button" class="small" onClick={progress?.isRunning ? stop : start}>
-          {progress?.isRunning ? 'Stop' : 'Retry all'}
-        </button>
-      )}
-    </span>
-  );
-  return (
-    <Panel title="Recent errors" aside={buttons}>
-      <div role="status">
-        {progress && (
-          <p class={`notice ${progress.problem ? 'bad' : ''}`}>
-            {progress.isRunning ? 'Retrying' : 'The retry has ended'}: {count(progress.delivered)} delivered, {count(progress.left)} failed again
-            {progress.reason && ` (${progress.reason})`}. {progress.problem}
-          </p>
-        )}
-      </div>
-      {!may.listErrors ? (
-        <Empty>Viewing errors requires millrace:ListDeliveryErrors and the permission to read the stream.</Empty>
-      ) : !listed ? (
-        <Waiting error={error} />
-      ) : (
-        <>
-          {listed.errors ? <ErrorTable errors={listed.errors} stream={delivery.stream} /> : <Empty>No failed records were found.</Empty>}
-          {listed.objectCount > 0 && <p class="more">The error output has {plural(listed.objectCount, 'object')}.</p>}
-          {listed.incomplete && <p class="notice warn">The bucket has too many objects to list, so there may be later errors.</p>}
-        </>
-      )}
-      {may.retry && (
-        <p class="same">
-          <small>Retry from the command line</small>
-          <Command>{`delivery retry-errors ${word(name)}`}</Command>
-        </p>
-      )}
-    </Panel>
-  );
-}
-
 export function Delivery({ name }) {
-  const { data: delivery, error, reload } = usePoll('delivery', { name });
+  // A server that restarts forgets its retry, so only a page that knows the ID learns of the interruption.
+  const [watched, watch] = useState('');
+  const [isRetrying, setRetrying] = useState(false);
+  const { data: delivery, error, reload } = usePoll('delivery', { name, retry: watched }, isRetrying ? 1 : 5);
+  const retry = delivery?.retry;
+  useEffect(() => {
+    if (isRunning(retry)) watch(retry.id);
+    if (retry) setRetrying(isRunning(retry));
+  }, [retry?.id, retry?.state]);
   const trail = [['Deliveries', '/deliveries']];
   if (!delivery)
     return (
@@ -203,7 +147,7 @@ export function Delivery({ name }) {
         <Waiting error={error} />
       </Page>
     );
-  const { lag } = delivery;
+  const { lag, failed, table } = delivery;
   const settings = [
     ['Stream', <a href={streamPath(delivery.stream)}>{delivery.stream}</a>],
     [delivery.kind, delivery.to],
@@ -222,14 +166,16 @@ export function Delivery({ name }) {
         <Figure value={<DeliveryState delivery={delivery} />} note={delivery.stalledSinceMillis > 0 && `since ${time(delivery.stalledSinceMillis)}`} />
         {lag && (
           <>
-            <Figure value={count(lag.records)} label="pending" note="records that are not delivered yet" />
+            <Figure value={count(lag.records)} label="pending" note="records that wait in the stream" />
             <Figure value={lag.millis ? duration(lag.millis) : '0'} label="lag" note="age of the oldest pending record" />
             <Figure value={rate(lag.recordsPerSecond)} label="records/s processed" note={`${rate(lag.incomingPerSecond)} records/s written`} />
           </>
         )}
+        {failed && <Figure value={failedCount(failed)} label="failed" level={failed.records ? 'bad' : ''} note="records in the error output" />}
       </div>
       {delivery.reason && <p class={`notice ${LEVELS[stateOf(delivery)] === 'bad' ? 'bad' : 'warn'}`}>{delivery.reason}</p>}
-      <Errors delivery={delivery} />
+      <Errors delivery={delivery} watch={watch} reload={reload} />
+      {table && <TableFiles table={table} />}
       <Panel title="Settings">
         <dl>{settings.filter(([, value]) => value).flatMap(([label, value]) => [<dt key={label}>{label}</dt>, <dd key={`${label} value`}>{value}</dd>])}</dl>
       </Panel>

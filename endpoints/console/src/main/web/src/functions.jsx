@@ -1,7 +1,7 @@
 import { usePoll } from './api.js';
 import { count, time, word } from './format.js';
 import { streamPath } from './router.jsx';
-import { Action, Empty, Page, Panel, Stale, State, Table, Waiting } from './ui.jsx';
+import { Action, Command, Empty, Page, Panel, Stale, State, Table, Waiting } from './ui.jsx';
 
 const LEVELS = { active: 'good', stalled: 'bad', failed: 'bad', paused: 'warn' };
 
@@ -13,7 +13,7 @@ function Row({ item, reload }) {
   return (
     <tr>
       <td class="text">{name}</td>
-      <td class="text">
+      <td class="text reason">
         <State level={LEVELS[state]}>{state}</State> <span class="soft">{item.reason}</span>
       </td>
       <td class="extra">{item.stream ? <a href={streamPath(item.stream)}>{item.stream}</a> : `queue ${item.queue}`}</td>
@@ -27,6 +27,7 @@ function Row({ item, reload }) {
           may={may[verb]}
           label={label}
           kind="small"
+          keepsTarget
           title={`${label} ${name}`}
           text={verb === 'resume' ? 'It continues where it stopped.' : 'It keeps its position for as long as the source keeps its records.'}
           run={`FunctionService/${label}Function`}
@@ -40,18 +41,40 @@ function Row({ item, reload }) {
   );
 }
 
+/** How the servers name the records of the call that fails. */
+const CULPRITS = /^at (record (\d+)|the batch of \d+ records from (\d+) to \d+)(, .*)$/s;
+
+function Reason({ name, stream, bisects, reason }) {
+  const [, records, only, first, rest] = (stream && CULPRITS.exec(reason)) || [];
+  if (!records) return reason;
+  return (
+    <>
+      at <a href={streamPath(stream, `/records?${new URLSearchParams({ start: 'sequence', sequence: only ?? first })}`)}>{records}</a>
+      {rest}
+      {first && !bisects && (
+        <p class="same">
+          <small>If the handler rejects one of these records, this finds it by splitting the batch</small>
+          <Command>{`function update ${word(name)} --bisect`}</Command>
+        </p>
+      )}
+    </>
+  );
+}
+
 function Stalled({ functions }) {
-  const rows = functions.flatMap(({ name, stalled }) => stalled.map((source) => ({ name, ...source })));
+  const rows = functions.flatMap(({ stalled, ...item }) => stalled.map((source) => ({ ...item, ...source })));
   return (
     rows.length > 0 && (
       <Panel title="Stalled">
-        <Table label="Stalled shards and queues" head={['Function', '-Shard', 'Since', 'Reason']}>
+        <Table cards label="Stalled shards and queues" head={['Function', 'Shard', 'Since', 'Reason']}>
           {rows.map((row) => (
             <tr key={`${row.name}/${row.shard}/${row.server}`}>
               <td class="text">{row.name}</td>
-              <td class="extra">{row.shard || '–'}</td>
+              <td>{row.shard || '–'}</td>
               <td>{time(row.sinceMillis)}</td>
-              <td class="text">{row.reason}</td>
+              <td class="text reason">
+                <Reason {...row} />
+              </td>
             </tr>
           ))}
         </Table>
@@ -69,7 +92,7 @@ export function Functions() {
         <Waiting error={error} />
       ) : data.functions.length ? (
         <>
-          <Table label="Functions" head={['Name', 'State', '-Source', '->Read', '->Filtered', '>Delivered', '->Given up', '->Expired', 'Action']}>
+          <Table cards label="Functions" head={['Name', 'State', '-Source', '->Read', '->Filtered', '>Delivered', '->Given up', '->Expired', 'Action']}>
             {data.functions.map((item) => (
               <Row key={item.name} item={item} reload={reload} />
             ))}

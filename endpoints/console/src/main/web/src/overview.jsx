@@ -3,6 +3,7 @@ import { bytes, count, duration, percent, plural, short, time } from './format.j
 import { groupPath, streamPath } from './router.jsx';
 import { Command, Empty, Page, Panel, Stale, State, Table, Use, Waiting } from './ui.jsx';
 import { InternalTag, useInternal } from './internal.jsx';
+import { listed, NotAllowed } from './partial.jsx';
 import { Bootstrap } from './topic.jsx';
 import { Figure, Incomplete, TrafficCharts, UsageFigures } from './usage.jsx';
 
@@ -124,19 +125,39 @@ function LastBackup({ cluster: { lastBackup: last } }) {
   return last ? `${time(last.startedMillis)}, ${bytes(last.bytes)}, ${last.place}` : 'never';
 }
 
+const PARTS = { servers: 'the state of the servers', streams: 'streams', groups: 'consumer groups', deliveries: 'deliveries', functions: 'functions' };
+
+/** A page without findings must not look like a healthy cluster to a viewer who cannot see them. */
+function Unseen({ data: { may, unmeasured, uncounted, isOld } }) {
+  const parts = [...Object.keys(PARTS).filter((part) => !may[part]).map((part) => PARTS[part]), ...(unmeasured ? [`the traffic of ${plural(unmeasured, 'stream')}`] : [])];
+  return (
+    <>
+      {parts.length > 0 && <NotAllowed to={`see ${listed(parts)}`}>This page leaves out their figures and problems.</NotAllowed>}
+      {uncounted > 0 && !isOld && (
+        <p class="notice soft">
+          The number of failed records is unknown for <a href="/deliveries">{plural(uncounted, 'delivery', 'deliveries')}</a>.
+        </p>
+      )}
+    </>
+  );
+}
+
 export function Overview() {
   const [internal] = useInternal();
   const { data, error } = usePoll('overview', { internal });
   if (!data) return <Page title="Overview"><Waiting error={error} /></Page>;
   const nodes = data.cluster?.nodes;
+  const { may } = data;
+  const hasTraffic = may.streams && (data.measured > 0 || !data.unmeasured);
   const up = nodes?.filter((node) => node.state === 'up').length;
   return (
     <Page title="Overview">
       <Stale error={error} />
       <Incomplete servers={data.silentServers} />
-      <div class="figures">
-        <UsageFigures usage={data.usage} refused={data.refused} />
-        <Figure value={count(data.streams)} label={data.streams === 1 ? 'stream' : 'streams'} note={`${plural(data.shards, 'open shard')}`} />
+      <Unseen data={data} />
+      <div class="figures" style={may.streams || nodes ? undefined : { display: 'none' }}>
+        {hasTraffic && <UsageFigures usage={data.usage} refused={data.refused} />}
+        {may.streams && <Figure value={count(data.streams)} label={data.streams === 1 ? 'stream' : 'streams'} note={`${plural(data.shards, 'open shard')}`} />}
         {nodes && (
           <Figure
             value={`${count(up)} of ${count(nodes.length)}`}
@@ -147,11 +168,11 @@ export function Overview() {
         )}
       </div>
       <Attention findings={data.attention} count={data.findings} />
-      {data.streams === 0 && <Begin />}
-      <TrafficCharts points={data.rates} />
+      {may.streams && data.streams === 0 && <Begin />}
+      {hasTraffic && <TrafficCharts points={data.rates} />}
       <div class="columns">
         <Panel title="Hottest keys">
-          <HottestKeys shards={data.hottest} />
+          {hasTraffic ? <HottestKeys shards={data.hottest} /> : <Empty>You are not allowed to see the traffic.</Empty>}
         </Panel>
         <Panel title="Consumer lag" aside={<a href="/groups">All consumer groups</a>}>
           {data.behind.length ? (
@@ -159,7 +180,7 @@ export function Overview() {
               <GroupRows groups={data.behind} />
             </Table>
           ) : (
-            <Empty>There are no consumer groups yet.</Empty>
+            <Empty>{may.groups ? 'There are no consumer groups yet.' : 'You are not allowed to see consumer groups.'}</Empty>
           )}
         </Panel>
       </div>

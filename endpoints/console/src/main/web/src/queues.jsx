@@ -1,10 +1,12 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { call, usePoll } from './api.js';
-import { bytes, count, duration, plural, time, word } from './format.js';
+import { bytes, count, duration, options, plural, time, word } from './format.js';
+import { FirstOf, listed, NotAllowed } from './partial.jsx';
 import { navigate, streamPath } from './router.jsx';
 import { More, Search } from './streams.jsx';
 import { Action, Delete, Empty, Page, Panel, Stale, State, Table, Waiting } from './ui.jsx';
 
+const MAX_LISTED = 500;
 const MAX_INSPECTED = 20;
 const MAX_SHOWN_BYTES = 16_384;
 
@@ -37,10 +39,10 @@ export function Queues() {
         <Waiting error={error} />
       ) : data.queues.length ? (
         <>
-          <Table label="Queues" head={['Name', '-Kind', '>Available', '>In flight', '>Oldest', '-Dead letters']}>
+          <Table cards label="Queues" head={['Name', '-Kind', '>Available', '>In flight', '>Oldest', 'Dead letters']}>
             {data.queues.map((queue) => (
               <tr key={queue.name}>
-                <td>
+                <td class="reason">
                   <QueueLink name={queue.name} /> {queue.problem && <State level="bad">problem</State>}
                 </td>
                 <td class="extra">
@@ -49,7 +51,7 @@ export function Queues() {
                 <td class="number">{known(queue.available)}</td>
                 <td class="number">{known(queue.inFlight)}</td>
                 <td class="number">{age(queue.oldestMillis)}</td>
-                <td class="extra">
+                <td>
                   {queue.deadLetterQueue ? (
                     <>
                       in <QueueLink name={queue.deadLetterQueue} />
@@ -63,11 +65,16 @@ export function Queues() {
               </tr>
             ))}
           </Table>
-          <More shown={data.queues.length} matching={data.matching} onMore={() => setMost(most + 200)} />
+          {most < MAX_LISTED ? (
+            <More shown={data.queues.length} matching={data.matching} onMore={() => setMost(most + 200)} />
+          ) : (
+            <FirstOf shown={data.queues.length} matching={data.matching} what="queues" />
+          )}
         </>
       ) : (
-        <Empty>{data.all ? 'No queue has that in its name.' : 'There are no queues yet.'}</Empty>
+        (data.all > 0 || !data.isRestricted) && <Empty>{data.all ? 'No queue has that in its name.' : 'There are no queues yet.'}</Empty>
       )}
+      {data?.isRestricted && <NotAllowed to={data.all ? 'see all queues, so there may be others' : 'see queues'} />}
     </Page>
   );
 }
@@ -111,10 +118,11 @@ function Message({ message }) {
 
 /** Shows the first messages on request. Peeking neither hides them nor counts as a receive. */
 function Inspector({ title, queue, deadLetters, total, may, children }) {
-  const [{ messages, error }, setState] = useState({});
+  const [{ messages, error, at, of }, setState] = useState({});
+  useEffect(() => void (total || setState({})), [total]);
   const peek = () =>
     call('QueueService/PeekMessages', { queueName: queue, maxMessages: MAX_INSPECTED, deadLetters }).then(
-      (answer) => setState({ messages: answer.messages ?? [] }),
+      (answer) => setState({ messages: answer.messages ?? [], at: Date.now(), of: total }),
       (refusal) => setState({ error: refusal }),
     );
   const actions = (
@@ -132,12 +140,19 @@ function Inspector({ title, queue, deadLetters, total, may, children }) {
       {error && <Waiting error={error} />}
       {total > 0 && messages?.length ? (
         <div class="messages">
+          <p class={total === of ? 'soft' : 'notice warn'}>
+            As of {time(at)}. {total !== of && `The count has changed from ${count(of)} to ${count(total)} since then.`}
+          </p>
           {messages.map((message) => (
             <Message key={message.messageId} message={message} />
           ))}
         </div>
+      ) : total ? (
+        <Empty>
+          {plural(total, 'message')}. {may ? `Inspecting shows the first ${MAX_INSPECTED} and leaves them in the queue.` : 'You are not allowed to inspect them.'}
+        </Empty>
       ) : (
-        <Empty>{total ? `${plural(total, 'message')}. Inspecting shows the first ${MAX_INSPECTED} and leaves them in the queue.` : 'None.'}</Empty>
+        <Empty>{total === undefined ? 'Their number is unknown.' : deadLetters ? 'None.' : 'None are available.'}</Empty>
       )}
     </Panel>
   );
@@ -153,7 +168,7 @@ const TASKS = {
 function Redrives({ tasks }) {
   return (
     <Panel title="Redrives">
-      <Table label="Redrives" head={['Started', 'State', '>Moved', '-To']}>
+      <Table cards label="Redrives" head={['Started', 'State', '>Moved', 'To']}>
         {tasks.map((task) => {
           const [level, state] = TASKS[task.status] ?? ['', task.status];
           return (
@@ -165,7 +180,7 @@ function Redrives({ tasks }) {
               <td class="number">
                 {count(task.moved)} of {count(task.toMove)}
               </td>
-              <td class="extra">{task.destination ? <QueueLink name={task.destination} /> : 'their source queues'}</td>
+              <td>{task.destination ? <QueueLink name={task.destination} /> : 'their source queues'}</td>
             </tr>
           );
         })}
@@ -174,7 +189,39 @@ function Redrives({ tasks }) {
   );
 }
 
-function Settings({ queue }) {
+function ChangeRetention({ queue, reload }) {
+  const { name, retentionSeconds, may } = queue;
+  const isShorter = ({ minutes }) => minutes !== '' && minutes * 60 < retentionSeconds;
+  return (
+    <Action
+      may={may.retention && !queue.stream}
+      label="Change the retention"
+      kind="small"
+      title={`Change the retention of ${name}`}
+      text={(values) => isShorter(values) && `Messages that are older than ${duration(values.minutes * 60_000)} will be deleted, even if nobody has received them.`}
+      destroys={(values) => (isShorter(values) ? name : undefined)}
+      fields={[{ name: 'minutes', label: 'Minutes', type: 'number', value: Math.ceil(retentionSeconds / 60), min: 1, max: 20_160, required: true, hint: 'A day has 1,440 minutes, and the limit is 14 days.' }]}
+      run="QueueAdminService/UpdateQueue"
+      request={({ minutes }) => ({ name, spec: { retentionSeconds: minutes * 60 } })}
+      command={({ minutes }) => `queue update ${word(name)} --retention ${minutes}m`}
+      submit="Change"
+      onDone={reload}
+    />
+  );
+}
+
+/** Says what stops working when a queue is deleted. */
+function consequences({ stream, hasSources, sources, functions }) {
+  return [
+    stream ? 'The stream keeps its records.' : 'Its messages are deleted.',
+    hasSources && `It is the dead-letter queue of ${sources.length ? listed(sources) : 'other queues'}, whose dead letters then have nowhere to go.`,
+    functions.length > 0 && `It is used by the ${functions.length > 1 ? 'functions' : 'function'} ${listed(functions)}.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function Settings({ queue, reload }) {
   const seconds = (value) => (value ? duration(value * 1000) : 'none');
   const deadLetters = queue.maxReceiveCount ? (
     <>
@@ -198,7 +245,7 @@ function Settings({ queue }) {
     queue.sources.length > 0 && ['Dead-letter queue of', queue.sources.map((name, i) => [i > 0 && ', ', <QueueLink key={name} name={name} />])],
   ];
   return (
-    <Panel title="Settings">
+    <Panel title="Settings" aside={<ChangeRetention queue={queue} reload={reload} />}>
       <dl>{rows.filter(Boolean).map(([name, value]) => [<dt key={name}>{name}</dt>, <dd key={`${name} value`}>{value}</dd>])}</dl>
     </Panel>
   );
@@ -206,6 +253,12 @@ function Settings({ queue }) {
 
 export function Queue({ name }) {
   const { data: queue, error, reload } = usePoll('queue', { name });
+  // Inspected messages are outdated once this page has moved or deleted messages.
+  const [changes, setChanges] = useState(0);
+  const changed = () => {
+    setChanges(changes + 1);
+    reload();
+  };
   const trail = [['Queues', '/queues']];
   if (!queue)
     return (
@@ -227,13 +280,13 @@ export function Queue({ name }) {
         request={request}
         command={() => `queue purge ${word(name)}`}
         submit="Purge the queue"
-        onDone={reload}
+        onDone={changed}
       />
       <Delete
         what="queue"
         name={name}
         may={may.remove}
-        text={queue.stream ? 'The stream keeps its records.' : 'Its messages are deleted.'}
+        text={consequences(queue)}
         run="QueueAdminService/DeleteQueue"
         request={() => ({ name })}
         command={() => `queue delete ${word(name)}`}
@@ -241,7 +294,7 @@ export function Queue({ name }) {
       />
     </>
   );
-  const redrive = { label: 'Redrive', kind: 'small', title: `Redrive ${name}`, submit: 'Redrive', request, onDone: reload, command: () => `queue redrive ${word(name)}` };
+  const redrive = { label: 'Redrive', kind: 'small', title: `Redrive ${name}`, submit: 'Redrive', request, onDone: changed, command: () => `queue redrive ${word(name)}` };
   return (
     <Page title={name} trail={trail} actions={actions}>
       <Stale error={error} />
@@ -259,16 +312,29 @@ export function Queue({ name }) {
         ))}
       </div>
       {queue.problem && <p class="notice warn">{queue.problem}</p>}
+      {queue.graceEndMillis > 0 && (
+        <p class="notice warn">
+          The retention of {duration(queue.retentionSeconds * 1000)} deletes older messages from {time(queue.graceEndMillis)} on. Change it back before then to keep them.
+        </p>
+      )}
       {(queue.deadLetters > 0 || (queue.maxReceiveCount > 0 && !queue.deadLetterQueue)) && (
-        <Inspector title="Dead letters" queue={name} deadLetters total={queue.deadLetters} may={may.peekDead}>
+        <Inspector key={`dead ${changes}`} title="Dead letters" queue={name} deadLetters total={queue.deadLetters} may={may.peekDead}>
           <Action {...redrive} may={may.restore} text="All dead letters return to this queue, with a receive count of zero." run="QueueService/RestoreDeadLetters" />
         </Inspector>
       )}
-      <Inspector title="Messages" queue={name} deadLetters={false} total={queue.available} may={may.peek}>
-        <Action {...redrive} may={may.move && queue.sources.length > 0} text="Each message returns to the queue that it came from." run="QueueService/StartMoveTask" />
+      <Inspector key={changes} title="Messages" queue={name} deadLetters={false} total={queue.available} may={may.peek}>
+        <Action
+          {...redrive}
+          may={may.move && !queue.stream}
+          text={queue.hasSources ? 'Each message returns to the queue that it came from, unless you name another.' : 'No queue has this one as its dead-letter queue, so name the queue that gets its messages.'}
+          fields={[{ name: 'destination', label: 'Destination queue', required: !queue.hasSources }]}
+          run="QueueService/StartMoveTask"
+          request={({ destination }) => ({ queueName: name, destination: destination.trim() })}
+          command={({ destination }) => `queue redrive ${word(name)}${options({ to: destination.trim() || (!queue.hasSources && 'QUEUE') })}`}
+        />
       </Inspector>
       {queue.tasks.length > 0 && <Redrives tasks={queue.tasks} />}
-      <Settings queue={queue} />
+      <Settings queue={queue} reload={reload} />
     </Page>
   );
 }

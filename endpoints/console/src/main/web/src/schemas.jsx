@@ -14,6 +14,12 @@ const columnsField = (value) => ({
   hint: 'One column per line, such as "id integer" or "total decimal(10,2)".',
 });
 
+/** Whether an edit removes or changes a column, whose values deliveries then leave out or convert. */
+function dropsColumns(before, after) {
+  const lines = new Set(after.split('\n').map((line) => line.trim()));
+  return before.split('\n').some((line) => !lines.has(line.trim()));
+}
+
 const UsedBy = ({ schema }) =>
   schema.deliveries.length ? (
     <span class="actions">
@@ -102,7 +108,8 @@ export function Schema({ name }) {
         may={schema.may.change}
         label="Edit"
         title={`Edit ${name}`}
-        text="Deliveries use the new columns starting with their next object."
+        text="Deliveries use the new columns starting with their next object. The present columns are not kept."
+        destroys={({ columns }) => (dropsColumns(schema.text, columns) ? name : undefined)}
         run="SchemaService/PutSchema"
         fields={[columnsField(schema.text)]}
         request={({ columns }) => ({ name, spec: { columns } })}

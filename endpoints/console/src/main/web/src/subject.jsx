@@ -80,7 +80,10 @@ export function Subject({ subject, error, reload, choose }) {
         request={({ level }) => ({ subject: name, compatibility: `COMPATIBILITY_LEVEL_${constant(level)}` })}
         command={({ level }) => `schema config ${word(name)} --compatibility ${level}`}
         submit="Save"
-        onDone={reload}
+        onDone={() => {
+          setChecked((before) => before && { text: before.text });
+          reload();
+        }}
       />
       <Delete
         what="schema"
@@ -102,7 +105,7 @@ export function Subject({ subject, error, reload, choose }) {
   return (
     <Page title={name} trail={[['Schemas', '/schemas']]} actions={actions}>
       <Stale error={error} />
-      {checked && <Verdict {...checked.verdict} />}
+      {checked?.verdict && <Verdict {...checked.verdict} />}
       <div class="columns">
         <Panel title={`Version ${shown.version}`} aside={<Copy text={shown.text} />}>
           <pre tabindex="0">{shown.text}</pre>

@@ -24,12 +24,14 @@ import io.millrace.proto.api.v1.ListPoliciesRequest;
 import io.millrace.proto.api.v1.PasswordSummary;
 import io.millrace.proto.api.v1.Policy;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,11 +39,12 @@ import java.util.stream.Stream;
 final class AccessPage {
 
     private static final int MAX = 200;
+    private static final String ADMINISTRATOR = "Administrator";
 
     private AccessPage() {}
 
     /** @param text what names contain that are shown */
-    static ObjectNode json(Visible visible, String text) {
+    static ObjectNode json(Viewer viewer, Visible visible, String text) {
         List<Identity> identities = visible.look(
                         AccessServiceGrpc.getListIdentitiesMethod(), ListIdentitiesRequest.getDefaultInstance())
                 .getIdentitiesList();
@@ -59,8 +62,12 @@ final class AccessPage {
                 .map(all -> all.getPasswordsList().stream()
                         .map(PasswordSummary::getUser)
                         .collect(Collectors.toSet()));
+        Set<String> administrators = administrators(identities);
+        json.put(
+                "matchingIdentities",
+                matching(text, identities, Identity::getName).count());
         json.set("identities", Json.array(with(text, identities, Identity::getName), one -> {
-            ObjectNode identity = identity(one, rights);
+            ObjectNode identity = identity(one, rights).put("isAdministrator", administrators.contains(one.getName()));
             counts.ifPresent(known -> identity.put("acls", known.getOrDefault(one.getName(), 0L)));
             kafkaName(one.getName()).ifPresent(name -> {
                 identity.put("kafkaName", name).set("mayPassword", rights.onPassword(name));
@@ -72,24 +79,63 @@ final class AccessPage {
         boolean limitsAdmin = identities.stream().anyMatch(it -> it.getName().equals(Callers.ADMIN));
         visible.lookIfAllowed(AccountServiceGrpc.getListAccessKeysMethod(), ListAccessKeysRequest.getDefaultInstance())
                 .ifPresent(keys -> {
-                    json.put("allKeys", keys.getKeysCount());
+                    Function<AccessKey, String> words =
+                            key -> key.getId() + " " + key.getUser() + " " + key.getDescription();
+                    Predicate<AccessKey> administers = key -> administrators.contains(ownerOf(key));
+                    json.put("allKeys", keys.getKeysCount())
+                            .put(
+                                    "matchingKeys",
+                                    matching(text, keys.getKeysList(), words).count())
+                            .put(
+                                    "administratorKeys",
+                                    keys.getKeysList().stream()
+                                            .filter(administers)
+                                            .count());
                     json.set(
                             "keys",
                             Json.array(
-                                    with(
-                                            text,
-                                            keys.getKeysList(),
-                                            key -> key.getId() + " " + key.getUser() + " " + key.getDescription()),
-                                    key -> key(key, limitsAdmin).set("may", rights.onKey(key.getId()))));
+                                    with(text, keys.getKeysList(), words),
+                                    key -> key(key, limitsAdmin)
+                                            .put("isAdministrator", administers.test(key))
+                                            .put(
+                                                    "isOwn",
+                                                    key.getId()
+                                                            .equals(viewer.caller()
+                                                                    .getAccessKeyId()))
+                                            .set("may", rights.onKey(key.getId()))));
                 });
         visible.lookIfAllowed(AccessServiceGrpc.getListPoliciesMethod(), ListPoliciesRequest.getDefaultInstance())
                 .ifPresent(policies -> {
-                    json.put("allPolicies", policies.getPoliciesCount());
+                    json.put("allPolicies", policies.getPoliciesCount())
+                            .put(
+                                    "matchingPolicies",
+                                    matching(text, policies.getPoliciesList(), Policy::getName)
+                                            .count());
                     json.set(
                             "policies",
                             Json.array(with(text, policies.getPoliciesList(), Policy::getName), AccessPage::policy));
                 });
         return json;
+    }
+
+    /** Returns the identities that have the built-in policy for administrators, themselves or through a group. */
+    private static Set<String> administrators(List<Identity> identities) {
+        Set<String> direct = identities.stream()
+                .filter(it -> it.getPoliciesList().contains(ADMINISTRATOR))
+                .map(Identity::getName)
+                .collect(Collectors.toSet());
+        Set<String> all = new HashSet<>(direct);
+        identities.stream()
+                .filter(it -> it.getGroupsList().stream().anyMatch(group -> direct.contains(Callers.GROUP + group)))
+                .forEach(it -> all.add(it.getName()));
+        if (identities.stream().noneMatch(it -> it.getName().equals(Callers.ADMIN))) {
+            all.add(Callers.ADMIN);
+        }
+        return all;
+    }
+
+    private static String ownerOf(AccessKey key) {
+        return key.getUser().isEmpty() ? Callers.ADMIN : Callers.USER + key.getUser();
     }
 
     /** Returns the name with which a user signs in with a password. Other identities have none. */

@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Finds the problems that the overview shows, each with a command that fixes or explains it. Pure. */
 final class Attention {
@@ -26,6 +28,10 @@ final class Attention {
     private static final double ONE_KEY = 0.5;
 
     private static final Duration LONG = Duration.ofMinutes(5);
+
+    /** The sentences of the cluster's status about held records, pending limits and erasures begin in this way. */
+    private static final Pattern SUBJECT = Pattern.compile(
+            "(?:The new limits of |An erasure in )?([Ss]tream|queue) ([\\w.-]+) (?:keeps|rejects|delete|cannot be read|is not finished)");
 
     private Attention() {}
 
@@ -44,11 +50,11 @@ final class Attention {
                 .forEach(problem -> findings.add(new Finding(
                         problem.replaceFirst("^Group ", "Replica group ")
                                 .replaceFirst("^The replica of group ", "The replica of replica group "),
-                        "",
+                        pageOf(problem),
                         "cluster status")));
         cluster.getImbalancesList()
-                .forEach(imbalance -> findings.add(
-                        new Finding(imbalance.replaceFirst("^Group ", "Replica group "), "", "cluster status")));
+                .forEach(imbalance -> findings.add(new Finding(
+                        imbalance.replaceFirst("^Group ", "Replica group "), pageOf(imbalance), "cluster status")));
         if (cluster.getKnownFeatureLevel() > cluster.getFeatureLevel()) {
             findings.add(new Finding(
                     "The upgrade is not finalized, so the new features of this version are not available yet.",
@@ -56,6 +62,14 @@ final class Attention {
                     "cluster finalize-upgrade"));
         }
         return findings;
+    }
+
+    private static String pageOf(String sentence) {
+        Matcher subject = SUBJECT.matcher(sentence);
+        if (!subject.lookingAt()) {
+            return "";
+        }
+        return (subject.group(1).equals("queue") ? "/queues/" : "/streams/") + subject.group(2);
     }
 
     /** Shards that refuse records. */
@@ -130,7 +144,7 @@ final class Attention {
 
     static Optional<Finding> ofDelivery(Delivery delivery) {
         String page = "/deliveries/" + delivery.getName();
-        if (delivery.getStalledSinceMillis() > 0) {
+        if (DeliveryPages.isStalled(delivery)) {
             return Optional.of(new Finding(
                     "Delivery " + delivery.getName() + ": " + delivery.getStatusReason(),
                     page,
@@ -142,6 +156,17 @@ final class Attention {
                         page,
                         "delivery resume " + delivery.getName()))
                 : Optional.empty();
+    }
+
+    static Optional<Finding> ofErrors(Delivery delivery, ErrorCounts.Count failed) {
+        return failed.records() == 0
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        "Delivery " + delivery.getName() + " has " + (failed.isLowerBound() ? "at least " : "")
+                                + failed.records() + (failed.records() == 1 ? " record" : " records")
+                                + " in its error output.",
+                        "/deliveries/" + delivery.getName(),
+                        "delivery retry-errors " + delivery.getName()));
     }
 
     static Optional<Finding> ofFunction(FunctionInfo function) {

@@ -3,6 +3,8 @@ package io.millrace.console;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.proto.api.v1.FunctionCounts;
 import io.millrace.proto.api.v1.FunctionInfo;
+import io.millrace.proto.api.v1.FunctionServiceGrpc;
+import io.millrace.proto.api.v1.ListFunctionsRequest;
 import java.util.Locale;
 
 /** The page that lists the functions, with their counts and what is stalled. */
@@ -11,6 +13,7 @@ final class FunctionPages {
     private FunctionPages() {}
 
     static ObjectNode list(Visible visible) {
+        visible.require(FunctionServiceGrpc.getListFunctionsMethod(), ListFunctionsRequest.getDefaultInstance());
         return Json.object().set("functions", Json.array(visible.functions(), function -> row(function, visible)));
     }
 
@@ -23,6 +26,7 @@ final class FunctionPages {
                         function.getStatus().name().replace("FUNCTION_", "").toLowerCase(Locale.ROOT))
                 .put("reason", function.getStatusReason())
                 .put("stream", function.getSpec().getStreamName())
+                .put("bisects", function.getSpec().getBisect())
                 .put("queue", function.getSpec().getQueueName());
         json.putObject("counts")
                 .put("read", counts.getRead())

@@ -3,6 +3,7 @@ package io.millrace.console;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.console.Attention.Finding;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
+import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DescribeStreamLoadResponse;
 import io.millrace.proto.api.v1.NodeStatus;
 import io.millrace.proto.api.v1.ShardLoad;
@@ -56,10 +57,20 @@ final class OverviewPage {
                 .forEach(group -> visible.lag(group.getGroupName())
                         .flatMap(lag -> Attention.ofGroup(group, lag))
                         .ifPresent(findings::add));
-        visible.deliveries().forEach(delivery -> Attention.ofDelivery(delivery).ifPresent(findings::add));
+        int uncounted = 0;
+        for (Delivery delivery : visible.deliveries()) {
+            Attention.ofDelivery(delivery).ifPresent(findings::add);
+            Optional<ErrorCounts.Count> failed = visible.failedRecords(delivery);
+            failed.flatMap(count -> Attention.ofErrors(delivery, count)).ifPresent(findings::add);
+            uncounted += failed.isEmpty() ? 1 : 0;
+        }
         visible.functions().forEach(function -> Attention.ofFunction(function).ifPresent(findings::add));
 
         ObjectNode json = Json.object();
+        json.set("may", visible.rights().onOverview());
+        json.put("unmeasured", streams.size() - uids.size());
+        json.put("measured", uids.size());
+        json.put("uncounted", uncounted);
         json.put("bytes", Json.rounded(bytes));
         json.put("records", Json.rounded(records));
         json.put("refused", Json.rounded(refused));

@@ -3,8 +3,12 @@ package io.millrace.console;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.queue.Queues;
+import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.DeleteQueueRequest;
 import io.millrace.proto.api.v1.DescribeQueueRequest;
+import io.millrace.proto.api.v1.DescribeStreamSummaryRequest;
+import io.millrace.proto.api.v1.FunctionInfo;
 import io.millrace.proto.api.v1.ListMoveTasksResponse;
 import io.millrace.proto.api.v1.ListQueuesRequest;
 import io.millrace.proto.api.v1.ListQueuesResponse;
@@ -17,6 +21,7 @@ import io.millrace.proto.api.v1.QueueServiceGrpc;
 import io.millrace.proto.api.v1.QueueSpec;
 import io.millrace.proto.api.v1.QueueStats;
 import io.millrace.proto.api.v1.StartMoveTaskRequest;
+import io.millrace.proto.api.v1.UpdateQueueRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +35,8 @@ final class QueuePages {
 
     /** Returns the queues that the viewer may describe and whose names contain a text. */
     static ObjectNode list(Viewer viewer, Viewer server, String text, int limit) {
-        List<Queue> visible = visible(viewer, server, ListQueuesRequest.newBuilder());
+        List<Queue> all = all(server, ListQueuesRequest.newBuilder());
+        List<Queue> visible = visible(viewer, all);
         String wanted = text.strip().toLowerCase(Locale.ROOT);
         List<Queue> matching = visible.stream()
                 .filter(it -> it.getName().toLowerCase(Locale.ROOT).contains(wanted))
@@ -41,6 +47,11 @@ final class QueuePages {
                 shown.stream().map(it -> request(it.getName())).toList(),
                 Function.identity());
         ObjectNode json = Json.object().put("all", visible.size()).put("matching", matching.size());
+        // Only a viewer who may list queues learns whether there are others.
+        json.put(
+                "isRestricted",
+                !viewer.may(QueueAdminServiceGrpc.getListQueuesMethod(), ListQueuesRequest.getDefaultInstance())
+                        || visible.size() < all.size());
         ArrayNode rows = json.putArray("queues");
         for (int i = 0; i < shown.size(); i++) {
             ObjectNode row = settings(shown.get(i));
@@ -67,9 +78,27 @@ final class QueuePages {
             json.put("problem", "Its messages cannot be counted: " + e.getMessage());
         }
         json.set("tasks", Json.array(tasks, QueuePages::task));
-        List<Queue> sources =
-                visible(viewer, server, ListQueuesRequest.newBuilder().setDeadLetterQueue(name));
-        json.set("sources", Json.texts(sources.stream().map(Queue::getName).toList()));
+        List<Queue> sources = all(server, ListQueuesRequest.newBuilder().setDeadLetterQueue(name));
+        json.put("hasSources", !sources.isEmpty());
+        json.set(
+                "sources",
+                Json.texts(visible(viewer, sources).stream().map(Queue::getName).toList()));
+        json.set(
+                "functions",
+                Json.texts(visible.functions().stream()
+                        .filter(it -> name.equals(it.getSpec().getQueueName())
+                                || name.equals(it.getSpec().getOnFailure().getQueueName()))
+                        .map(FunctionInfo::getName)
+                        .toList()));
+        if (queue.getSpec().getStreamName().isEmpty()) {
+            visible.lookIfAllowed(
+                            AdminServiceGrpc.getDescribeStreamSummaryMethod(),
+                            DescribeStreamSummaryRequest.newBuilder()
+                                    .setStreamName(Queues.ownStream(name))
+                                    .setForHolds(true)
+                                    .build())
+                    .ifPresent(stream -> json.put("graceEndMillis", stream.getGraceEndMillis()));
+        }
         PeekMessagesRequest peek =
                 PeekMessagesRequest.newBuilder().setQueueName(name).build();
         json.putObject("may")
@@ -87,6 +116,16 @@ final class QueuePages {
                                 StartMoveTaskRequest.newBuilder()
                                         .setQueueName(name)
                                         .build()))
+                .put(
+                        "retention",
+                        viewer.may(
+                                QueueAdminServiceGrpc.getUpdateQueueMethod(),
+                                UpdateQueueRequest.newBuilder()
+                                        .setName(name)
+                                        .setSpec(QueueSpec.newBuilder()
+                                                .setRetentionSeconds(
+                                                        queue.getSpec().getRetentionSeconds()))
+                                        .build()))
                 .put("purge", viewer.may(QueueServiceGrpc.getPurgeQueueMethod(), request(name)))
                 .put(
                         "remove",
@@ -96,14 +135,18 @@ final class QueuePages {
         return json;
     }
 
-    private static List<Queue> visible(Viewer viewer, Viewer server, ListQueuesRequest.Builder request) {
+    private static List<Queue> visible(Viewer viewer, List<Queue> queues) {
+        return queues.stream()
+                .filter(it -> viewer.may(QueueAdminServiceGrpc.getDescribeQueueMethod(), describing(it.getName())))
+                .toList();
+    }
+
+    private static List<Queue> all(Viewer server, ListQueuesRequest.Builder request) {
         List<Queue> queues = new ArrayList<>();
         while (true) {
             ListQueuesResponse page = server.call(QueueAdminServiceGrpc.getListQueuesMethod(), request.build());
             queues.addAll(page.getQueuesList());
             if (!page.getMore()) {
-                queues.removeIf(
-                        it -> !viewer.may(QueueAdminServiceGrpc.getDescribeQueueMethod(), describing(it.getName())));
                 return queues;
             }
             request.setAfterName(queues.get(queues.size() - 1).getName());

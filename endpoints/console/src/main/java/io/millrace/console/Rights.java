@@ -36,7 +36,7 @@ record Rights(Viewer viewer) {
             "listErrors",
             "DeliveryErrorService/ListErrors",
             "retry",
-            "DeliveryErrorService/RetryErrors");
+            "DeliveryService/StartDeliveryRetry");
     private static final String PUT_SCHEMA = "SchemaService/PutSchema";
     private static final String REGISTER_SCHEMA = "RegistryService/RegisterSchema";
 
@@ -61,6 +61,18 @@ record Rights(Viewer viewer) {
     private static final String SETTINGS = "AdminService/UpdateStreamSettings";
     private static final String ALTER_PASSWORDS = "AccessService/AlterPasswords";
     private static final String PUT_IDENTITY = "AccessService/PutIdentity";
+
+    /** Returns which parts of the cluster the viewer may list. */
+    ObjectNode onOverview() {
+        return may(
+                Map.of(
+                        "streams", "AdminService/ListStreams",
+                        "groups", "GroupService/ListGroups",
+                        "deliveries", "DeliveryService/ListDeliveries",
+                        "functions", "FunctionService/ListFunctions",
+                        "servers", "AdminService/ClusterStatus"),
+                Json.object());
+    }
 
     ObjectNode onStreams() {
         return Json.object()

@@ -42,6 +42,7 @@ final class Site {
     private final SignIn signIn;
     private final RandomSource salts;
     private final Samples samples;
+    private final ErrorCounts errors;
     private final Viewer server;
     private final StaticFiles files = new StaticFiles();
 
@@ -67,6 +68,7 @@ final class Site {
         this.requests = requests;
         this.server = server;
         this.samples = samples;
+        errors = new ErrorCounts(name -> DeliveryPages.listErrors(server, name), environment.time());
         EndedSessions ended =
                 new EndedSessions(guard, session -> server.call(AccessServiceGrpc.getEndSessionMethod(), session));
         sessions = new Sessions(guard, ended, environment.time(), environment.random("console-nonces"));
@@ -184,7 +186,7 @@ final class Site {
         Map<String, String> parameters = request.parameters();
         String name = parameters.getOrDefault("name", "");
         String text = parameters.getOrDefault("q", "");
-        Visible visible = new Visible(viewer, server, samples::latest);
+        Visible visible = new Visible(viewer, server, samples::latest, errors);
         if ("hide".equals(parameters.get("internal"))) {
             visible.hideInternal();
         }
@@ -210,14 +212,14 @@ final class Site {
             case "groups" -> GroupPages.list(visible, text, number(parameters));
             case "group" -> GroupPages.group(visible, name);
             case "deliveries" -> DeliveryPages.list(visible);
-            case "delivery" -> DeliveryPages.delivery(visible, name);
+            case "delivery" -> DeliveryPages.delivery(visible, name, parameters.getOrDefault("retry", ""));
             case "schemas" -> SchemaPages.list(visible, text);
             case "schema" -> SchemaPages.schema(visible, name, parameters);
             case "balance" -> BalancePage.json(viewer);
             case "functions" -> FunctionPages.list(visible);
             case "queues" -> QueuePages.list(viewer, server, text, number(parameters));
             case "queue" -> QueuePages.queue(viewer, server, visible, name);
-            case "access" -> AccessPage.json(visible, text);
+            case "access" -> AccessPage.json(viewer, visible, text);
             case "policy" -> AccessPage.policy(visible, name);
             default -> throw noSuch(request);
         };
@@ -231,7 +233,7 @@ final class Site {
     /** Adds the viewer, so that opening a page takes one request, and whether the browser should poll again soon. */
     private Answer page(Request request, Viewer viewer, ObjectNode json) {
         json.set("me", me(viewer));
-        json.put("isOld", samples.isRenewing());
+        json.put("isOld", samples.isRenewing() || errors.awaitsFirstCount());
         return Answers.json(request, 200, Json.bytes(json));
     }
 
@@ -242,7 +244,7 @@ final class Site {
             samples.outdate();
             return Answers.json(request, 200, answer.getBytes(StandardCharsets.UTF_8));
         }
-        Visible visible = new Visible(viewer, server, samples::latest);
+        Visible visible = new Visible(viewer, server, samples::latest, errors);
         return page(
                 request,
                 viewer,

@@ -11,12 +11,14 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.NotFound;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.grpc.Reply;
 import io.millrace.formats.search.ShardCalls;
 import io.millrace.proto.api.v1.Caller;
 import io.millrace.proto.api.v1.StreamServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -77,6 +79,11 @@ record Viewer(Caller caller, Channel channel, Guard guard) {
         return answers;
     }
 
+    /** Makes a call without waiting for it. */
+    <Q extends Message, A> CompletableFuture<A> later(MethodDescriptor<Q, A> method, Q request) {
+        return Reply.to(reply -> ClientCalls.asyncUnaryCall(newCall(method), request, reply));
+    }
+
     /** Whether policies allow the call. */
     boolean may(MethodDescriptor<?, ?> method, Message request) {
         return guard.allows(caller, method.getFullMethodName(), request);
@@ -93,9 +100,11 @@ record Viewer(Caller caller, Channel channel, Guard guard) {
     }
 
     private <Q, A> Future<A> start(MethodDescriptor<Q, A> method, Q request) {
-        ClientCall<Q, A> call =
-                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS));
-        return ClientCalls.futureUnaryCall(call, request);
+        return ClientCalls.futureUnaryCall(newCall(method), request);
+    }
+
+    private <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method) {
+        return channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS));
     }
 
     private static <A> A answer(Future<A> call) {

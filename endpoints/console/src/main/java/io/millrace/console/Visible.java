@@ -7,6 +7,7 @@ import io.millrace.proto.api.v1.AdminServiceGrpc;
 import io.millrace.proto.api.v1.ClusterStatusRequest;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliveryErrorServiceGrpc;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
 import io.millrace.proto.api.v1.DescribeStreamLoadRequest;
 import io.millrace.proto.api.v1.DescribeStreamLoadResponse;
@@ -17,6 +18,7 @@ import io.millrace.proto.api.v1.GroupServiceGrpc;
 import io.millrace.proto.api.v1.GroupSummary;
 import io.millrace.proto.api.v1.ListDeliveriesRequest;
 import io.millrace.proto.api.v1.ListDeliveriesResponse;
+import io.millrace.proto.api.v1.ListErrorsRequest;
 import io.millrace.proto.api.v1.ListFunctionsRequest;
 import io.millrace.proto.api.v1.ListFunctionsResponse;
 import io.millrace.proto.api.v1.ListGroupsRequest;
@@ -43,6 +45,7 @@ final class Visible {
     private final Viewer viewer;
     private final Viewer server;
     private final Supplier<Snapshot> samples;
+    private final ErrorCounts errors;
     private final Map<String, Optional<DescribeStreamLoadResponse>> loads = new HashMap<>();
     private final Map<String, Optional<Snapshot.Lag>> lags = new HashMap<>();
     private @Nullable Snapshot snapshot;
@@ -56,10 +59,11 @@ final class Visible {
      * @param server calls as a server of the cluster
      * @param samples the cluster as it is now; not asked by pages that do not show it
      */
-    Visible(Viewer viewer, Viewer server, Supplier<Snapshot> samples) {
+    Visible(Viewer viewer, Viewer server, Supplier<Snapshot> samples, ErrorCounts errors) {
         this.viewer = viewer;
         this.server = server;
         this.samples = samples;
+        this.errors = errors;
     }
 
     /** Makes the lists of this request leave out internal streams and consumer groups. */
@@ -215,6 +219,17 @@ final class Visible {
                         .setSpec(EndpointUrls.hidden(it.getSpec()))
                         .build())
                 .toList();
+    }
+
+    /** Returns the number of a delivery's failed records, or empty if it is unknown or the viewer may not list them. */
+    Optional<ErrorCounts.Count> failedRecords(Delivery delivery) {
+        return viewer.may(
+                        DeliveryErrorServiceGrpc.getListErrorsMethod(),
+                        ListErrorsRequest.newBuilder()
+                                .setName(delivery.getName())
+                                .build())
+                ? errors.of(delivery)
+                : Optional.empty();
     }
 
     List<FunctionInfo> functions() {

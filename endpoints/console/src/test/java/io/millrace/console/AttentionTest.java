@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.console.Attention.Finding;
 import io.millrace.proto.api.v1.ClusterStatusResponse;
+import io.millrace.proto.api.v1.Delivery;
+import io.millrace.proto.api.v1.DeliveryStatus;
 import io.millrace.proto.api.v1.DescribeStreamLoadResponse;
 import io.millrace.proto.api.v1.GroupState;
 import io.millrace.proto.api.v1.GroupSummary;
@@ -51,6 +53,32 @@ class AttentionTest {
                 .contains("");
         assertThat(Attention.ofStream(ORDERS, DescribeStreamLoadResponse.getDefaultInstance()))
                 .isEmpty();
+    }
+
+    @Test
+    void heldRecordsPendingLimitsAndErasuresLinkToTheirPages() {
+        ClusterStatusResponse cluster = ClusterStatusResponse.newBuilder()
+                .addProblems("Stream a cannot be read until the servers have removed the records")
+                .addImbalances("Stream b.c keeps expired records for delivery.d (3).")
+                .addImbalances("The new limits of queue e delete records from 2026-05-17T10:05:00Z on.")
+                .addImbalances("An erasure in stream f is not finished after an hour")
+                .addImbalances("Group 3 has no leader.")
+                .build();
+
+        assertThat(Attention.ofCluster(cluster))
+                .extracting(Finding::page)
+                .containsExactly("/streams/a", "/streams/b.c", "/queues/e", "/streams/f", "");
+    }
+
+    @Test
+    void aDeliveryThatNoServerRunsNeedsAttention() {
+        Delivery delivery = Delivery.newBuilder()
+                .setName("lake")
+                .setStatus(DeliveryStatus.DELIVERY_ACTIVE)
+                .setStatusReason("Stalled: no running server has the role delivery")
+                .build();
+
+        assertThat(Attention.ofDelivery(delivery)).isPresent();
     }
 
     @Test

@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.kinesis.KinesisClient;
  * @param sync over HTTP/1.1
  * @param async over HTTP/2 by prior knowledge
  */
-record KinesisConnections(KinesisClient sync, KinesisAsyncClient async) implements AutoCloseable {
+public record KinesisConnections(KinesisClient sync, KinesisAsyncClient async) implements AutoCloseable {
 
     private static final String ANY = "any";
 
@@ -48,7 +48,7 @@ record KinesisConnections(KinesisClient sync, KinesisAsyncClient async) implemen
         return firehoseBuilder(endpoint, keyId, secret).build();
     }
 
-    static FirehoseClientBuilder firehoseBuilder(URI endpoint, String keyId, String secret) {
+    public static FirehoseClientBuilder firehoseBuilder(URI endpoint, String keyId, String secret) {
         return FirehoseClient.builder()
                 .endpointOverride(endpoint)
                 .region(Region.US_EAST_1)

@@ -82,7 +82,7 @@ export async function managesAclsAndPasswords(page) {
     await shows('none 1 set');
     await acl('Topics that start with <b>shop</b>').waitFor();
     await act(page, button(page.getByRole('row', { name: /^guest / }), 'Set password'), { 'New password': 'temporary', 'Repeat it': 'temporary' }, 'Set the password');
-    await act(page, button(page.getByRole('row', { name: /^guest / }), 'Delete password'), {}, 'Delete the password');
+    await act(page, button(page.getByRole('row', { name: /^guest / }), 'Delete password'), { 'to confirm': 'guest' }, 'Delete the password');
     await page.getByRole('row', { name: /^guest ReadOnly 0 none / }).waitFor();
   });
 }
