@@ -29,6 +29,9 @@ import java.util.function.Supplier;
 /** Translates the settings of a server into those of its components. */
 final class ComponentSettings {
 
+    /** The remembered producers take at most a sixteenth of the heap. */
+    private static final int HEAP_PER_PRODUCER_CACHE = 16;
+
     /** Entries that may wait for their answer; more than the batchers ever have under way, so that they decide. */
     private static final int ENTRIES_PENDING = 4;
 
@@ -59,6 +62,7 @@ final class ComponentSettings {
                 config.data().openFilesPerGroup(),
                 config.data().backgroundThreads(),
                 config.memory().tailCache().bytes(),
+                Runtime.getRuntime().maxMemory() / HEAP_PER_PRODUCER_CACHE,
                 config.retention().reclaimInterval());
     }
 

@@ -11,7 +11,9 @@ record StateHeap(double logFiles, double producers, double shards, double metada
     /** This is the worst case, in which no record is packed: a file of 16 MiB takes 550 bytes. */
     private static final double PER_STORED_BYTE = 550.0 / (16 << 20);
 
-    private static final double PER_PRODUCER = 350;
+    /** This is for the list of the oldest. The producers themselves are on disk, and their cache counts as working memory. */
+    private static final double PER_PRODUCER = 4;
+
     private static final double PER_REPLICA_OF_SHARD = 650;
     private static final double PER_SHARD_IN_METADATA = 460;
 

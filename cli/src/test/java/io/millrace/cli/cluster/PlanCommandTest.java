@@ -88,7 +88,7 @@ class PlanCommandTest {
         assertThat(json("--write", "1kB/s", "--shards", "10000", "--producers", "1000")
                         .get("stateHeapBytesPerServer")
                         .asDouble())
-                .isBetween(3e9, 4e9);
+                .isBetween(50e6, 100e6);
     }
 
     @Test

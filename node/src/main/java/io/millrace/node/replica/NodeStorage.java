@@ -1,5 +1,6 @@
 package io.millrace.node.replica;
 
+import io.millrace.node.replica.state.ProducerCache;
 import io.millrace.common.env.Environment;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.removal.RemovalRules;
@@ -13,13 +14,14 @@ import io.prometheus.client.CollectorRegistry;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What the replicas of one server share: RocksDB's memory and threads, the tail cache, metrics. Close it after the replicas. */
+/** What the replicas of one server share: RocksDB's memory and threads, the caches, metrics. Close it after the replicas. */
 public final class NodeStorage implements AutoCloseable {
 
     private final RocksShared rocks;
     private final Reclaiming reclaiming;
     private final RemovalRules rules;
     private final BlockCache cache;
+    private final ProducerCache producers;
     private final ReplicaMetrics metrics;
 
     /**
@@ -32,6 +34,7 @@ public final class NodeStorage implements AutoCloseable {
         this.rules = rules;
         this.rocks = rocks;
         cache = new BlockCache(rocks.config().tailCacheBytes());
+        producers = new ProducerCache(rocks.config().producerCacheBytes());
         metrics = new ReplicaMetrics(cache).register(registry);
     }
 
@@ -87,6 +90,10 @@ public final class NodeStorage implements AutoCloseable {
 
     public BlockCache cache() {
         return cache;
+    }
+
+    ProducerCache producers() {
+        return producers;
     }
 
     ReplicaMetrics metrics() {

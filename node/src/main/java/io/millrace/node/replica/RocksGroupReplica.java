@@ -204,6 +204,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
             changes.replaced()
                     .forEach(replaced -> published.get(replaced.shardUid()).beforeReplacing(replaced.generation() + 1));
             store.write(batch);
+            state.stored(changes, store, storage.producers());
             applied = position;
             readable.publish(changes);
             reclaim(changes);
@@ -297,6 +298,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
             // Requested before, in case of a crash, and after, because a verification of the old state may have
             // finished in between.
             integrity.requestVerification();
+            state.discardProducers();
             store.replace(checkpoint, staged);
             readable.clearCache();
             load();
@@ -311,6 +313,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
         storage.metrics().remove(group);
         applying.run(() -> {
             queries.close();
+            state.discardProducers();
             store.close();
         });
         published.farewell();
@@ -344,7 +347,9 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
 
     @Override
     public Optional<AppendOutcome> answerIfSealed(long shardUid, BlockOffer offer) {
-        return published.find(shardUid).flatMap(PublishedShard::sealed).map(shard -> shard.answerSealed(offer));
+        return published.find(shardUid).flatMap(PublishedShard::sealed).flatMap(shard -> Optional.of(shard.answerSealed(offer))
+                // Without its producers, the shard would deny having stored a block.
+                .filter(answer -> shard.knowsProducers()));
     }
 
     @Override
@@ -420,7 +425,7 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
 
     private void load() {
         GroupState loaded = new GroupState(store.queueRows(), storage.rules());
-        loaded.load(store);
+        loaded.load(store, storage.producers());
         state = loaded;
         applied = store.appliedRow().map(RowCodec::applied).orElse(LogPosition.NONE);
         published.replaceAll(loaded.shards());

@@ -55,11 +55,15 @@ final class StateQueries implements ReplicaQueues, ReplicaTransactions {
     }
 
     private <T> T withQueues(Function<QueueStates, T> question) {
+        return withState(open -> question.apply(open.queues()));
+    }
+
+    private <T> T withState(Function<GroupState, T> question) {
         return applying.call(() -> {
             if (closed) {
                 throw new MillraceException(ErrorCode.UNAVAILABLE, group + " is closed on this server");
             }
-            return question.apply(state.get().queues());
+            return question.apply(state.get());
         });
     }
 
@@ -88,8 +92,6 @@ final class StateQueries implements ReplicaQueues, ReplicaTransactions {
 
     @Override
     public Map<ProducerId, ProducerMemory> producers(long shardUid) {
-        return applying.call(() -> {
-            return state.get().shard(shardUid).map(Shard::producerMemories).orElse(Map.of());
-        });
+        return withState(open -> open.shard(shardUid).map(Shard::producerMemories).orElse(Map.of()));
     }
 }

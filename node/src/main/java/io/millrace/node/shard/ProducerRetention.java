@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Decides how long shards remember producers. A shard keeps its {@link #MIN_PER_SHARD} latest producers for at least a day. It keeps
@@ -19,13 +18,12 @@ import java.util.stream.Collectors;
  *
  * <p>After their day, the latest producers stay while there is room, because a Flink job or an agent may repeat a stored batch after
  * weeks. From feature level 10, that room is {@link #ROOM_PER_GROUP}. Beyond it, each open shard keeps an equal share, so that the
- * short-lived producers of one topic do not displace the few of another. The heap therefore holds the producers of one day and a
- * fixed amount of history.
+ * short-lived producers of one topic do not displace the few of another. The store therefore holds the producers of one day and a
+ * fixed amount of history, of which the heap caches a part ({@link ProducerTable}).
  *
  * <p>The rule covers the producers of Kafka and of the SDK, from feature level 8. A Kafka producer cannot be told that an outcome
  * is unknown, so a forgotten one stores its retry again. With thousands of producers on a partition, the latest 1,000 change within
- * moments. Time alone, as in Kafka, would let short-lived producers fill the heap. Keeping older producers only on disk would cost
- * a read on the apply thread for each new one, and reshards and moves would have to copy the rows in steps.
+ * moments. Time alone, as in Kafka, would put no limit on the rows that a reshard or a move has to copy in one log entry.
  *
  * <p>Producers are forgotten while appends are applied, by the time in the log entry, so a replica group without writes forgets
  * nothing.
@@ -118,12 +116,16 @@ public final class ProducerRetention {
     private static void forEachOldest(
             Collection<Shard> shards, long kept, long required, long wanted, long nowMillis, Consumer<Shard> forget) {
         PriorityQueue<Shard> crowded = new PriorityQueue<>(
-                Comparator.comparingLong((Shard shard) -> shard.producers().oldestArrivalMillis())
+                Comparator.comparingLong((Shard shard) -> shard.producers().table().oldestArrivalMillis())
                         .thenComparingLong(shard -> shard.spec().uid()));
-        shards.stream().filter(shard -> shard.producerCount() > kept).forEach(crowded::add);
+        shards.stream()
+                .filter(shard -> shard.producerCount() > kept)
+                // Finding the oldest reads rows, and cannot matter in a shard where none has expired.
+                .filter(shard -> required > 0 || nowMillis - shard.producers().table().earliestMillis() >= EXPIRY.toMillis())
+                .forEach(crowded::add);
         for (int count = 0; count < Math.max(required, wanted) && !crowded.isEmpty(); count++) {
             Shard shard = crowded.remove();
-            if (count >= required && nowMillis - shard.producers().oldestArrivalMillis() < EXPIRY.toMillis()) {
+            if (count >= required && nowMillis - shard.producers().table().oldestArrivalMillis() < EXPIRY.toMillis()) {
                 return;
             }
             forget.accept(shard);
@@ -138,9 +140,8 @@ public final class ProducerRetention {
         return surplus(shard) <= 0
                 ? shard.producerMemories()
                 : shard.producers()
-                        .newestFirst()
-                        .limit(shard.progress().sealed() ? MIN_PER_SHARD : MIN_PER_SHARD + MAX_SURPLUS_PER_MOVE)
-                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+                        .table()
+                        .newest(shard.progress().sealed() ? MIN_PER_SHARD : MIN_PER_SHARD + MAX_SURPLUS_PER_MOVE);
     }
 
     private static int surplus(Shard shard) {

@@ -4,22 +4,13 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.node.shard.ProducerMemory.ProducerBlock;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The producers that a shard remembers. {@link ProducerRetention} says how many. The one forgotten first is the one with the lowest
- * log index, and of several in one entry the one with the lowest ID. That order does not depend on how the memory was built, so it
- * is the same on a replica that has restarted or was installed from a checkpoint.
+ * What a shard concludes from the producers that it remembers. {@link ProducerRetention} says how many those are, and the oldest is
+ * forgotten first.
  *
  * <p>The apply thread writes. Other threads look up single producers, and answer for a sealed shard, whose producers can only be
  * forgotten.
@@ -29,39 +20,13 @@ final class Producers {
     /** Added to the age of a repeated block, for its time in transit and for differences between clocks. */
     static final long RETRY_MARGIN_MILLIS = 120_000;
 
-    private static final Comparator<Map.Entry<ProducerId, ProducerMemory>> OLDEST_FIRST =
-            Comparator.<Map.Entry<ProducerId, ProducerMemory>>comparingLong(
-                            entry -> entry.getValue().lastIndex())
-                    .thenComparing(Map.Entry::getKey);
-
-    private final Map<ProducerId, ProducerMemory> memories = new ConcurrentHashMap<>(4);
-
-    /** Built when it is first needed, because most shards never forget a producer. */
-    private @Nullable NavigableSet<Map.Entry<ProducerId, ProducerMemory>> byAge;
+    private final ProducerTable memories = new ProducerTable();
 
     /** The time of the latest write by a producer that has {@linkplain #expireOldest expired}, or 0. */
     private volatile long expiredMillis;
 
-    @Nullable ProducerMemory get(ProducerId producer) {
-        return memories.get(producer);
-    }
-
-    Map<ProducerId, ProducerMemory> all() {
-        return new HashMap<>(memories);
-    }
-
-    int size() {
-        return memories.size();
-    }
-
-    void restore(ProducerId producer, ProducerMemory memory) {
-        ProducerMemory former = memories.put(producer, memory);
-        if (byAge != null) {
-            if (former != null) {
-                byAge.remove(Map.entry(producer, former));
-            }
-            byAge.add(Map.entry(producer, memory));
-        }
+    ProducerTable table() {
+        return memories;
     }
 
     /** Returns whether producers may have been forgotten to make room for others. Only an expiry ends that state. */
@@ -100,7 +65,7 @@ final class Producers {
 
     /** Refuses a block of a producer that may have been here and was forgotten: an earlier attempt of it may be stored. */
     Optional<AppendOutcome> forgotten(BlockOffer offer, long nowMillis) {
-        if (memories.containsKey(offer.producer()) || (!isFull() && expiredMillis == 0)) {
+        if (memories.get(offer.producer()) != null || (!isFull() && expiredMillis == 0)) {
             return Optional.empty();
         }
         if (offer.sequence() > 0) {
@@ -115,9 +80,7 @@ final class Producers {
 
     /** Producers are forgotten oldest first, so none that wrote later than a remembered one has been forgotten. */
     private boolean remembersSince(long millis) {
-        return isFull()
-                ? memories.values().stream().anyMatch(memory -> memory.lastArrivalMillis() < millis)
-                : expiredMillis < millis;
+        return isFull() ? memories.hasIdleSince(millis) : expiredMillis < millis;
     }
 
     private static AppendOutcome unknown(BlockOffer offer) {
@@ -131,11 +94,11 @@ final class Producers {
     @Nullable ProducerId remember(ProducerId producer, ProducerBlock block, long logIndex, int limit) {
         ProducerMemory memory = memories.get(producer);
         if (memory != null) {
-            restore(producer, memory.plus(block, logIndex));
+            memories.put(producer, memory.plus(block, logIndex));
             return null;
         }
         ProducerId forgotten = memories.size() < limit ? null : forgetOldest();
-        restore(producer, new ProducerMemory(List.of(block), logIndex));
+        memories.put(producer, new ProducerMemory(List.of(block), logIndex));
         return forgotten;
     }
 
@@ -151,15 +114,13 @@ final class Producers {
     }
 
     ProducerId forgetOldest() {
-        ProducerId oldest = Objects.requireNonNull(byAge().pollFirst()).getKey();
-        memories.remove(oldest);
-        return oldest;
+        return memories.removeOldest();
     }
 
     /** Like {@link #forgetOldest}, for a memory that need not be full afterward. */
     ProducerId expireOldest() {
         // This comes first, so that another thread that misses the producer also sees why.
-        noteExpired(Math.max(1, oldestArrivalMillis()));
+        noteExpired(Math.max(1, memories.oldestArrivalMillis()));
         return forgetOldest();
     }
 
@@ -169,23 +130,5 @@ final class Producers {
 
     long expiredMillis() {
         return expiredMillis;
-    }
-
-    /** Returns when the producer that would be forgotten next has last written. */
-    long oldestArrivalMillis() {
-        return byAge().first().getValue().lastArrivalMillis();
-    }
-
-    Stream<Map.Entry<ProducerId, ProducerMemory>> newestFirst() {
-        return byAge().descendingSet().stream();
-    }
-
-    private NavigableSet<Map.Entry<ProducerId, ProducerMemory>> byAge() {
-        if (byAge == null) {
-            NavigableSet<Map.Entry<ProducerId, ProducerMemory>> sorted = new TreeSet<>(OLDEST_FIRST);
-            memories.forEach((producer, memory) -> sorted.add(Map.entry(producer, memory)));
-            byAge = sorted;
-        }
-        return byAge;
     }
 }

@@ -1,5 +1,8 @@
 package io.millrace.node.shard;
 
+import java.util.function.Supplier;
+import java.util.function.BiConsumer;
+import java.util.HashMap;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ProducerId;
@@ -76,7 +79,29 @@ public final class Shard {
 
     /** Restores the stored state of a producer. */
     public void restoreProducer(ProducerId producer, ProducerMemory memory) {
-        producers().restore(producer, memory);
+        producers().table().put(producer, memory);
+    }
+
+    /** Counts a stored producer, which is read from the shard's rows when it is needed. */
+    public void loadProducer(ProducerMemory memory, Supplier<ProducerRows> rows) {
+        producers().table().load(memory, rows);
+    }
+
+    /** Frees the heap of the changed producers, because the shard's rows have them now. */
+    public void producersStored(Supplier<ProducerRows> rows) {
+        producers().table().stored(rows);
+    }
+
+    /** Makes the shard stop reading its producers' rows, which are about to be deleted, replaced or closed. */
+    public void discardProducers() {
+        if (producers != null) {
+            producers.table().discard();
+        }
+    }
+
+    /** Returns whether the answers so far were given with the shard's producers. Any thread may call this method. */
+    public boolean knowsProducers() {
+        return producers == null || !producers.table().isDiscarded();
     }
 
     /** Restores the value of {@link #expiredProducersMillis}. */
@@ -142,14 +167,16 @@ public final class Shard {
         return known.orElseGet(() -> storeOnce(offer, leaderMillis, logIndex, changed));
     }
 
-    /** Copies the Kafka producers of the sealed shard whose partition this new shard continues. */
-    public void inheritProducers(Shard parent, Consumer<ProducerId> changed) {
-        parent.producerMemories().keySet().stream()
-                .filter(KafkaSequences::isKafka)
-                .forEach(producer -> parent.kafkaProducer(producer).ifPresent(memory -> {
-                    producers().restore(producer, KafkaSequences.inherited(memory, parent.nextOffset));
-                    changed.accept(producer);
-                }));
+    /**
+     * Takes the Kafka producers of the sealed shard whose partition this new shard continues, and returns whether there are any. The
+     * caller must store them all with this log entry.
+     */
+    public boolean inheritProducers(Shard parent) {
+        if (parent.producerCount() > 0) {
+            ProducerTable table = parent.producers().table();
+            producers().table().inherit(table, new InheritedProducers(table, parent.kafkaProducersFrom, parent.nextOffset));
+        }
+        return producerCount() > 0;
     }
 
     /**
@@ -429,12 +456,21 @@ public final class Shard {
 
     /** Returns the state of a producer. */
     public Optional<ProducerMemory> producer(ProducerId producer) {
-        return producers == null ? Optional.empty() : Optional.ofNullable(producers.get(producer));
+        return producers == null ? Optional.empty() : Optional.ofNullable(producers.table().get(producer));
     }
 
     /** Returns a copy of the state of all producers. */
     public Map<ProducerId, ProducerMemory> producerMemories() {
-        return producers == null ? Map.of() : producers.all();
+        Map<ProducerId, ProducerMemory> all = new HashMap<>();
+        forEachProducer(all::put);
+        return all;
+    }
+
+    /** Visits all producers without copying them. Between two log entries, they come in the order of their IDs. */
+    public void forEachProducer(BiConsumer<ProducerId, ProducerMemory> visitor) {
+        if (producers != null) {
+            producers.table().forEach(visitor);
+        }
     }
 
     private AppendOutcome storeOnce(BlockOffer offer, long leaderMillis, long logIndex, Consumer<ProducerId> changed) {
@@ -478,7 +514,7 @@ public final class Shard {
     }
 
     int producerCount() {
-        return producers == null ? 0 : producers.size();
+        return producers == null ? 0 : producers.table().size();
     }
 
     Producers producers() {

@@ -39,7 +39,7 @@ final class BareStore implements StoredShards, AutoCloseable {
     /** Opens the store that a {@link ReplicaRig} has left in a directory. */
     BareStore(Path directory, Disk disk) {
         shared = new RocksShared(
-                new StoreConfig(1 << 20, 16 << 20, 4 << 20, 0, 64, 1, 0, Duration.ofHours(1)), disk, environment);
+                new StoreConfig(1 << 20, 16 << 20, 4 << 20, 0, 64, 1, 0, 4096, Duration.ofHours(1)), disk, environment);
         store = new GroupStore(directory, shared);
         store.open();
         PackRules rules = new PackRules(1 << 20, Duration.ofDays(1), () -> packsAllowed, stream -> TopicInfo.FOREVER);

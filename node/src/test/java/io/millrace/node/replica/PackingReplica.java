@@ -147,7 +147,7 @@ public final class PackingReplica implements AutoCloseable {
     private void start() {
         tasks.clear();
         environment = new SimulatedEnvironment(random.nextLong());
-        StoreConfig config = new StoreConfig(8 << 20, 128 << 20, 32 << 20, 0, 256, 1, 0, DELAY.dividedBy(2));
+        StoreConfig config = new StoreConfig(8 << 20, 128 << 20, 32 << 20, 0, 256, 1, 0, 4096, DELAY.dividedBy(2));
         log = new SegmentLog(base.resolve("log"), ownFiles());
         rig = new ReplicaRig(
                 store,

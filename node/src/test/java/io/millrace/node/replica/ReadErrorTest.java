@@ -34,7 +34,7 @@ class ReadErrorTest {
 
     private static final int BLOCKS = 30;
     private static final StoreConfig CONFIG =
-            new StoreConfig(1 << 20, 16 << 20, 4 << 20, 0, 64, 1, 0, Duration.ofMillis(20));
+            new StoreConfig(1 << 20, 16 << 20, 4 << 20, 0, 64, 1, 0, 4096, Duration.ofMillis(20));
 
     private final BadDisk disk = new BadDisk();
 

@@ -96,7 +96,7 @@ public final class ReplicaRig implements AutoCloseable {
     ReplicaRig(Path directory, long tailCacheBytes, long memtableBytes, Duration reclaimInterval) {
         this(
                 directory,
-                new StoreConfig(MIB, 64 * MIB, memtableBytes, 0, 256, 1, tailCacheBytes, reclaimInterval),
+                new StoreConfig(MIB, 64 * MIB, memtableBytes, 0, 256, 1, tailCacheBytes, 4096, reclaimInterval),
                 Disk.SYSTEM);
     }
 

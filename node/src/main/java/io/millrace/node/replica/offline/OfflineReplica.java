@@ -304,9 +304,6 @@ public final class OfflineReplica {
             batch.deleteTimeSpans(uid, Long.MAX_VALUE);
             batch.deleteHiddenRanges(uid, Long.MAX_VALUE - 1);
             batch.transactions().deleteBlocks(uid, new OffsetRange(0, Long.MAX_VALUE - 1));
-            state.shard(uid)
-                    .ifPresent(shard ->
-                            shard.producerMemories().keySet().forEach(producer -> batch.deleteProducer(uid, producer)));
         }
         for (long uid : corrections.reopen()) {
             state.shard(uid).ifPresent(shard -> batch.putShard(uid, RowCodec.shard(reopened(shard))));

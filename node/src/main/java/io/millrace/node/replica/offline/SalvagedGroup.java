@@ -219,7 +219,7 @@ public final class SalvagedGroup implements AutoCloseable {
         long lost =
                 skip(uid, new OffsetRange(joint, ends.local()), tail.progress().lastArrivalMillis());
         Shard whole = RowCodec.shard(RowCodec.shard(head));
-        head.producerMemories().forEach(whole::restoreProducer);
+        head.forEachProducer(whole::restoreProducer);
         whole.setMove(MoveState.NONE);
         // Blocks of this group's own copy may still lie in log files.
         whole.restoreLayout(new ShardLayout(
@@ -235,7 +235,7 @@ public final class SalvagedGroup implements AutoCloseable {
         shards.put(uid, whole);
         write(changes -> {
             changes.shard(whole);
-            whole.producerMemories().keySet().forEach(producer -> changes.producer(whole, producer));
+            changes.allProducers(whole);
         });
         replaceObjects(uid, objects);
         return lost;

@@ -1,14 +1,12 @@
 package io.millrace.node.replica.repair;
 
 import io.millrace.common.hash.MessageDigests;
-import io.millrace.common.id.ProducerId;
 import io.millrace.node.queuestate.QueueStates;
 import io.millrace.node.replica.read.BlockReader;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.CleanState;
 import io.millrace.node.shard.OffsetRange;
-import io.millrace.node.shard.ProducerMemory;
 import io.millrace.node.shard.Shard;
 import io.millrace.node.shard.ShardLayout;
 import io.millrace.node.shard.ShardTransactions;
@@ -16,9 +14,7 @@ import io.millrace.proto.storage.v1.ShareRow;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** SHA-256 of a shard: its replicated state first, then its blocks as they lie on disk. One thread. */
@@ -62,8 +58,7 @@ public final class ShardDigest {
         if (shard.expiredProducersMillis() > 0) {
             update("expired=" + shard.expiredProducersMillis());
         }
-        Map<ProducerId, ProducerMemory> sorted = new TreeMap<>(shard.producerMemories());
-        sorted.forEach((producer, memory) -> update(producer + "=" + memory));
+        shard.forEachProducer((producer, memory) -> update(producer + "=" + memory));
     }
 
     /** Takes in the rows of the group's queues; no entry may be applied meanwhile. */

@@ -30,6 +30,7 @@ public final class Changes {
 
     private final Map<Long, Shard> shards = new LinkedHashMap<>();
     private final Set<Producer> producers = new LinkedHashSet<>();
+    private final Set<Shard> withProducers = new LinkedHashSet<>();
     private final List<NewBlock> blocks = new ArrayList<>();
     private final List<Long> trimmed = new ArrayList<>();
     private final List<Shard> dropped = new ArrayList<>();
@@ -47,7 +48,20 @@ public final class Changes {
     }
 
     public void producer(Shard shard, ProducerId producer) {
+        withProducers.add(shard);
         producers.add(new Producer(shard, producer));
+    }
+
+    /** A shard that is new here has brought its producers. They go straight into the batch, because there may be very many. */
+    public void allProducers(Shard shard) {
+        withProducers.add(shard);
+        edit(batch -> shard.forEachProducer(
+                (producer, memory) -> batch.putProducer(shard.spec().uid(), producer, RowCodec.producer(memory))));
+    }
+
+    /** Returns the shards whose producers have changed. */
+    Collection<Shard> withProducers() {
+        return withProducers;
     }
 
     void timeSpan(Shard shard, TimeIndex.Span span) {
@@ -137,6 +151,7 @@ public final class Changes {
 
     public void dropped(Shard shard) {
         dropped.add(shard);
+        shard.discardProducers();
         forgetTransactions(shard, new OffsetRange(0, shard.progress().nextOffset()));
     }
 
@@ -177,7 +192,6 @@ public final class Changes {
                 batch.deleteHiddenRanges(uid, shard.layout().hiddenBelow());
             }
             batch.deleteShard(uid);
-            shard.producerMemories().keySet().forEach(producer -> batch.deleteProducer(uid, producer));
         }
         shards.forEach((uid, shard) -> batch.putShard(uid, RowCodec.shard(shard)));
         for (Producer touched : producers) {

@@ -200,7 +200,7 @@ public final class GroupMoves {
                         .forEach(row -> changes.edit(
                                 batch -> ShareRows.put(batch, shard.spec().uid(), row)));
                 changes.shard(shard);
-                shard.producerMemories().keySet().forEach(producer -> changes.producer(shard, producer));
+                changes.allProducers(shard);
             }
         }
         return DONE;

@@ -102,8 +102,13 @@ public final class GroupState {
         transactions.restore(shard);
     }
 
-    /** Restores the shards, producers and transactions that a store has. */
+    /** Restores the shards and transactions that a store has, for a tool. Producers are read from the store while it is open. */
     public void load(GroupStore store) {
+        load(store, new ProducerCache(0));
+    }
+
+    /** Like {@link #load(GroupStore)}, with a cache. */
+    public void load(GroupStore store, ProducerCache cache) {
         store.loadEndedTransactions(transactions::remember);
         store.load(new RowVisitor() {
             @Override
@@ -112,13 +117,25 @@ public final class GroupState {
             }
 
             @Override
-            public void producer(long shardUid, ProducerId producer, byte[] row) {
+            public void producer(long shardUid, byte[] row) {
                 Shard shard = shards.get(shardUid);
                 if (shard != null) {
-                    shard.restoreProducer(producer, RowCodec.producer(row));
+                    shard.loadProducer(RowCodec.producer(row), () -> cache.rowsOf(store.queueRows(), shardUid));
                 }
             }
         });
+    }
+
+    /** Frees the heap of the producers that a log entry has changed, once the store has the changes. */
+    public void stored(Changes changes, GroupStore store, ProducerCache cache) {
+        for (Shard shard : changes.withProducers()) {
+            shard.producersStored(() -> cache.rowsOf(store.queueRows(), shard.spec().uid()));
+        }
+    }
+
+    /** Makes other threads stop reading producers from the store, which is about to be replaced or closed. */
+    public void discardProducers() {
+        shards.values().forEach(Shard::discardProducers);
     }
 
     public Optional<Shard> shard(long uid) {
@@ -311,8 +328,8 @@ public final class GroupState {
                     shard.seal();
                 }
                 Shard parent = shards.get(open.get(i).getHeirOfShardUid());
-                if (parent != null && open.get(i).getHeirOfShardUid() != 0) {
-                    shard.inheritProducers(parent, producer -> changes.producer(shard, producer));
+                if (parent != null && open.get(i).getHeirOfShardUid() != 0 && shard.inheritProducers(parent)) {
+                    changes.allProducers(shard);
                 }
                 shards.put(spec.uid(), shard);
                 changes.shard(shard);

@@ -1,5 +1,6 @@
 package io.millrace.node.store.index;
 
+import java.util.Arrays;
 import io.millrace.common.id.ProducerId;
 import java.nio.ByteBuffer;
 
@@ -66,13 +67,23 @@ public final class Keys {
         return ByteBuffer.allocate(9).put(SHARD).putLong(shardUid).array();
     }
 
-    static byte[] producer(long shardUid, ProducerId producer) {
+    public static byte[] producer(long shardUid, ProducerId producer) {
         return ByteBuffer.allocate(25)
                 .put(PRODUCER)
                 .putLong(shardUid)
                 .putLong(producer.high())
                 .putLong(producer.low())
                 .array();
+    }
+
+    /** Behind the keys of all of a shard's producers. */
+    public static byte[] producersEnd(long shardUid) {
+        return Arrays.copyOf(producer(shardUid, new ProducerId(-1, -1)), 26);
+    }
+
+    public static ProducerId producerOf(byte[] producerKey) {
+        ByteBuffer id = ByteBuffer.wrap(producerKey).position(SHARD_OF_ROW);
+        return new ProducerId(id.getLong(), id.getLong());
     }
 
     /** Of a closed span of a shard's time index; by the offset after its last record. */

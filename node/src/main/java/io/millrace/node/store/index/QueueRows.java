@@ -10,7 +10,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
-/** Reads the rows of queues from the state column family. A failure is a {@code StorageFailedException}. */
+/** Reads the rows of queues and producers from the state column family. A failure is a {@code StorageFailedException}. */
 public final class QueueRows implements Rows {
 
     private final DatabaseGuard database;
@@ -22,13 +22,13 @@ public final class QueueRows implements Rows {
     @Override
     public byte @Nullable [] get(byte[] key) {
         return database.call(
-                        "reading a queue", db -> Optional.ofNullable(db.rocks().get(db.state(), db.verified(), key)))
+                        "reading its state", db -> Optional.ofNullable(db.rocks().get(db.state(), db.verified(), key)))
                 .orElse(null);
     }
 
     @Override
     public List<Row> scan(byte[] from, byte[] to, int limit) {
-        return database.call("reading a queue", db -> {
+        return database.call("reading its state", db -> {
             // Without the bound, RocksDB would skip the deleted keys behind the range too.
             try (Slice bound = new Slice(to);
                     ReadOptions options = new ReadOptions().setIterateUpperBound(bound);

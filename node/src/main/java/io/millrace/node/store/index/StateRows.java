@@ -1,6 +1,5 @@
 package io.millrace.node.store.index;
 
-import io.millrace.common.id.ProducerId;
 import io.millrace.node.shard.OffsetRange;
 import io.millrace.node.shard.TimeIndex;
 import java.nio.ByteBuffer;
@@ -45,7 +44,7 @@ public final class StateRows {
                 if (key.get() != Keys.PRODUCER) {
                     break;
                 }
-                visitor.producer(key.getLong(), new ProducerId(key.getLong(), key.getLong()), rows.value());
+                visitor.producer(key.getLong(), rows.value());
             }
             rows.status();
         }

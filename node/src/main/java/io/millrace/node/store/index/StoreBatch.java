@@ -139,7 +139,7 @@ public final class StoreBatch implements AutoCloseable {
                 database.state(), Keys.hiddenRange(shardUid, 0), Keys.hiddenRange(shardUid, belowOffset + 1)));
     }
 
-    /** Forgets a shard's row, its share groups and all its blocks; producers are deleted one by one. */
+    /** Forgets a shard's row, its share groups, its producers and all its blocks. */
     public void deleteShard(long shardUid) {
         cut(shardUid, 0, Long.MAX_VALUE);
         afterWrite.add(() -> {
@@ -148,6 +148,7 @@ public final class StoreBatch implements AutoCloseable {
         });
         edit(() -> {
             batch.delete(database.state(), Keys.shard(shardUid));
+            batch.deleteRange(database.state(), Keys.producer(shardUid, ProducerId.NONE), Keys.producersEnd(shardUid));
             batch.deleteRange(database.state(), ShareRows.key(shardUid, ""), ShareRows.end(shardUid));
             batch.deleteRange(database.records(), Keys.block(shardUid, 0), Keys.blocksEnd(shardUid));
         });

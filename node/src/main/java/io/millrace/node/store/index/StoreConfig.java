@@ -15,6 +15,7 @@ import java.time.Duration;
  * @param maxOpenFiles files that one group keeps open
  * @param backgroundThreads threads for flushes, and as many for compactions, of all groups together
  * @param tailCacheBytes memory of the cache of recent blocks
+ * @param producerCacheBytes heap for the producers that shards remember; the others are read from disk
  * @param reclaimInterval trimmed space is given back to the disk this long after a trim
  */
 public record StoreConfig(
@@ -25,17 +26,18 @@ public record StoreConfig(
         int maxOpenFiles,
         int backgroundThreads,
         long tailCacheBytes,
+        long producerCacheBytes,
         Duration reclaimInterval) {
 
     private static final long MIB = 1024 * 1024;
 
     /** For a server with a few GiB of memory. */
     public static final StoreConfig DEFAULT =
-            new StoreConfig(32 * MIB, 256 * MIB, 64 * MIB, 0, 1024, 2, 256 * MIB, Duration.ofSeconds(30));
+            new StoreConfig(32 * MIB, 256 * MIB, 64 * MIB, 0, 1024, 2, 256 * MIB, 64 * MIB, Duration.ofSeconds(30));
 
     /** For several servers in one process, or small machines. */
     public static final StoreConfig SMALL =
-            new StoreConfig(4 * MIB, 24 * MIB, 8 * MIB, 0, 256, 1, 24 * MIB, Duration.ofSeconds(10));
+            new StoreConfig(4 * MIB, 24 * MIB, 8 * MIB, 0, 256, 1, 24 * MIB, 4 * MIB, Duration.ofSeconds(10));
 
     public StoreConfig {
         require(blockCacheBytes >= MIB, "blockCacheBytes is below 1 MiB: " + blockCacheBytes);
@@ -45,6 +47,7 @@ public record StoreConfig(
         require(maxOpenFiles >= 16, "maxOpenFiles is below 16: " + maxOpenFiles);
         require(backgroundThreads >= 1, "backgroundThreads is below 1: " + backgroundThreads);
         require(tailCacheBytes >= 0, "tailCacheBytes is negative: " + tailCacheBytes);
+        require(producerCacheBytes >= 0, "producerCacheBytes is negative: " + producerCacheBytes);
         require(!reclaimInterval.isNegative(), "reclaimInterval is negative: " + reclaimInterval);
     }
 
