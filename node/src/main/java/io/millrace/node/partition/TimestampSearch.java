@@ -25,7 +25,10 @@ import java.util.function.Predicate;
  * corrupt. One search, on one thread.
  */
 public final class TimestampSearch {
-    private static final int READ_BYTES = 256 << 10;
+    /** What a read gets beyond the match is wasted, so reads begin small and double. */
+    private static final int FIRST_READ_BYTES = 8 << 10;
+
+    private static final int MAX_READ_BYTES = 128 << 10;
 
     /** The number of spans with the highest timestamps that one pass over a time index selects. */
     private static final int MAX_CANDIDATES = 64;
@@ -176,9 +179,9 @@ public final class TimestampSearch {
     /** Visits the records in a range that have this timestamp or a later one, while the visitor returns true. */
     private void visit(Part part, long from, long to, long millis, Predicate<Match> visitor) {
         long offset = from;
-        while (offset < to) {
+        for (int bytes = FIRST_READ_BYTES; offset < to; bytes = Math.min(2 * bytes, MAX_READ_BYTES)) {
             ReadLimit limit =
-                    new ReadLimit((int) Math.min(Integer.MAX_VALUE, to - offset), READ_BYTES, uncommitted, true);
+                    new ReadLimit((int) Math.min(Integer.MAX_VALUE, to - offset), bytes, uncommitted, true);
             Page page = reader.read(replica, part.uid(), offset, limit).join();
             if (!page.advances() || page.from() > offset) {
                 throw PartitionException.retry("records of " + partition + " were deleted during the search");

@@ -25,7 +25,9 @@ final class TimeSpans implements Predicate<TimeIndex.Span> {
             return;
         }
         TimeSpans spans = new TimeSpans(afterOffset, visitor);
-        store.visitTimeSpans(shard.view().uid(), afterOffset, spans);
+        if (afterOffset < index.get().spanFrom()) {
+            store.visitTimeSpans(shard.view().uid(), afterOffset, spans);
+        }
         if (!spans.stopped && Math.max(spans.reached, index.get().spanFrom()) < end) {
             var unused = visitor.test(index.get().openSpan(end));
         }
