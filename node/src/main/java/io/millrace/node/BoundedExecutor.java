@@ -3,7 +3,6 @@ package io.millrace.node;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.error.SafeText;
-import io.prometheus.client.Counter;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,17 +17,17 @@ final class BoundedExecutor implements Executor {
     private final String name;
     private final int limit;
     private final Executor pool;
-    private final Counter.Child overflows;
+    private final Runnable overflowed;
     private final AtomicInteger waiting = new AtomicInteger();
     /** Set from the first overflow until the queue is empty again, so that each overload is logged once. */
     private final AtomicBoolean logged = new AtomicBoolean();
 
     /** @param pool runs the tasks; it must not reject any */
-    BoundedExecutor(String name, int limit, Executor pool, Counter.Child overflows) {
+    BoundedExecutor(String name, int limit, Executor pool, Runnable overflowed) {
         this.name = name;
         this.limit = limit;
         this.pool = pool;
-        this.overflows = overflows;
+        this.overflowed = overflowed;
     }
 
     /** @throws MillraceException OVERLOADED if the queue is full, in which case the task never runs */
@@ -50,7 +49,7 @@ final class BoundedExecutor implements Executor {
 
     private boolean offer(Runnable task) {
         if (waiting.getAndUpdate(count -> count < limit ? count + 1 : count) >= limit) {
-            overflows.inc();
+            overflowed.run();
             if (logged.compareAndSet(false, true)) {
                 LOG.warn("The node is overloaded: its queue '{}' is full ({} tasks)", SafeText.of(name), limit);
             }

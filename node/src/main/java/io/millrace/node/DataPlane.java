@@ -161,7 +161,7 @@ public final class DataPlane implements AutoCloseable {
             ErasureParts erasureParts,
             Pressures pressures,
             CollectorRegistry registry) {
-        threads = new ServingThreads(settings.queues(), registry);
+        threads = new ServingThreads(settings.queues(), env.time(), pressures, registry);
         Peers peers = new Peers(channels, settings.peerTimeout());
         context = new ServingContext(
                 env,
@@ -188,7 +188,8 @@ public final class DataPlane implements AutoCloseable {
                 settings.batcher(),
                 settings.linger(),
                 threads.responses(),
-                threads.retries());
+                threads.retries(),
+                pressures);
         jobs = new JobRunner(env).register(registry);
         TierThreads tierThreads = TierThreads.start();
         tier = new Tier(
@@ -199,6 +200,7 @@ public final class DataPlane implements AutoCloseable {
                         keys,
                         settings.watermarks(),
                         remote,
+                        pressures,
                         (node, request) -> view.endpoint(node)
                                 .map(endpoint -> peers.verifyObject(endpoint, request))
                                 .orElseGet(() -> CompletableFuture.failedFuture(
@@ -234,8 +236,8 @@ public final class DataPlane implements AutoCloseable {
                 subscriptions,
                 freshness,
                 threads.readersAtTip());
-        PartitionApi.Threads partitionThreads =
-                new PartitionApi.Threads(threads.retries(), threads.readersAtTip(), threads.readersBehind());
+        PartitionApi.Threads partitionThreads = new PartitionApi.Threads(
+                threads.retries(), threads.readersAtTip(), threads.searches(), threads.trims());
         shares = new SharePlane(
                 context,
                 freshness,
@@ -263,7 +265,8 @@ public final class DataPlane implements AutoCloseable {
                 threads.queues(),
                 new WaitingCalls(settings.waitingPolls(), pressures),
                 registry);
-        imports = new ImportApi(context, freshness, new ImportWriter(env.time(), keys, disks), threads.retries());
+        imports = new ImportApi(
+                context, freshness, new ImportWriter(env.time(), keys, disks, pressures), threads.retries());
         queueApi = new QueueApi(queues.router(), freshness);
         nodes = new NodeApi(
                 view, env, reader, shares, new UsageReport(view, context.metrics(), env), threads.measurements());

@@ -1,6 +1,10 @@
 package io.millrace.node;
 
+import io.millrace.common.concurrent.FairQueue;
 import io.millrace.common.env.DaemonThreads;
+import io.millrace.common.env.TimeSource;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.prometheus.client.CollectorRegistry;
 import io.prometheus.client.Counter;
 import java.util.concurrent.Executor;
@@ -22,6 +26,10 @@ final class ServingThreads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServingThreads.class);
     private static final int MIN = 2;
     private static final int MAX_ERASURE_STEPS = 16;
+
+    /** A log takes 2,048 commands at a time, and must keep room for the writes. */
+    private static final int TRIMS_IN_FLIGHT = 256;
+
     private static final long GRACE_SECONDS = 2;
 
     private final ExecutorService replies;
@@ -33,6 +41,10 @@ final class ServingThreads implements AutoCloseable {
     private final ExecutorService cleaner;
     private final ExecutorService frozen;
     private final ExecutorService shares;
+    private final ExecutorService search;
+    private final Pressures pressures;
+    private final FairQueue searches;
+    private final FairQueue trims;
     private final Counter overflows;
     private final BoundedExecutor responses;
     private final BoundedExecutor retries;
@@ -45,7 +57,8 @@ final class ServingThreads implements AutoCloseable {
     private final BoundedExecutor sweeps;
     private final BoundedExecutor frozenReads;
 
-    ServingThreads(QueueLimits limits, CollectorRegistry registry) {
+    ServingThreads(QueueLimits limits, TimeSource time, Pressures pressures, CollectorRegistry registry) {
+        this.pressures = pressures;
         int size = Math.max(MIN, Runtime.getRuntime().availableProcessors() / 2);
         replies = Executors.newFixedThreadPool(size, DaemonThreads.numbered("millrace-reply-"));
         push = Executors.newFixedThreadPool(size, DaemonThreads.numbered("millrace-push-"));
@@ -56,6 +69,19 @@ final class ServingThreads implements AutoCloseable {
         cleaner = Executors.newSingleThreadExecutor(DaemonThreads.named("millrace-cleaner"));
         frozen = Executors.newFixedThreadPool(size, DaemonThreads.numbered("millrace-frozen-"));
         shares = Executors.newSingleThreadExecutor(DaemonThreads.named("millrace-shares"));
+        search = Executors.newFixedThreadPool(2 * size, DaemonThreads.numbered("millrace-search-"));
+        searches = new FairQueue(
+                new FairQueue.Size(
+                        2 * size, limits.readers(), "Too many searches of this topic are waiting; try again."),
+                tolerant(search),
+                time,
+                () -> pressures.note(Pressure.SEARCHES));
+        trims = new FairQueue(
+                new FairQueue.Size(
+                        TRIMS_IN_FLIGHT, limits.retries(), "Too many deletions in this topic are waiting; try again."),
+                tolerant(replies),
+                time,
+                () -> pressures.note(Pressure.RECORD_DELETIONS));
         overflows = Counter.build(
                         "millrace_queue_overflows_total", "Tasks submitted while a task queue of this node was full.")
                 .labelNames("queue")
@@ -73,7 +99,11 @@ final class ServingThreads implements AutoCloseable {
     }
 
     private BoundedExecutor bounded(String name, int limit, ExecutorService pool) {
-        return new BoundedExecutor(name, limit, tolerant(pool), overflows.labels(name));
+        Counter.Child count = overflows.labels(name);
+        return new BoundedExecutor(name, limit, tolerant(pool), () -> {
+            count.inc();
+            pressures.note(Pressure.TASK_QUEUES);
+        });
     }
 
     /** Responds to writes. A committed write cannot be rejected, so the calling thread responds if the queue is full. */
@@ -94,6 +124,16 @@ final class ServingThreads implements AutoCloseable {
     /** Serves readers from disk, on separate threads so that they do not delay readers at the tip. Bounded. */
     Executor readersBehind() {
         return readersBehind;
+    }
+
+    /** Searches partitions, one stream after the other. A search may wait for a download, so readers do not share its threads. */
+    FairQueue searches() {
+        return searches;
+    }
+
+    /** Proposes the deletions of records that clients ask for, one stream after the other. */
+    FairQueue trims() {
+        return trims;
     }
 
     /** Digests and measures shards for other servers. Bounded. */
@@ -158,8 +198,9 @@ final class ServingThreads implements AutoCloseable {
 
     @Override
     public void close() {
-        for (ExecutorService executor :
-                new ExecutorService[] {replies, push, catchUp, queues, background, audit, cleaner, frozen, shares}) {
+        for (ExecutorService executor : new ExecutorService[] {
+            replies, push, catchUp, queues, background, audit, cleaner, frozen, shares, search
+        }) {
             executor.shutdown();
         }
         try {
@@ -177,6 +218,7 @@ final class ServingThreads implements AutoCloseable {
         cleaner.shutdownNow();
         frozen.shutdownNow();
         shares.shutdownNow();
+        search.shutdownNow();
     }
 
     /** Drops tasks after shutdown, when their calls have already been closed, and logs tasks that fail. */

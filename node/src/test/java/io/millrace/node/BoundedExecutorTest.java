@@ -17,7 +17,7 @@ class BoundedExecutorTest {
     private final Queue<Runnable> pool = new ArrayDeque<>();
     private final List<String> ran = new ArrayList<>();
     private final Counter.Child overflows = new Counter.Child();
-    private final BoundedExecutor executor = new BoundedExecutor("test", 2, pool::add, overflows);
+    private final BoundedExecutor executor = new BoundedExecutor("test", 2, pool::add, overflows::inc);
 
     @Test
     void rejectsTasksBeyondTheLimitUntilOneHasStarted() {

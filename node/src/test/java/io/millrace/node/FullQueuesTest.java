@@ -8,6 +8,7 @@ import io.millrace.common.error.ErrorCode;
 import io.millrace.common.grpc.GrpcErrors;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
+import io.millrace.common.limits.Pressure;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.node.fake.ManualEnvironment;
 import io.millrace.node.fake.Samples;
@@ -66,6 +67,7 @@ class FullQueuesTest {
                 .isEqualTo(SHARD.sequenceNumber(0).toString());
         assertThat(node.calls().getRecords(poll(0)).getBlocksCount()).isOne();
         assertThat(overflows("responses")).isOne();
+        assertThat(node.pressures.count(Pressure.TASK_QUEUES)).isPositive();
     }
 
     @Test

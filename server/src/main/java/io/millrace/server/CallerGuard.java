@@ -81,7 +81,12 @@ final class CallerGuard implements AutoCloseable {
         environment = context.environment();
         passphraseIterations = context.passphraseIterations();
         keys = new AccessKeys(config.gateway().secrets(), image, live::sealing);
-        passwords = new Passwords(image, live::sealing, DaemonThreads.named("millrace-passwords"));
+        passwords = new Passwords(
+                image,
+                live::sealing,
+                DaemonThreads.named("millrace-passwords"),
+                environment.time(),
+                context.pressures());
         ThreadFactory fetchers = DaemonThreads.named("millrace-provider-keys");
         tokens = TokenIssuers.of(
                 config.security(), environment, task -> fetchers.newThread(task).start());

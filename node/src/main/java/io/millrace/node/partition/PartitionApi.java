@@ -2,6 +2,7 @@ package io.millrace.node.partition;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.millrace.common.concurrent.FairQueue;
 import io.millrace.common.fetch.FetchBuffer;
 import io.millrace.common.fetch.FetchBuffers;
 import io.millrace.node.cluster.MetadataFreshness;
@@ -9,6 +10,7 @@ import io.millrace.node.peer.Replies;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.serving.ServingContext;
 import io.millrace.node.serving.WaitingCalls;
+import io.millrace.node.throttle.StreamLanes;
 import io.millrace.node.write.BatchWriter;
 import io.millrace.proto.api.v1.AppendBatchesRequest;
 import io.millrace.proto.api.v1.AppendBatchesResponse;
@@ -35,7 +37,7 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
     private final Executor retries;
     private final Lookups appendLookups;
     private final Lookups lookups;
-    private final Executor searches;
+    private final FairQueue searches;
     private final Fetcher fetcher;
     private final Function<ShareRecordsRequest, CompletableFuture<ShareRecordsResponse>> shares;
     private final PartitionOffsets offsets;
@@ -45,9 +47,10 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
      *
      * @param retries continues appends that had to wait
      * @param wakeUps continues fetches that had to wait
-     * @param searches runs searches by timestamp
+     * @param searches runs searches by timestamp, and listings of producers
+     * @param trims proposes deletions of records
      */
-    public record Threads(Executor retries, Executor wakeUps, Executor searches) {}
+    public record Threads(Executor retries, Executor wakeUps, FairQueue searches, FairQueue trims) {}
 
     /**
      * Creates the service.
@@ -72,7 +75,7 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
 
         lookups = new Lookups(context, freshness, threads.wakeUps());
         fetcher = new Fetcher(context, lookups, reader, threads.wakeUps(), waiting);
-        offsets = new PartitionOffsets(lookups, reader, threads.searches());
+        offsets = new PartitionOffsets(lookups, reader, threads.searches(), threads.trims());
     }
 
     @Override
@@ -136,13 +139,18 @@ public final class PartitionApi extends PartitionServiceGrpc.PartitionServiceImp
             return lookups.all(
                             request.getPartitionsList(),
                             query -> lookups.find(query.getStreamName(), query.getPartition(), -1))
-                    .thenApplyAsync(
-                            found -> ListPartitionProducersResponse.newBuilder()
+                    .thenCompose(found -> searches.supply(
+                            StreamLanes.of(found.stream()
+                                    .flatMap(lookup -> lookup.found().stream())
+                                    .mapToLong(partition -> partition.stream().uid())
+                                    .findFirst()
+                                    .orElse(0)),
+                            Math.max(1, found.size()),
+                            () -> ListPartitionProducersResponse.newBuilder()
                                     .addAllResults(found.stream()
                                             .map(ProducerListing::of)
                                             .toList())
-                                    .build(),
-                            searches);
+                                    .build()));
         });
     }
 }

@@ -1,9 +1,11 @@
 package io.millrace.node.partition;
 
+import io.millrace.common.concurrent.FairQueue;
 import io.millrace.common.metadata.PartitionInfo;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.replica.state.ShardView;
+import io.millrace.node.throttle.StreamLanes;
 import io.millrace.proto.api.v1.PartitionError;
 import io.millrace.proto.api.v1.PartitionOffset;
 import io.millrace.proto.api.v1.PartitionOffsetQuery;
@@ -12,7 +14,6 @@ import io.millrace.proto.storage.v1.GroupCommand;
 import io.millrace.proto.storage.v1.TrimShards;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -25,10 +26,12 @@ final class PartitionOffsets {
 
     private final Lookups lookups;
     private final ShardReader reader;
-    private final Executor searches;
+    private final FairQueue searches;
+    private final FairQueue trims;
 
-    /** @param searches runs searches by timestamp, which read from disk; may throw OVERLOADED */
-    PartitionOffsets(Lookups lookups, ShardReader reader, Executor searches) {
+    /** @param searches runs searches by timestamp, which read from disk */
+    PartitionOffsets(Lookups lookups, ShardReader reader, FairQueue searches, FairQueue trims) {
+        this.trims = trims;
         this.lookups = lookups;
         this.reader = reader;
         this.searches = searches;
@@ -50,14 +53,14 @@ final class PartitionOffsets {
                         found, i -> offset(found.get(i).get(), queries.get(i).getTimestampMillis(), uncommitted)));
     }
 
-    CompletableFuture<List<PartitionOffset>> trim(List<PartitionTrim> trims) {
+    CompletableFuture<List<PartitionOffset>> trim(List<PartitionTrim> wanted) {
         return lookups.current(
-                        trims,
+                        wanted,
                         trim -> lookups.find(trim.getStreamName(), trim.getPartition(), -1),
                         PartitionOffsets::checkTrim,
                         Lookup::dependsOnMetadata)
                 .thenCompose(found ->
-                        each(found, i -> trim(found.get(i).get(), trims.get(i).getBeforeOffset())));
+                        each(found, i -> trim(found.get(i).get(), wanted.get(i).getBeforeOffset())));
     }
 
     private CompletableFuture<PartitionOffset> offset(LedPartition partition, long timestamp, boolean uncommitted) {
@@ -72,14 +75,12 @@ final class PartitionOffsets {
                     "the timestamp " + timestamp
                             + " is not supported; use a time, -1 (latest), -2 (earliest) or -3 (highest timestamp)");
         }
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    TimestampSearch search = new TimestampSearch(reader, partition, uncommitted);
-                    return (timestamp == MAX_TIMESTAMP ? search.highest() : search.firstFrom(timestamp))
-                            .map(match -> at(partition, match.offset(), match.timestampMillis()))
-                            .orElseGet(() -> none().build());
-                },
-                searches);
+        return searches.supply(StreamLanes.of(partition.stream().uid()), 1, () -> {
+            TimestampSearch search = new TimestampSearch(reader, partition, uncommitted);
+            return (timestamp == MAX_TIMESTAMP ? search.highest() : search.firstFrom(timestamp))
+                    .map(match -> at(partition, match.offset(), match.timestampMillis()))
+                    .orElseGet(() -> none().build());
+        });
     }
 
     private static void checkTrim(PartitionTrim trim, LedPartition partition) {
@@ -94,30 +95,34 @@ final class PartitionOffsets {
         }
     }
 
-    private static CompletableFuture<PartitionOffset> trim(LedPartition partition, long beforeOffset) {
+    private CompletableFuture<PartitionOffset> trim(LedPartition partition, long beforeOffset) {
         long before = beforeOffset == LATEST ? partition.endOffset() : beforeOffset;
         if (before <= partition.startOffset()) {
             return CompletableFuture.completedFuture(at(partition, partition.startOffset(), -1));
         }
-        TrimShards.Builder trims = TrimShards.newBuilder();
+        TrimShards.Builder shards = TrimShards.newBuilder();
         for (PartitionInfo.Link link : partition.info().links()) {
             if (link.baseOffset() + deferredTrim(partition, link) < before) {
-                trims.addTrimsBuilder()
+                shards.addTrimsBuilder()
                         .setShardUid(partition.shard(link).uid())
                         .setFirstOffset(before - link.baseOffset());
             }
         }
-        if (trims.getTrimsCount() == 0) {
+        if (shards.getTrimsCount() == 0) {
             return CompletableFuture.completedFuture(trimmed(partition, before));
         }
-        GroupCommand command = GroupCommand.newBuilder().setTrimShards(trims).build();
+        GroupCommand command = GroupCommand.newBuilder().setTrimShards(shards).build();
 
-        return partition.replica().propose(command).thenApply(committed -> {
-            if (committed.result() instanceof GroupResult.Refused refused) {
-                throw PartitionException.of(refused.code(), refused.message());
-            }
-            return trimmed(partition, before);
-        });
+        return trims.submit(
+                        StreamLanes.of(partition.stream().uid()),
+                        1,
+                        () -> partition.replica().propose(command))
+                .thenApply(committed -> {
+                    if (committed.result() instanceof GroupResult.Refused refused) {
+                        throw PartitionException.of(refused.code(), refused.message());
+                    }
+                    return trimmed(partition, before);
+                });
     }
 
     private static long deferredTrim(LedPartition partition, PartitionInfo.Link link) {

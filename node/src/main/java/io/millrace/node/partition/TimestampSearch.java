@@ -180,8 +180,7 @@ public final class TimestampSearch {
     private void visit(Part part, long from, long to, long millis, Predicate<Match> visitor) {
         long offset = from;
         for (int bytes = FIRST_READ_BYTES; offset < to; bytes = Math.min(2 * bytes, MAX_READ_BYTES)) {
-            ReadLimit limit =
-                    new ReadLimit((int) Math.min(Integer.MAX_VALUE, to - offset), bytes, uncommitted, true);
+            ReadLimit limit = new ReadLimit((int) Math.min(Integer.MAX_VALUE, to - offset), bytes, uncommitted, true);
             Page page = reader.read(replica, part.uid(), offset, limit).join();
             if (!page.advances() || page.from() > offset) {
                 throw PartitionException.retry("records of " + partition + " were deleted during the search");

@@ -1,11 +1,11 @@
 package io.millrace.node.replica;
 
-import io.millrace.node.replica.state.ProducerCache;
 import io.millrace.common.env.Environment;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.removal.RemovalRules;
 import io.millrace.node.replica.read.BlockCache;
 import io.millrace.node.replica.repair.DamageListener;
+import io.millrace.node.replica.state.ProducerCache;
 import io.millrace.node.store.files.Disk;
 import io.millrace.node.store.index.RocksShared;
 import io.millrace.node.store.index.StoreConfig;

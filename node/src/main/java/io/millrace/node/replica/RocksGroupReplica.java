@@ -347,9 +347,12 @@ public final class RocksGroupReplica implements GroupReplica, ReplicatedStateMac
 
     @Override
     public Optional<AppendOutcome> answerIfSealed(long shardUid, BlockOffer offer) {
-        return published.find(shardUid).flatMap(PublishedShard::sealed).flatMap(shard -> Optional.of(shard.answerSealed(offer))
-                // Without its producers, the shard would deny having stored a block.
-                .filter(answer -> shard.knowsProducers()));
+        return published
+                .find(shardUid)
+                .flatMap(PublishedShard::sealed)
+                .flatMap(shard -> Optional.of(shard.answerSealed(offer))
+                        // Without its producers, the shard would deny having stored a block.
+                        .filter(answer -> shard.knowsProducers()));
     }
 
     @Override

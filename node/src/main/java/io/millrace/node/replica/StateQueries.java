@@ -92,6 +92,7 @@ final class StateQueries implements ReplicaQueues, ReplicaTransactions {
 
     @Override
     public Map<ProducerId, ProducerMemory> producers(long shardUid) {
-        return withState(open -> open.shard(shardUid).map(Shard::producerMemories).orElse(Map.of()));
+        return withState(
+                open -> open.shard(shardUid).map(Shard::producerMemories).orElse(Map.of()));
     }
 }

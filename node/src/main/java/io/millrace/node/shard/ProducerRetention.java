@@ -115,13 +115,14 @@ public final class ProducerRetention {
      */
     private static void forEachOldest(
             Collection<Shard> shards, long kept, long required, long wanted, long nowMillis, Consumer<Shard> forget) {
-        PriorityQueue<Shard> crowded = new PriorityQueue<>(
-                Comparator.comparingLong((Shard shard) -> shard.producers().table().oldestArrivalMillis())
-                        .thenComparingLong(shard -> shard.spec().uid()));
+        PriorityQueue<Shard> crowded = new PriorityQueue<>(Comparator.comparingLong(
+                        (Shard shard) -> shard.producers().table().oldestArrivalMillis())
+                .thenComparingLong(shard -> shard.spec().uid()));
         shards.stream()
                 .filter(shard -> shard.producerCount() > kept)
                 // Finding the oldest reads rows, and cannot matter in a shard where none has expired.
-                .filter(shard -> required > 0 || nowMillis - shard.producers().table().earliestMillis() >= EXPIRY.toMillis())
+                .filter(shard ->
+                        required > 0 || nowMillis - shard.producers().table().earliestMillis() >= EXPIRY.toMillis())
                 .forEach(crowded::add);
         for (int count = 0; count < Math.max(required, wanted) && !crowded.isEmpty(); count++) {
             Shard shard = crowded.remove();

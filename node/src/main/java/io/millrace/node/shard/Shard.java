@@ -1,19 +1,19 @@
 package io.millrace.node.shard;
 
-import java.util.function.Supplier;
-import java.util.function.BiConsumer;
-import java.util.HashMap;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.ProducerId;
 import io.millrace.common.record.BlockHeader;
 import io.millrace.common.record.SequenceNumber;
 import io.millrace.node.shard.ProducerMemory.ProducerBlock;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,7 +174,9 @@ public final class Shard {
     public boolean inheritProducers(Shard parent) {
         if (parent.producerCount() > 0) {
             ProducerTable table = parent.producers().table();
-            producers().table().inherit(table, new InheritedProducers(table, parent.kafkaProducersFrom, parent.nextOffset));
+            producers()
+                    .table()
+                    .inherit(table, new InheritedProducers(table, parent.kafkaProducersFrom, parent.nextOffset));
         }
         return producerCount() > 0;
     }
@@ -456,7 +458,9 @@ public final class Shard {
 
     /** Returns the state of a producer. */
     public Optional<ProducerMemory> producer(ProducerId producer) {
-        return producers == null ? Optional.empty() : Optional.ofNullable(producers.table().get(producer));
+        return producers == null
+                ? Optional.empty()
+                : Optional.ofNullable(producers.table().get(producer));
     }
 
     /** Returns a copy of the state of all producers. */

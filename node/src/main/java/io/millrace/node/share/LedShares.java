@@ -1,5 +1,6 @@
 package io.millrace.node.share;
 
+import io.millrace.common.concurrent.FairQueue;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
@@ -12,6 +13,7 @@ import io.millrace.node.partition.TimestampSearch;
 import io.millrace.node.reader.ShardReader;
 import io.millrace.node.sharestate.Holder;
 import io.millrace.node.sharestate.ShareRules;
+import io.millrace.node.throttle.StreamLanes;
 import io.millrace.proto.api.v1.PartitionError;
 import io.millrace.proto.storage.v1.KafkaOffsetState;
 import io.millrace.proto.storage.v1.ShareRow;
@@ -35,7 +37,7 @@ final class LedShares {
     private final ShardReader reader;
     private final ShareWriter writer;
     private final Executor callbacks;
-    private final Executor searches;
+    private final FairQueue searches;
 
     /** Changed only while holding the lock of this object. */
     private final Map<Key, LedShare> shares = new ConcurrentHashMap<>();
@@ -46,9 +48,9 @@ final class LedShares {
      * Creates an empty set.
      *
      * @param callbacks runs short tasks, and must not reject them
-     * @param searches runs searches by timestamp; may throw OVERLOADED
+     * @param searches runs searches by timestamp
      */
-    LedShares(TimeSource time, ShardReader reader, Executor callbacks, Executor searches) {
+    LedShares(TimeSource time, ShardReader reader, Executor callbacks, FairQueue searches) {
         this.time = time;
         this.reader = reader;
         this.callbacks = callbacks;
@@ -93,12 +95,13 @@ final class LedShares {
 
     private CompletableFuture<Long> firstOffset(GroupConfigs configs, LedPartition partition, long end) {
         return configs.startAge()
-                .map(age -> CompletableFuture.supplyAsync(
+                .map(age -> searches.supply(
+                        StreamLanes.of(partition.stream().uid()),
+                        1,
                         () -> new TimestampSearch(reader, partition, configs.readsUncommitted())
                                 .firstFrom(Math.max(0, time.wallMillis() - age.toMillis()))
                                 .map(TimestampSearch.Match::offset)
-                                .orElse(end),
-                        searches))
+                                .orElse(end)))
                 .orElseGet(() ->
                         CompletableFuture.completedFuture(configs.startsAtEarliest() ? partition.startOffset() : end));
     }

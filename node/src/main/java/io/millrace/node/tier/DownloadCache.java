@@ -74,12 +74,12 @@ final class DownloadCache<K, V> {
      * Reserves the memory of a download that {@link #find} did not find. The caller must end it.
      *
      * @param needed whether a reader waits for it. Otherwise it displaces nothing that a reader may still want.
-     * @return empty if there is no room
+     * @return empty if there is no room, or if the stream's running downloads have their share
      */
-    synchronized Optional<Download> begin(K key, long bytes, boolean needed) {
+    synchronized Optional<Download> begin(K key, long streamUid, long bytes, boolean needed) {
         long more = Math.max(MIN_WEIGHT, bytes);
         long max = limit.getAsLong();
-        if (!needed && !mayReadAhead(more)) {
+        if (needed ? hasItsShare(streamUid, max) : !mayReadAhead(more)) {
             return Optional.empty();
         }
         evict(max - more, download -> download.failed || download.consumed);
@@ -91,10 +91,24 @@ final class DownloadCache<K, V> {
         if (weight + more > max && !(needed && weight == 0)) {
             return Optional.empty();
         }
-        Download download = new Download(more);
+        Download download = new Download(streamUid, more);
         downloads.put(key, download);
         weight += more;
         return Optional.of(download);
+    }
+
+    /** Running downloads cannot be displaced, so those of one stream must leave room for the others. */
+    private boolean hasItsShare(long streamUid, long max) {
+        long own = 0;
+        long others = 0;
+        for (Download download : downloads.values()) {
+            if (download.running && download.streamUid == streamUid) {
+                own += download.weight;
+            } else if (download.running) {
+                others += download.weight;
+            }
+        }
+        return own > 0 && own >= SPARE_SHARE * (double) (max - others);
     }
 
     /** Notes that a reader has reached the end of a value, which makes it the first to go. */
@@ -161,6 +175,7 @@ final class DownloadCache<K, V> {
 
     /** One value. Its fields are guarded by the cache, and its futures complete outside the monitor. */
     final class Download {
+        private final long streamUid;
         private final long weight;
         private final CompletableFuture<V> waiting = new CompletableFuture<>();
         private CompletableFuture<V> result = waiting;
@@ -169,7 +184,8 @@ final class DownloadCache<K, V> {
         private boolean failed;
         private boolean consumed;
 
-        private Download(long weight) {
+        private Download(long streamUid, long weight) {
+            this.streamUid = streamUid;
             this.weight = weight;
         }
 

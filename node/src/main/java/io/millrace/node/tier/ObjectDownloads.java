@@ -1,12 +1,16 @@
 package io.millrace.node.tier;
 
+import io.millrace.common.concurrent.FairQueue;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.node.reader.RemoteBlocks;
 import io.millrace.node.replica.GroupReplica;
 import io.millrace.node.replica.state.StoredBlock;
+import io.millrace.node.throttle.StreamLanes;
 import io.millrace.objectstore.ObjectStoreException;
 import io.millrace.proto.storage.v1.ObjectRow;
 import java.time.Duration;
@@ -23,6 +27,8 @@ import java.util.function.LongSupplier;
  */
 public final class ObjectDownloads {
     public static final int RANGE_BYTES = 4 << 20;
+    /** One stream gets half of them. */
+    public static final int THREADS = 32;
     /** After this time, readers get a retryable error at once until the download ends. */
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** The share of the memory that indexes get is one in this many. */
@@ -33,7 +39,8 @@ public final class ObjectDownloads {
     private final Bucket bucket;
     private final CorruptObjects corrupt;
     private final Timers timers;
-    private final Executor threads;
+    private final FairQueue threads;
+    private final Pressures pressures;
     private final DownloadCache<Key, List<Chunk>> indexes;
     private final DownloadCache<Key, List<StoredBlock>> chunks;
 
@@ -45,10 +52,20 @@ public final class ObjectDownloads {
 
     /** @param threads runs the downloads, whose number the memory limits */
     public ObjectDownloads(
-            Bucket bucket, CorruptObjects corrupt, LongSupplier memory, Environment env, Executor threads) {
+            Bucket bucket,
+            CorruptObjects corrupt,
+            LongSupplier memory,
+            Environment env,
+            Executor threads,
+            Pressures pressures) {
         this.bucket = bucket;
         this.corrupt = corrupt;
-        this.threads = threads;
+        this.pressures = pressures;
+        this.threads = new FairQueue(
+                new FairQueue.Size(THREADS, Integer.MAX_VALUE, "Too many downloads are waiting."),
+                threads,
+                env.time(),
+                () -> pressures.note(Pressure.TIER_DOWNLOADS));
         timers = env.timers();
         indexes = new DownloadCache<>(() -> memory.getAsLong() / INDEX_SHARE, env.time());
         chunks = new DownloadCache<>(() -> memory.getAsLong() - memory.getAsLong() / INDEX_SHARE, env.time());
@@ -62,7 +79,11 @@ public final class ObjectDownloads {
             if (known.isPresent()) {
                 return known.get();
             }
-            download = indexes.begin(key, INDEX_EXPANSION * (object.getBytes() - object.getIndexPosition()), true)
+            download = indexes.begin(
+                            key,
+                            object.getStreamUid(),
+                            INDEX_EXPANSION * (object.getBytes() - object.getIndexPosition()),
+                            true)
                     .orElse(null);
         }
         if (download == null) {
@@ -187,7 +208,7 @@ public final class ObjectDownloads {
                             || chunks.find(key).isPresent())) {
                 break;
             }
-            var download = chunks.begin(key, chunk.weight(), needed && first);
+            var download = chunks.begin(key, object.getStreamUid(), chunk.weight(), needed && first);
             if (download.isEmpty()) {
                 break;
             }
@@ -228,7 +249,7 @@ public final class ObjectDownloads {
                                 Bucket.Operation.READ,
                                 new ObjectStoreException(
                                         "a download has taken more than " + TIMEOUT.toSeconds() + " s")))));
-        threads.execute(() -> {
+        var unused = threads.supply(StreamLanes.of(object.getStreamUid()), 1, () -> {
             RuntimeException failure =
                     new MillraceException(ErrorCode.UNAVAILABLE, "A download from tier.place was cut short.");
             try {
@@ -243,6 +264,7 @@ public final class ObjectDownloads {
                     download.fail(failure);
                 }
             }
+            return downloads;
         });
     }
 
@@ -259,10 +281,11 @@ public final class ObjectDownloads {
         return known;
     }
 
-    private static MillraceException overloaded() {
+    private MillraceException overloaded() {
+        pressures.note(Pressure.TIER_DOWNLOADS);
         return new MillraceException(
                 ErrorCode.OVERLOADED,
-                "Downloads of tiered records use all of tier.memory on this server. Retry the read, or raise the setting.");
+                "Downloads of tiered records use all of tier.memory that this stream can get on this server. Retry the read, or raise the setting.");
     }
 
     /** Consecutive chunks whose memory is reserved. */

@@ -4,7 +4,9 @@ import io.millrace.common.env.TimeSource;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -15,6 +17,8 @@ import java.util.function.Supplier;
  * small appends wait while any entry is. Concurrent small appends also wait until the linger time has elapsed since the
  * last entry began; a single caller never lingers. Bytes count against the budget until their entry has completed. Any
  * thread may add appends, and one thread takes them.
+ *
+ * <p>One stream can fill the budget. A reserve beyond it is for the streams that have less waiting than is free there.
  *
  * <p>A small log entry costs several milliseconds of CPU time across three servers, however few records it has. The
  * default of {@code write.linger}, 5 ms, is a compromise between that cost and latency, and small concurrent puts wait
@@ -34,9 +38,14 @@ final class AppendQueue {
      */
     static final int WORTH_ANOTHER_ENTRY = 64 << 10;
 
+    /** The reserve is this part of the budget. */
+    private static final int BUDGET_PER_RESERVE = 4;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
     private final ArrayDeque<PendingAppend> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Offered> offers = new ArrayDeque<>();
+    private final Map<Long, Long> waitingByStream = new HashMap<>();
     private final BatcherSettings settings;
     private final TimeSource time;
     private final Supplier<Duration> linger;
@@ -49,6 +58,9 @@ final class AppendQueue {
     private long lingerUntil;
     private boolean closed;
 
+    /** The bytes of one call that still wait. */
+    private record Offered(long stream, long bytes) {}
+
     /** @param linger the minimum time between two entries of small appends; read whenever an entry completes */
     AppendQueue(BatcherSettings settings, TimeSource time, Supplier<Duration> linger) {
         this.settings = settings;
@@ -60,21 +72,27 @@ final class AppendQueue {
     /**
      * Adds as many appends of one call as the budget allows, in order.
      *
-     * @param from the index of the first append to add
-     * @return the index after the last append that was added
+     * @param stream whose share of the budget they count against
+     * @return the number of appends that were added
      */
-    int offer(List<? extends PendingAppend> appends, int from) {
+    int offer(List<? extends PendingAppend> appends, long stream) {
         lock.lock();
         try {
-            int next = from;
+            int next = 0;
+            long before = waitingBytes;
+            long ofStream = waitingByStream.getOrDefault(stream, 0L);
             boolean first = waiting.isEmpty();
-            while (!closed && next < appends.size() && fits(appends.get(next))) {
+            while (!closed && next < appends.size() && fits(appends.get(next), ofStream + waitingBytes - before)) {
                 waiting.add(appends.get(next));
                 chargedBytes += appends.get(next).bytes();
                 waitingBytes += appends.get(next).bytes();
                 next++;
             }
-            callsWaiting += next > from ? 1 : 0;
+            if (next > 0) {
+                callsWaiting++;
+                offers.add(new Offered(stream, waitingBytes - before));
+                waitingByStream.put(stream, ofStream + waitingBytes - before);
+            }
             OptionalLong delay = delayNanos();
             // The taking thread sleeps indefinitely while the queue is empty, and otherwise until the linger time has
             // elapsed.
@@ -189,8 +207,25 @@ final class AppendQueue {
     }
 
     /** A single append always fits an empty budget; otherwise the largest records could never be stored. */
-    private boolean fits(PendingAppend append) {
-        return chargedBytes == 0 || chargedBytes + append.bytes() <= settings.pendingBytes();
+    private boolean fits(PendingAppend append, long waitingOfStream) {
+        long beyond = chargedBytes + append.bytes() - settings.pendingBytes();
+        return chargedBytes == 0
+                || beyond <= 0
+                || beyond + waitingOfStream <= settings.pendingBytes() / BUDGET_PER_RESERVE;
+    }
+
+    /** Notes that the bytes which have waited longest are taken. */
+    private void taken(long bytes) {
+        for (long left = bytes; left > 0; ) {
+            Offered oldest = offers.removeFirst();
+            long part = Math.min(left, oldest.bytes());
+            if (part < oldest.bytes()) {
+                offers.addFirst(new Offered(oldest.stream(), oldest.bytes() - part));
+            }
+            waitingByStream.merge(oldest.stream(), -part, Long::sum);
+            waitingByStream.remove(oldest.stream(), 0L);
+            left -= part;
+        }
     }
 
     private List<PendingAppend> gather() {
@@ -203,6 +238,7 @@ final class AppendQueue {
             entry.add(append);
         }
         waitingBytes -= bytes;
+        taken(bytes);
         callsInEntry = callsWaiting;
         callsWaiting = waiting.isEmpty() ? 0 : 1;
         return entry;

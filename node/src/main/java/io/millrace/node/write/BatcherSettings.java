@@ -6,7 +6,7 @@ package io.millrace.node.write;
  * @param entriesInFlight entries proposed and not yet applied, 1 to 4; more raise throughput at the price of latency
  * @param entryBytes an entry is full when it has that many bytes; a single larger append goes alone
  * @param blockBytes plain records of a shard are cut into blocks of about this size, because reading one reads its block
- * @param pendingBytes waiting and proposed bytes of one group beyond which appends are refused
+ * @param pendingBytes waiting and proposed bytes of one group beyond which only the appends of streams with little waiting are taken
  */
 public record BatcherSettings(int entriesInFlight, int entryBytes, int blockBytes, long pendingBytes) {
 

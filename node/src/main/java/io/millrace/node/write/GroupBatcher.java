@@ -5,6 +5,8 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.Committed;
 import io.millrace.common.metadata.ClusterInfo;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,8 @@ final class GroupBatcher implements AutoCloseable {
     private final Executor replies;
     private final Supplier<MillraceException> notLeader;
     private final TrafficMetrics metrics;
+    private final LongUnaryOperator streamOfShard;
+    private final Pressures pressures;
     private final AppendQueue queue;
     private final PendingStamps stamps = new PendingStamps();
     private final TimeJumps.Watch watch = new TimeJumps.Watch();
@@ -54,7 +59,11 @@ final class GroupBatcher implements AutoCloseable {
             ShardCiphers ciphers,
             Executor replies,
             Supplier<MillraceException> notLeader,
-            TrafficMetrics metrics) {
+            TrafficMetrics metrics,
+            LongUnaryOperator streamOfShard,
+            Pressures pressures) {
+        this.streamOfShard = streamOfShard;
+        this.pressures = pressures;
         this.log = log;
         this.settings = settings;
         this.time = time;
@@ -68,7 +77,7 @@ final class GroupBatcher implements AutoCloseable {
 
     /** Queues appends in order. Appends that exceed the budget are rejected immediately with OVERLOADED. */
     void append(List<? extends PendingAppend> appends) {
-        int next = queue.offer(appends, 0);
+        int next = offer(appends);
         // A small append may fit where a large one did not, but it must not overtake it, so reject all remaining
         // appends.
         if (next < appends.size()) {
@@ -81,7 +90,18 @@ final class GroupBatcher implements AutoCloseable {
 
     /** Queues appends in order while the budget has room and the batcher is open, and returns how many it has queued. */
     int offer(List<? extends PendingAppend> appends) {
-        return queue.offer(appends, 0);
+        if (appends.isEmpty()) {
+            return 0;
+        }
+        // Only a Kafka request can have several streams, and it counts as one of its first.
+        long stream = appends.getFirst() instanceof PendingAppend.OfStep step
+                ? step.write().step().getQueueUid()
+                : streamOfShard.applyAsLong(appends.getFirst().shardUid());
+        int queued = queue.offer(appends, stream);
+        if (queued < appends.size() && !queue.isClosed()) {
+            pressures.note(Pressure.WRITE_BUDGET);
+        }
+        return queued;
     }
 
     /** Runs until the batcher is closed. Interrupting the thread closes it. */
@@ -175,11 +195,23 @@ final class GroupBatcher implements AutoCloseable {
     private void answer(EntryDraft entry, @Nullable Committed<GroupResult> committed, @Nullable Throwable failure) {
         replies.execute(() -> {
             if (committed != null) {
+                noteFullShards(committed.result());
                 entry.complete(committed.result(), metrics);
             } else {
                 entry.fail(AppendOutcome.Refused.of(translate(failure)));
             }
         });
+    }
+
+    /** A shard is overloaded only when it has no room for another transaction. */
+    private void noteFullShards(GroupResult result) {
+        if (result instanceof GroupResult.Appended appended) {
+            for (AppendOutcome outcome : appended.blocks()) {
+                if (outcome instanceof AppendOutcome.Refused refused && refused.code() == ErrorCode.OVERLOADED) {
+                    pressures.note(Pressure.OPEN_TRANSACTIONS);
+                }
+            }
+        }
     }
 
     private MillraceException translate(@Nullable Throwable failure) {

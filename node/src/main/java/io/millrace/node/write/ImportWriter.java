@@ -9,6 +9,10 @@ import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.id.ProducerId;
+import io.millrace.common.limits.FairBudget;
+import io.millrace.common.limits.Lane;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.ShardInfo;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.common.record.BatchBlocks;
@@ -21,6 +25,7 @@ import io.millrace.node.replica.state.GroupResult;
 import io.millrace.node.replica.state.ShardView;
 import io.millrace.node.shard.KafkaSequences;
 import io.millrace.node.throttle.DiskGuard;
+import io.millrace.node.throttle.StreamLanes;
 import io.millrace.proto.api.v1.ImportBlocksRequest;
 import io.millrace.proto.api.v1.ImportBlocksResponse;
 import io.millrace.proto.api.v1.ImportedBlock;
@@ -31,7 +36,7 @@ import io.millrace.proto.storage.v1.Import;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Validates and encrypts an import on the shard's leader, and makes it one log entry. Thread-safe. */
@@ -40,6 +45,10 @@ public final class ImportWriter {
     private static final int MAX_REQUEST_BYTES = 12 << 20;
     private static final long MAX_EXPANDED_BYTES = 256 << 20;
     private static final int MAX_PENDING_BYTES = 32 << 20;
+
+    /** Small imports count as this large, because a log also limits its number of commands, and must keep room for the writes. */
+    private static final int MIN_CHARGE = 32 << 10;
+
     private static final int MAX_POSITION_BYTES = 256;
     private static final long MAX_SPAN = 1L << 42;
     private static final long MAX_OFFSET = 1L << 62;
@@ -47,9 +56,11 @@ public final class ImportWriter {
     private final TimeSource time;
     private final DataKeys keys;
     private final DiskGuard disks;
-    private final Semaphore pendingBytes = new Semaphore(MAX_PENDING_BYTES);
+    private final Pressures pressures;
+    private final FairBudget pendingBytes = new FairBudget(MAX_PENDING_BYTES);
 
-    public ImportWriter(TimeSource time, DataKeys keys, DiskGuard disks) {
+    public ImportWriter(TimeSource time, DataKeys keys, DiskGuard disks, Pressures pressures) {
+        this.pressures = pressures;
         this.time = time;
         this.keys = keys;
         this.disks = disks;
@@ -69,24 +80,33 @@ public final class ImportWriter {
             throw invalid("An import may have 12 MiB, 10,000 blocks, and a source position of 256 bytes at most.");
         }
         if (stream.isMirror() && !shard.isOpen() && onlyTrims(request)) {
-            return trim(replica, shard, request);
+            return charged(stream, size, () -> trim(replica, shard, request));
         }
         Optional<MillraceException> full = disks.refusal(stream, shard.group());
         if (full.isPresent()) {
             throw full.get();
         }
-        if (!pendingBytes.tryAcquire(size)) {
+        return charged(stream, size, () -> {
+            Append append = entry(request, shard.uid(), keys.forWriting(stream, shard.uid()));
+            long end = append.getImported().getToOffset();
+            return replica.propose(GroupCommand.newBuilder().setAppend(append).build())
+                    .thenApply(committed -> response(committed.result(), end, replica, shard));
+        });
+    }
+
+    private CompletableFuture<ImportBlocksResponse> charged(
+            StreamInfo stream, int size, Supplier<CompletableFuture<ImportBlocksResponse>> proposal) {
+        Lane lane = StreamLanes.of(stream.uid());
+        int charge = Math.max(size, MIN_CHARGE);
+        if (!pendingBytes.tryTake(lane, charge)) {
+            pressures.note(Pressure.IMPORTS);
             throw new MillraceException(
                     ErrorCode.OVERLOADED, "Too many imports are waiting on this server; try again.");
         }
         try {
-            Append append = entry(request, shard.uid(), keys.forWriting(stream, shard.uid()));
-            long end = append.getImported().getToOffset();
-            return replica.propose(GroupCommand.newBuilder().setAppend(append).build())
-                    .whenComplete((committed, failure) -> pendingBytes.release(size))
-                    .thenApply(committed -> response(committed.result(), end, replica, shard));
+            return proposal.get().whenComplete((response, failure) -> pendingBytes.release(lane, charge));
         } catch (RuntimeException e) {
-            pendingBytes.release(size);
+            pendingBytes.release(lane, charge);
             throw e;
         }
     }

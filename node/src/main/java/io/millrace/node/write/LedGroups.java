@@ -3,6 +3,7 @@ package io.millrace.node.write;
 import io.millrace.common.delivery.Deliveries;
 import io.millrace.common.env.Environment;
 import io.millrace.common.id.GroupId;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.DeletedStreams;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
@@ -34,6 +35,7 @@ final class LedGroups implements AutoCloseable {
     private final Supplier<Duration> linger;
     private final Executor replies;
     private final TrafficMetrics metrics;
+    private final Pressures pressures;
     private final Map<GroupId, Led> led = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -44,7 +46,9 @@ final class LedGroups implements AutoCloseable {
             Environment env,
             Supplier<Duration> linger,
             Executor replies,
-            TrafficMetrics metrics) {
+            TrafficMetrics metrics,
+            Pressures pressures) {
+        this.pressures = pressures;
         this.view = view;
         this.keys = keys;
         this.settings = settings;
@@ -106,7 +110,9 @@ final class LedGroups implements AutoCloseable {
                         .orElse(null),
                 replies,
                 () -> Refusals.notLeader(view, group),
-                metrics);
+                metrics,
+                shardUid -> replica.shard(shardUid).map(ShardView::streamUid).orElse(0L),
+                pressures);
         Thread thread = new Thread(batcher::run, "millrace-batcher-" + group.value());
         thread.setDaemon(true);
         thread.start();

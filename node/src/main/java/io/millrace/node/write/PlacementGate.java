@@ -4,10 +4,15 @@ import io.millrace.common.env.Timers;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.grpc.GrpcErrors;
+import io.millrace.common.limits.FairBudget;
+import io.millrace.common.limits.Lane;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.cluster.ClusterView;
 import io.millrace.node.cluster.PlacementClaims;
+import io.millrace.node.throttle.StreamLanes;
 import io.millrace.proto.storage.v1.PlacementClaim;
 import java.time.Duration;
 import java.util.Map;
@@ -23,17 +28,22 @@ import org.jspecify.annotations.Nullable;
  * controllers have decided their claims and any barrier stands. Equal claims share one call. Thread-safe; never blocks.
  */
 public final class PlacementGate {
-    private static final int MAX_WAITING = 10_000;
+    /** One stream gets half. */
+    static final int MAX_WAITING = 20_000;
 
     private final ClusterView view;
     private final PlacementClaims controllers;
     private final Timers timers;
     private final Executor executor;
+    private final Pressures pressures;
+    private final FairBudget places = new FairBudget(MAX_WAITING);
     private final Map<PlacementClaim, CompletableFuture<Long>> asked = new ConcurrentHashMap<>();
     private final Set<Waiter> waiting = ConcurrentHashMap.newKeySet();
 
     /** @param executor continues the writes; may throw OVERLOADED */
-    PlacementGate(ClusterView view, PlacementClaims controllers, Timers timers, Executor executor) {
+    PlacementGate(
+            ClusterView view, PlacementClaims controllers, Timers timers, Executor executor, Pressures pressures) {
+        this.pressures = pressures;
         this.view = view;
         this.controllers = controllers;
         this.timers = timers;
@@ -45,11 +55,12 @@ public final class PlacementGate {
      * INVALID_ARGUMENT if the write conflicts with the placement, and otherwise with an error after which it may be repeated.
      */
     public CompletableFuture<Void> await(StreamInfo stream, PlacementClaim claim, Duration patience) {
-        if (waiting.size() >= MAX_WAITING) {
+        Waiter waiter = new Waiter(stream.uid());
+        if (!places.tryTake(waiter.lane, 1)) {
+            pressures.note(Pressure.PLACEMENT_WAITS);
             return CompletableFuture.failedFuture(new MillraceException(
                     ErrorCode.OVERLOADED, "too many writes wait for the placement of their keys; try again"));
         }
-        Waiter waiter = new Waiter(stream.uid());
         waiting.add(waiter);
         Timers.Timer timer = timers.after(patience, () -> waiter.fail(changing(stream)));
         var unused = ask(claim).whenComplete((version, failure) -> {
@@ -116,6 +127,7 @@ public final class PlacementGate {
 
     private final class Waiter {
         private final long streamUid;
+        private final Lane lane;
         private final CompletableFuture<Void> done = new CompletableFuture<>();
 
         /** The version of the metadata that has the controllers' decision. */
@@ -123,6 +135,7 @@ public final class PlacementGate {
 
         Waiter(long streamUid) {
             this.streamUid = streamUid;
+            lane = StreamLanes.of(streamUid);
         }
 
         void check(MetadataImage image) {
@@ -140,6 +153,7 @@ public final class PlacementGate {
 
         private void end(Runnable completion) {
             if (waiting.remove(this)) {
+                places.release(lane, 1);
                 try {
                     executor.execute(completion);
                 } catch (MillraceException overloaded) {

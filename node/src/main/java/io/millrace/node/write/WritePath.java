@@ -1,6 +1,7 @@
 package io.millrace.node.write;
 
 import io.millrace.common.id.GroupId;
+import io.millrace.common.limits.Pressures;
 import io.millrace.node.cluster.PlacementClaims;
 import io.millrace.node.cluster.TransactionCoordinator;
 import io.millrace.node.encryption.DataKeys;
@@ -37,13 +38,14 @@ public final class WritePath implements AutoCloseable {
             BatcherSettings settings,
             Supplier<Duration> linger,
             Executor replies,
-            Executor retries) {
+            Executor retries,
+            Pressures pressures) {
         TrafficMetrics metrics = context.metrics();
-        led = new LedGroups(context.view(), keys, settings, context.env(), linger, replies, metrics);
+        led = new LedGroups(context.view(), keys, settings, context.env(), linger, replies, metrics, pressures);
         TransactionJoins transactions = new TransactionJoins(context.view(), coordinator);
         leader = new LeaderWriter(
                 context.view(), led, disks, context.throttles(), metrics, context.loads(), transactions);
-        gate = new PlacementGate(context.view(), placements, context.env().timers(), retries);
+        gate = new PlacementGate(context.view(), placements, context.env().timers(), retries, pressures);
         batches = new BatchWriter(context, led, disks, transactions, gate);
         router = new ShardRouter(
                 context.view(), context.catalog(), leader, gate, context.peers(), context.env(), retries);

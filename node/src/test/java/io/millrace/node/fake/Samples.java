@@ -56,8 +56,12 @@ public final class Samples {
     }
 
     public static MetadataRecord stream(StreamStatus status) {
-        return MetadataRecords.stream(new StreamInfo(
-                STREAM_UID,
+        return MetadataRecords.stream(streamInfo(STREAM_UID, status));
+    }
+
+    public static StreamInfo streamInfo(long uid, StreamStatus status) {
+        return new StreamInfo(
+                uid,
                 STREAM,
                 status,
                 Duration.ofHours(24),
@@ -69,7 +73,7 @@ public final class Samples {
                 TreePMap.empty(),
                 TreePMap.from(Map.of()),
                 StreamCapacity.in(StreamMode.PROVISIONED),
-                StreamOptions.NONE));
+                StreamOptions.NONE);
     }
 
     /** The n-th of the stream's even ranges, with unique number 10 + n. */

@@ -174,7 +174,7 @@ public final class PartitionRig implements AutoCloseable {
         open();
     }
 
-    static GroupCommand parse(ByteBuffer command) {
+    public static GroupCommand parse(ByteBuffer command) {
         try {
             return GroupCommand.parseFrom(command);
         } catch (IOException e) {

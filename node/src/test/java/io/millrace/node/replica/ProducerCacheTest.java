@@ -120,7 +120,8 @@ class ProducerCacheTest {
         crowd(1, 10);
         append(newProducers(1, 5_100));
         crowd(1, 1);
-        GroupResult.Frozen frozen = (GroupResult.Frozen) apply(move(MoveShards.Step.FREEZE).build());
+        GroupResult.Frozen frozen =
+                (GroupResult.Frozen) apply(move(MoveShards.Step.FREEZE).build());
         apply(Commands.drop(1));
         GroupCommand.Builder adopt = move(MoveShards.Step.ADOPT);
         adopt.getMoveShardsBuilder().addAllHandovers(frozen.shards());

@@ -3,6 +3,7 @@ package io.millrace.node.share;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.common.concurrent.FairQueue;
 import io.millrace.node.DataPlaneSettings;
 import io.millrace.node.cluster.ShareCoordinator;
 import io.millrace.node.fake.Samples;
@@ -32,7 +33,11 @@ class ShareSweeperTest {
     void start(@TempDir Path directory) throws IOException {
         rig = new PartitionRig(directory, DataPlaneSettings.DEFAULTS);
         // Only a start by duration needs a reader.
-        shares = new LedShares(rig.env.time(), null, Runnable::run, Runnable::run);
+        shares = new LedShares(
+                rig.env.time(),
+                null,
+                Runnable::run,
+                new FairQueue(new FairQueue.Size(1, 1, "full"), Runnable::run, rig.env.time(), () -> {}));
     }
 
     @AfterEach

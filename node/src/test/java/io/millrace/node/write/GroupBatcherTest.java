@@ -11,6 +11,8 @@ import io.millrace.common.error.MillraceException;
 import io.millrace.common.feature.FeatureLevels;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ProducerId;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.ClusterInfo;
 import io.millrace.common.record.Block;
 import io.millrace.common.record.StoredRecord;
@@ -19,8 +21,14 @@ import io.millrace.node.fake.ManualEnvironment;
 import io.millrace.node.fake.MemoryReplica;
 import io.millrace.node.fake.Samples;
 import io.millrace.node.metrics.TrafficMetrics;
+import io.millrace.node.partition.PartitionRig;
+import io.millrace.node.replica.Commands;
+import io.millrace.node.replica.state.Changes;
+import io.millrace.node.replica.state.GroupState;
 import io.millrace.node.replica.state.StoredBlock;
 import io.millrace.node.shard.AppendOutcome;
+import io.millrace.node.shard.ShardTransactions;
+import io.millrace.node.shard.TransactionId;
 import io.millrace.proto.storage.v1.Append;
 import io.millrace.proto.storage.v1.BlockAppend;
 import io.millrace.proto.storage.v1.GroupCommand;
@@ -30,6 +38,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,9 +51,10 @@ class GroupBatcherTest {
 
     private final ManualEnvironment env = new ManualEnvironment();
     private final MemoryReplica replica = new MemoryReplica(Samples.GROUP, new NodeId("n1"));
-    private final FakeLog log = replica.log();
+    private FakeLog log = replica.log();
     private final Map<String, AppendOutcome> outcomes = new ConcurrentHashMap<>();
     private final List<GroupBatcher> batchers = new ArrayList<>();
+    private final Pressures pressures = new Pressures(env.time());
     private TimeSource time = env.time();
     private volatile Duration linger = Duration.ZERO;
 
@@ -277,6 +287,53 @@ class GroupBatcherTest {
         assertThat(outcomes.get("c2")).isInstanceOf(AppendOutcome.Stored.class);
     }
 
+    /** Each shard counts as a stream here. */
+    @Test
+    void aStreamThatKeepsTheBudgetFullLeavesRoomForAnother() {
+        GroupBatcher batcher = start(new BatcherSettings(1, 10 * KIB, 4 * KIB, 64 * KIB));
+        log.hold();
+        for (int round = 0; round < 30; round++) {
+            batcher.append(Collections.nCopies(1_000, record(10, "careless", 50)));
+            assertThat(refusal("careless").code()).isEqualTo(ErrorCode.OVERLOADED);
+            batcher.append(List.of(record(11, "ordinary" + round, KIB)));
+            assertThat(batcher.pendingBytes()).isLessThanOrEqualTo(80 * KIB);
+            Await.until("busy", () -> log.heldCount() == 1);
+            log.releaseOne();
+            Await.until("the next entry is proposed", () -> log.heldCount() == 1);
+        }
+        log.releaseAll();
+        Await.until("all have outcomes", () -> outcomes.size() == 31);
+        outcomes.remove("careless");
+        assertThat(outcomes.values()).allMatch(AppendOutcome.Stored.class::isInstance);
+        assertThat(pressures.count(Pressure.WRITE_BUDGET)).isEqualTo(30);
+    }
+
+    @Test
+    void transactionsThatFillAShardStopNeitherItsOtherWritersNorOtherShards() {
+        GroupState state = new GroupState();
+        var unused = state.apply(Commands.open(10, 11), 1, new Changes());
+        log = new FakeLog(
+                Samples.GROUP, new NodeId("n1"), entry -> state.apply(PartitionRig.parse(entry), 2, new Changes()));
+        GroupBatcher batcher = start(BatcherSettings.DEFAULTS);
+        for (int number = 1; number <= ShardTransactions.MAX_OPEN + 1; number++) {
+            batcher.append(List.of(inTransaction(10, number, "t" + number)));
+        }
+        batcher.append(records(10, "plain"));
+        batcher.append(List.of(inTransaction(10, 1, "open"), inTransaction(11, 5_000, "elsewhere")));
+
+        Await.until("all have outcomes", () -> outcomes.size() == ShardTransactions.MAX_OPEN + 4);
+        assertThat(refusal("t" + (ShardTransactions.MAX_OPEN + 1)).code()).isEqualTo(ErrorCode.OVERLOADED);
+        assertThat(List.of("plain", "open", "elsewhere"))
+                .allMatch(key -> outcomes.get(key) instanceof AppendOutcome.Stored);
+        assertThat(pressures.count(Pressure.OPEN_TRANSACTIONS)).isOne();
+    }
+
+    private PendingAppend inTransaction(long shardUid, long number, String key) {
+        EncodedBlock block = new EncodedBlock(shardUid, ProducerId.NONE, 0, ByteBuffer.wrap(Samples.block(key)));
+        return new PendingAppend.OfBlock(
+                block.in(new TransactionId(number, number, 0)), outcome -> outcomes.put(key, outcome));
+    }
+
     @Test
     void anUnknownOutcomeStaysUnknown() {
         GroupBatcher batcher = start(new BatcherSettings(1, 10 * KIB, 4 * KIB, 20 * KIB));
@@ -347,7 +404,9 @@ class GroupBatcherTest {
                 ShardCiphers.NONE,
                 Runnable::run,
                 () -> notLeader,
-                new TrafficMetrics(new CollectorRegistry()));
+                new TrafficMetrics(new CollectorRegistry()),
+                shardUid -> shardUid,
+                pressures);
         Thread thread = new Thread(batcher::run, "batcher-under-test");
         thread.setDaemon(true);
         thread.start();

@@ -103,7 +103,9 @@ public final class KafkaCallers implements Authenticator {
 
     @Override
     public CompletableFuture<Optional<Session>> ofPassword(Peer peer, String user, String password) {
-        return passwords.verify(user, password).thenApply(match -> match.map(it -> session(peer, it)));
+        return passwords
+                .verify(peer.address().getHostAddress(), user, password)
+                .thenApply(match -> match.map(it -> session(peer, it)));
     }
 
     private Session session(Peer peer, Passwords.Password password) {

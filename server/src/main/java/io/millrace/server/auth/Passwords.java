@@ -6,9 +6,14 @@ import io.millrace.access.StoredPasswords;
 import io.millrace.access.acl.KafkaUsers;
 import io.millrace.common.auth.ScramMechanism;
 import io.millrace.common.auth.SealingKeys;
+import io.millrace.common.concurrent.FairQueue;
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.common.hash.HmacSha256;
+import io.millrace.common.limits.Lane;
+import io.millrace.common.limits.Pressure;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.AccessRules;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.proto.api.v1.ScramCredential;
@@ -16,25 +21,23 @@ import io.millrace.proto.storage.v1.PasswordState;
 import java.security.MessageDigest;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Verifies the passwords of users. Thread-safe. */
 public final class Passwords implements AutoCloseable {
-    private static final int MAX_WAITING = 256;
+    private static final int MAX_WAITING = 512;
     private static final int MAX_REMEMBERED = 20_000;
 
     private final Supplier<MetadataImage> image;
     private final Supplier<SealingKeys> sealing;
     private final ExecutorService executor;
+    private final FairQueue queue;
 
     /** A fast hash of the password that has matched each credential, because Basic authentication sends it with every request. */
     private final Cache<ScramCredential, byte[]> verified =
@@ -49,10 +52,20 @@ public final class Passwords implements AutoCloseable {
     record Password(String principal, long uid, ScramCredential credential) {}
 
     /** @param threads creates the one thread that stretches passwords, so that guesses cannot occupy more than one core */
-    public Passwords(Supplier<MetadataImage> image, Supplier<SealingKeys> sealing, ThreadFactory threads) {
+    public Passwords(
+            Supplier<MetadataImage> image,
+            Supplier<SealingKeys> sealing,
+            ThreadFactory threads,
+            TimeSource time,
+            Pressures pressures) {
         this.image = image;
         this.sealing = sealing;
-        executor = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), threads);
+        executor = Executors.newSingleThreadExecutor(threads);
+        queue = new FairQueue(
+                new FairQueue.Size(1, MAX_WAITING, "too many passwords are waiting to be verified; try again"),
+                executor,
+                time,
+                () -> pressures.note(Pressure.PASSWORDS));
     }
 
     /** @throws MillraceException NO_LEADER while the server is starting, or UNAVAILABLE if it cannot open the password */
@@ -79,11 +92,12 @@ public final class Passwords implements AutoCloseable {
     }
 
     /**
-     * Returns the stored password that matches the given one, without blocking.
+     * Returns the stored password that matches the given one, without blocking. Addresses take turns, and so do the users of an
+     * address. The future fails with OVERLOADED if too many of theirs are waiting.
      *
-     * @throws MillraceException OVERLOADED if too many are waiting, or as {@link #find}
+     * @throws MillraceException as {@link #find}
      */
-    CompletableFuture<Optional<Password>> verify(String user, String given) {
+    CompletableFuture<Optional<Password>> verify(String address, String user, String given) {
         Optional<Password> known = Stream.of(ScramMechanism.values())
                 .flatMap(mechanism -> find(user, mechanism).stream())
                 .filter(it -> MessageDigest.isEqual(verified.getIfPresent(it.credential()), fastHash(it, given)))
@@ -91,25 +105,18 @@ public final class Passwords implements AutoCloseable {
         if (known.isPresent() || given.isEmpty()) {
             return CompletableFuture.completedFuture(known);
         }
-        try {
-            return waiting.computeIfAbsent(
-                            new Attempt(user, given),
-                            attempt -> CompletableFuture.supplyAsync(() -> match(attempt), executor))
-                    .copy();
-        } catch (RejectedExecutionException e) {
-            throw new MillraceException(
-                    ErrorCode.OVERLOADED, "too many passwords are waiting to be verified; try again", e);
-        }
+        Attempt attempt = new Attempt(user, given);
+        CompletableFuture<Optional<Password>> result =
+                waiting.computeIfAbsent(attempt, _ -> queue.supply(new Lane(address, user), 1, () -> match(attempt)));
+        // The copy keeps a caller that cancels from skipping the removal.
+        return result.whenComplete((match, failure) -> waiting.remove(attempt, result))
+                .copy();
     }
 
     private Optional<Password> match(Attempt attempt) {
-        try {
-            return Stream.of(ScramMechanism.values())
-                    .flatMap(mechanism -> stretch(attempt.user(), attempt.given(), mechanism).stream())
-                    .findFirst();
-        } finally {
-            var unused = waiting.remove(attempt);
-        }
+        return Stream.of(ScramMechanism.values())
+                .flatMap(mechanism -> stretch(attempt.user(), attempt.given(), mechanism).stream())
+                .findFirst();
     }
 
     private Optional<Password> stretch(String user, String given, ScramMechanism mechanism) {

@@ -92,7 +92,7 @@ public final class RegistryCallers implements Authenticator {
 
     private CompletableFuture<Caller> ofPassword(Caller anonymous, String user, String password) {
         return passwords
-                .verify(user, password)
+                .verify(anonymous.getSourceIp(), user, password)
                 .thenApply(match -> match.orElseThrow(RegistryCallers::wrongCredentials))
                 .thenApply(match ->
                         anonymous.toBuilder().setPrincipal(match.principal()).build());

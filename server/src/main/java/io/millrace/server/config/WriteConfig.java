@@ -21,7 +21,7 @@ public record WriteConfig(
 
         @Setting(
                 doc = "The maximum number of bytes that are queued or in flight. Beyond it, puts are rejected"
-                        + " with OVERLOADED.",
+                        + " with OVERLOADED. Streams with little waiting may use a quarter more.",
                 fallback = "32MiB")
         DataSize budget,
 

@@ -40,6 +40,33 @@ public enum Pressure {
     /** The connections of a port. */
     CONNECTIONS("A port has its maximum number of connections, so the server closes those of the address with the most."
             + " Look for an application that leaks them."),
+    /** The records that wait for the log of a replica group. */
+    WRITE_BUDGET(
+            "Records arrive faster than a replica group stores them, so the writes to its busiest streams wait or are"
+                    + " rejected. Look for the streams with the most traffic, and add shards or servers."),
+    /** The writes that wait for a decision about the placement of keys. */
+    PLACEMENT_WAITS("Too many writes to a stream wait for the placement of its keys, so further ones are rejected."
+            + " Check that the controllers respond."),
+    /** The open transactions of a partition. */
+    OPEN_TRANSACTIONS("A partition has as many open transactions as it can hold, so new ones must wait."
+            + " Look for producers that neither commit nor abort."),
+    /** The imported blocks that wait for the log. */
+    IMPORTS("Mirrors, migrations or restores send records faster than the server stores them, so it slows them down."),
+    /** The deletions of records that wait for the log. */
+    RECORD_DELETIONS("Requests to delete a topic's records wait or are rejected."
+            + " Look for a client that sends DeleteRecords in a loop."),
+    /** The threads that search partitions by time or list their producers. */
+    SEARCHES("Searches of a topic by time, or listings of its producers, wait or are rejected."
+            + " Look for a client that sends them in a loop."),
+    /** The memory and the threads that download tiered records. */
+    TIER_DOWNLOADS("Reads of tiered records wait or are rejected, because their stream has used its share of the"
+            + " downloads. Read fewer shards at once, or raise tier.memory."),
+    /** The tasks that wait for a node's threads. */
+    TASK_QUEUES("A queue of tasks is full, so calls are rejected or delayed."
+            + " The metric millrace_queue_overflows_total names the queue."),
+    /** The passwords that wait to be verified. */
+    PASSWORDS("Passwords wait to be verified or are rejected unchecked."
+            + " Look in the access log for a client that keeps sending wrong ones."),
     ;
 
     private final String sentences;

@@ -3,6 +3,7 @@ package io.millrace.node.job.tier;
 import io.millrace.common.env.Environment;
 import io.millrace.common.env.TimeSource;
 import io.millrace.common.id.NodeId;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.metadata.StreamInfo;
 import io.millrace.node.catalog.StreamCatalog;
 import io.millrace.node.cluster.ClusterView;
@@ -60,6 +61,7 @@ public final class Tier implements AutoCloseable {
             DataKeys keys,
             Supplier<DiskWatermarks> watermarks,
             RemoteBlocks others,
+            Pressures pressures,
             BiFunction<NodeId, VerifyObjectRequest, CompletableFuture<?>> verify) {}
 
     /** Creates the parts, which do nothing until {@link #run} is called. */
@@ -83,7 +85,12 @@ public final class Tier implements AutoCloseable {
                 new CatalogJobs(view, bucket),
                 jobs.pool(JobKind.TIER, threads.jobs()));
         downloads = new ObjectDownloads(
-                bucket, corrupt, () -> place.settings().get().memoryBytes(), node.env(), threads.downloads());
+                bucket,
+                corrupt,
+                () -> place.settings().get().memoryBytes(),
+                node.env(),
+                threads.downloads(),
+                node.pressures());
         blocks = new TieredBlocks(view, downloads, node.others());
         task = new TierTask(view, time, place.settings(), node.watermarks(), parts);
         erasure = new TierErasure(view, parts, time);

@@ -4,6 +4,7 @@ import io.millrace.common.env.DaemonThreads;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import io.millrace.node.job.JobPool;
+import io.millrace.node.tier.ObjectDownloads;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -23,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 public record TierThreads(Executor task, Executor jobs, Executor checks, Executor downloads) implements AutoCloseable {
     private static final int CHECK_THREADS = 4;
     private static final int MAX_WAITING_CHECKS = 64;
-    private static final int DOWNLOAD_THREADS = 16;
 
     /** Creates pools whose threads exist only while they have work. */
     public static TierThreads start() {
@@ -32,7 +32,7 @@ public record TierThreads(Executor task, Executor jobs, Executor checks, Executo
                 pool(1, DaemonThreads.named("millrace-tier"), Integer.MAX_VALUE),
                 pool(JobPool.THREADS, DaemonThreads.numbered("millrace-tier-job-"), Integer.MAX_VALUE),
                 pool(CHECK_THREADS, DaemonThreads.numbered("millrace-tier-check-"), MAX_WAITING_CHECKS),
-                pool(DOWNLOAD_THREADS, DaemonThreads.numbered("millrace-tier-read-"), Integer.MAX_VALUE));
+                pool(ObjectDownloads.THREADS, DaemonThreads.numbered("millrace-tier-read-"), Integer.MAX_VALUE));
     }
 
     private static Executor pool(int size, ThreadFactory factory, int maxWaiting) {

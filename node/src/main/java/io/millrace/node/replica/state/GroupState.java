@@ -129,7 +129,8 @@ public final class GroupState {
     /** Frees the heap of the producers that a log entry has changed, once the store has the changes. */
     public void stored(Changes changes, GroupStore store, ProducerCache cache) {
         for (Shard shard : changes.withProducers()) {
-            shard.producersStored(() -> cache.rowsOf(store.queueRows(), shard.spec().uid()));
+            shard.producersStored(
+                    () -> cache.rowsOf(store.queueRows(), shard.spec().uid()));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.millrace.node.store.index;
 
-import java.util.Arrays;
 import io.millrace.common.id.ProducerId;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Keys as they are on disk; big-endian, so that they sort as the numbers do. Records and runs: shard uid (8 bytes), offset of the

@@ -22,7 +22,8 @@ public final class QueueRows implements Rows {
     @Override
     public byte @Nullable [] get(byte[] key) {
         return database.call(
-                        "reading its state", db -> Optional.ofNullable(db.rocks().get(db.state(), db.verified(), key)))
+                        "reading its state",
+                        db -> Optional.ofNullable(db.rocks().get(db.state(), db.verified(), key)))
                 .orElse(null);
     }
 

@@ -18,6 +18,7 @@ import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.id.ShardId;
 import io.millrace.common.limits.Limits;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.limits.ShardCapacity;
 import io.millrace.common.log.CommandLog;
 import io.millrace.common.log.Committed;
@@ -418,6 +419,7 @@ final class TieredWorld implements AutoCloseable {
                             keys,
                             () -> DiskWatermarks.DEFAULTS,
                             RemoteBlocks.NONE,
+                            new Pressures(env.time()),
                             TieredWorld.this::verify),
                     new TierThreads(Runnable::run, Runnable::run, Runnable::run, task -> downloads.execute(task)),
                     new JobRunner(env),

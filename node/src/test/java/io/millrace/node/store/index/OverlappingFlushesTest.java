@@ -21,7 +21,9 @@ class OverlappingFlushesTest {
 
     private final SystemEnvironment environment = new SystemEnvironment();
     private final RocksShared shared = new RocksShared(
-            new StoreConfig(1 << 20, 256 << 20, 64 << 20, 0, 64, 1, 0, 4096, Duration.ofHours(1)), Disk.SYSTEM, environment);
+            new StoreConfig(1 << 20, 256 << 20, 64 << 20, 0, 64, 1, 0, 4096, Duration.ofHours(1)),
+            Disk.SYSTEM,
+            environment);
     private GroupStore store;
 
     @BeforeEach

@@ -19,6 +19,7 @@ import io.millrace.common.grpc.Reply;
 import io.millrace.common.id.GroupId;
 import io.millrace.common.id.NodeId;
 import io.millrace.common.limits.Limits;
+import io.millrace.common.limits.Pressures;
 import io.millrace.common.limits.ShardCapacity;
 import io.millrace.common.metadata.MetadataImage;
 import io.millrace.controller.erasure.command.ErasureCommands;
@@ -137,6 +138,7 @@ final class SimulatedServer implements ClusterView, MetadataFreshness, Environme
                         keys,
                         () -> DiskWatermarks.DEFAULTS,
                         RemoteBlocks.NONE,
+                        new Pressures(time()),
                         (node, request) -> peers.verifyObject(node.value(), request)),
                 new TierThreads(now, soon, now, now),
                 jobs,
