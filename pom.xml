@@ -244,8 +244,9 @@
     <test.jvm.checks>-Djunit.jupiter.extensions.autodetection.enabled=true -Dio.netty.leakDetection.samplingInterval=1 -Dseeds.all=${seeds.all}</test.jvm.checks>
     <!-- Netty's direct buffers and RocksDB need these. -->
     <test.jvm.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</test.jvm.opens>
-    <!-- Tests block in the common pool, which would have one thread on two cores. -->
-    <test.jvm.extra>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</test.jvm.extra>
+    <!-- Tests block in the common pool, which would have one thread on two cores. Netty reads the switch for session tickets
+         once, and an earlier test's HTTP server may load it before SessionResumption has run. -->
+    <test.jvm.extra>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 -Djdk.tls.server.enableSessionTicketExtension=false</test.jvm.extra>
     <!-- Huge pages save page faults. Only Linux has the option. -->
     <test.jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.pages>
     <!-- Most test JVMs end before the second compiler pays; simulations want it. Without it, the default code cache has
