@@ -127,6 +127,9 @@ final class Receivers {
             Receiver receiver = waiting.removeFirst();
             if (receiver.abandoned.getAsBoolean()) {
                 receiver.answer.complete(List.of());
+            } else if (receiver.hasTaken && nanos() - receiver.deadline > GRACE.toNanos()) {
+                // Its takes find only dead or lost messages, of which there may be millions.
+                throttle(receiver);
             } else {
                 take(receiver);
             }
@@ -163,15 +166,19 @@ final class Receivers {
             if (late >= 0 && empty && checked && (overdue || !moving)) {
                 receiver.answer.complete(List.of());
             } else if (overdue) {
-                receiver.answer.completeExceptionally(new MillraceException(
-                        ErrorCode.OVERLOADED,
-                        "The queue may have messages, but it is too busy to hand them out in time. Try again."));
+                throttle(receiver);
             } else {
                 needsCheck |= late >= 0 && !checked;
                 waiting.addLast(receiver);
             }
         }
         return needsCheck;
+    }
+
+    private static void throttle(Receiver receiver) {
+        receiver.answer.completeExceptionally(new MillraceException(
+                ErrorCode.OVERLOADED,
+                "The queue may have messages, but it is too busy to hand them out in time. Try again."));
     }
 
     private void plan(long dueInMillis) {
@@ -195,6 +202,7 @@ final class Receivers {
     }
 
     private void take(Receiver receiver) {
+        receiver.hasTaken = true;
         promised += receiver.take.getMaxMessages();
         Handover handover = handovers.begin(receiver.take);
         long expiredBefore = parts.host().expiredBefore(parts.env().time().clusterTime());
@@ -286,6 +294,7 @@ final class Receivers {
         final long ticket;
         final BooleanSupplier abandoned;
         final CompletableFuture<List<Bodies.Message>> answer;
+        boolean hasTaken;
         boolean madeDeadLetters;
 
         Receiver(

@@ -67,6 +67,9 @@ final class StreamFeed {
     private long checksStarted;
     private long checksDone;
 
+    /** The last ticket that was issued before {@link #measures} were taken, if they are exact. */
+    private long checksMeasured;
+
     StreamFeed(
             QueueHost host,
             Steps steps,
@@ -90,7 +93,7 @@ final class StreamFeed {
         return ++checksAsked;
     }
 
-    /** Returns whether a round that started after the ticket was issued found nothing left to admit. */
+    /** Returns whether nothing is left to admit of what a round found that started after the ticket was issued. */
     boolean isCaughtUp(long ticket) {
         return checksDone >= ticket;
     }
@@ -108,6 +111,7 @@ final class StreamFeed {
         running = true;
         boolean known = !readable(cursors).isEmpty() && time.monotonicNanos() - measuredAt < MEASURE_INTERVAL.toNanos();
         checksStarted = exact && !known ? checksAsked : checksDone;
+        checksMeasured = known ? checksMeasured : checksStarted;
         CompletableFuture<?> measured = known
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.completedFuture(cursors).thenCompose(from -> refresh(from, exact));
@@ -303,6 +307,9 @@ final class StreamFeed {
             checksDone = checksStarted;
             idleUntil = time.monotonicNanos() + POLL_INTERVAL.toNanos();
             measures = Map.of();
+        } else if (checksMeasured > checksDone && readable(host.ask(QueueView::cursors)).isEmpty()) {
+            // On a busy stream, every round finds new records.
+            checksDone = checksMeasured;
         }
         roundEnded.run();
     }

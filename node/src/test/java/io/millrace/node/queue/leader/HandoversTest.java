@@ -77,6 +77,38 @@ class HandoversTest {
     }
 
     @Test
+    void anIdleWorkerOfAnOrderedQueueIsNotThrottledBecauseItsStreamIsBusy() {
+        SimulatedQueue queue = calls.create("work", standard().setOrdered(true).setStreamName("busy"));
+        queue.put("a", "first");
+        assertThat(calls.receive(queue, upTo(1))).hasSize(1);
+        queue.limitReads(1000);
+        calls.env.timers().every(Duration.ofMillis(2), () -> queue.put("a", "later"));
+
+        assertThat(calls.receive(queue, upTo(1))).isEmpty();
+
+        queue.put("b", "another key");
+        assertThat(QueueCalls.bodies(calls.receive(queue, upTo(1)))).containsExactly("another key");
+    }
+
+    @Test
+    void aReceiveThatFindsOnlyDeadMessagesDoesNotGoOnBeyondItsTime() {
+        SimulatedQueue queue =
+                calls.create("work", standard().setMaxReceiveCount(1).setVisibilityTimeoutSeconds(600));
+        IntStream.range(0, 3000).forEach(i -> calls.send(queue, "m" + i));
+        while (!calls.receive(queue, upTo(100)).isEmpty()) {
+            calls.env.runFor(Duration.ofMillis(1));
+        }
+        calls.env.runFor(Duration.ofSeconds(601));
+        queue.delayCommits(Duration.ofSeconds(3));
+
+        var receive = queue.leader().receive(upTo(1).build(), () -> false);
+        calls.env.runFor(Duration.ofSeconds(5));
+
+        assertThat(receive).isCompletedExceptionally();
+        assertThat(GrpcErrors.fromStatus(receive.exceptionNow()).code()).isEqualTo(ErrorCode.OVERLOADED);
+    }
+
+    @Test
     void aReleaseThatTheLogRejectsIsRepeated() {
         SimulatedQueue queue = calls.create("work", standard().setMaxReceiveCount(1));
         calls.send(queue, "m");

@@ -146,11 +146,11 @@ final class SimulatedQueue {
         losesCalls = false;
     }
 
-    /** Makes every read of records slower, as a distant bucket does. */
     void delayCommits(Duration delay) {
         commitDelay = delay;
     }
 
+    /** Makes every read of records slower, as a distant bucket does. */
     void delayReads(Duration delay) {
         readDelay = delay;
     }
