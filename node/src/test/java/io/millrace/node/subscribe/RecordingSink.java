@@ -12,6 +12,7 @@ final class RecordingSink implements SubscriptionSink {
     private boolean givesAtFirstLook;
     private Runnable ready = () -> {};
     private Runnable cancelled = () -> {};
+    private volatile Runnable afterEvent = () -> {};
     private volatile boolean completed;
     private volatile MillraceException failure;
 
@@ -29,6 +30,11 @@ final class RecordingSink implements SubscriptionSink {
         RecordingSink sink = new RecordingSink(0);
         sink.givesAtFirstLook = true;
         return sink;
+    }
+
+    /** Runs an action on the sender's thread after each event. */
+    void afterEvent(Runnable action) {
+        afterEvent = action;
     }
 
     void give(int more) {
@@ -84,7 +90,12 @@ final class RecordingSink implements SubscriptionSink {
     }
 
     @Override
-    public synchronized void send(SubscriptionEvent event) {
+    public void send(SubscriptionEvent event) {
+        add(event);
+        afterEvent.run();
+    }
+
+    private synchronized void add(SubscriptionEvent event) {
         if (credit <= 0) {
             throw new AssertionError("an event was sent without credit");
         }

@@ -62,6 +62,25 @@ class SubscriptionEngineTest {
                 .allMatch(event -> event.first() == SubscriptionEvent.First.LATER);
     }
 
+    /** Each greedy subscriber always has another record, and there are more of them than threads. */
+    @Test
+    void subscribersThatNeverCatchUpTakeTurnsWithAnother() {
+        append(1, 10);
+        List<RecordingSink> greedy = new ArrayList<>();
+        for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 2; i++) {
+            RecordingSink sink = RecordingSink.hungry();
+            sink.afterEvent(() -> append(1, 10));
+            greedy.add(subscribe(StartPosition.TRIM_HORIZON, sink));
+        }
+        Await.until("all are served", () -> greedy.stream().allMatch(sink -> sink.events.size() > 10));
+
+        RecordingSink ordinary = subscribe(LATEST, RecordingSink.hungry());
+
+        Await.until("the other one is served too", () -> ordinary.events.size() > 10);
+        assertThat(greedy).allMatch(sink -> sink.failure() == null);
+        greedy.forEach(RecordingSink::cancel);
+    }
+
     @Test
     void latestTellsItsPositionAtOnceAndGivesOnlyNewRecords() {
         append(3, 10);

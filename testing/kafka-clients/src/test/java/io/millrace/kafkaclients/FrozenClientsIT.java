@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -49,7 +50,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.services.kinesis.model.RegisterStreamConsumerRequest;
 
 /** On each port, clients that have stopped reading lose their calls, while another application reads large responses. */
 class FrozenClientsIT {
@@ -111,36 +111,51 @@ class FrozenClientsIT {
     }
 
     @Test
-    void kinesisReadsSucceedWithoutRetriesBesideFrozenSubscribers() throws IOException {
+    void kinesisReadsSucceedWithoutRetriesBesideFrozenSubscribers() throws Exception {
         KinesisRequests kinesis = new KinesisRequests(URI.create(server.kinesisUrl()));
         frozen.add(kinesis.sdk());
-        String stream = kinesis.sdk()
-                .describeStreamSummary(it -> it.streamName(FROZEN))
-                .streamDescriptionSummary()
-                .streamARN();
-        for (int i = 0; i < 20; i++) {
-            String arn = kinesis.sdk()
-                    .registerStreamConsumer(RegisterStreamConsumerRequest.builder()
-                            .streamARN(stream)
-                            .consumerName("consumer-" + i)
-                            .build())
-                    .consumer()
-                    .consumerARN();
-            String body = """
-                    {"ConsumerARN":"%s","ShardId":"%s","StartingPosition":{"Type":"TRIM_HORIZON"}}""".formatted(arn, SHARD);
-            freeze(
-                    URI.create(server.kinesisUrl()).getPort(),
-                    ("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-amz-json-1.1\r\n"
-                                    + "X-Amz-Target: Kinesis_20131202.SubscribeToShard\r\nContent-Length: "
-                                    + body.length() + "\r\n\r\n" + body)
-                            .getBytes(UTF_8));
+        List<byte[]> requests = subscriptions(kinesis, FROZEN, 20);
+        byte[] ordinary = subscriptions(kinesis, ORDINARY, 1).getFirst();
+        int port = URI.create(server.kinesisUrl()).getPort();
+        double waitsBefore = waits();
+        for (byte[] request : requests) {
+            freeze(port, request);
         }
+        Await.until("subscriptions wait for memory", () -> waits() > waitsBefore);
+        Socket subscriber = new Socket("127.0.0.1", port);
+        frozen.add(subscriber);
+        subscriber.setSoTimeout((int) Await.LIMIT.toMillis());
+        subscriber.getOutputStream().write(ordinary);
+        int encodedBytes = RECORDS.size() * RECORD_BYTES / 3 * 4;
+        FutureTask<byte[]> events = new FutureTask<>(() -> subscriber.getInputStream().readNBytes(encodedBytes));
+        Thread.startVirtualThread(events);
 
         readUntilFrozenClientsAreEnded(
                 () -> kinesis.get(ORDINARY).stream()
                         .map(data -> data.length() + " bytes")
                         .toList(),
                 RECORDS.stream().map(key -> RECORD_BYTES + " bytes").toList());
+        assertThat(events.get().length).isEqualTo(encodedBytes);
+    }
+
+    /** Registers consumers, and returns an HTTP request for each that subscribes to the stream's shard. */
+    private static List<byte[]> subscriptions(KinesisRequests kinesis, String stream, int count) {
+        String arn = kinesis.sdk()
+                .describeStreamSummary(it -> it.streamName(stream))
+                .streamDescriptionSummary()
+                .streamARN();
+        return IntStream.range(0, count)
+                .mapToObj(i -> kinesis.sdk()
+                        .registerStreamConsumer(it -> it.streamARN(arn).consumerName("consumer-" + i))
+                        .consumer()
+                        .consumerARN())
+                .map(consumer -> """
+                        {"ConsumerARN":"%s","ShardId":"%s","StartingPosition":{"Type":"TRIM_HORIZON"}}""".formatted(consumer, SHARD))
+                .map(body -> ("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-amz-json-1.1\r\n"
+                                + "X-Amz-Target: Kinesis_20131202.SubscribeToShard\r\nContent-Length: "
+                                + body.length() + "\r\n\r\n" + body)
+                        .getBytes(UTF_8))
+                .toList();
     }
 
     @Test
@@ -254,6 +269,10 @@ class FrozenClientsIT {
 
     private static double ended() {
         return metric("millrace_pressure_total{resource=\"transfer-memory\"");
+    }
+
+    private static double waits() {
+        return metric("millrace_pressure_total{resource=\"port-memory\"");
     }
 
     private static double metric(String start) {
