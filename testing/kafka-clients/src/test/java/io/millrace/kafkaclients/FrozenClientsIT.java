@@ -127,7 +127,8 @@ class FrozenClientsIT {
         subscriber.setSoTimeout((int) Await.LIMIT.toMillis());
         subscriber.getOutputStream().write(ordinary);
         int encodedBytes = RECORDS.size() * RECORD_BYTES / 3 * 4;
-        FutureTask<byte[]> events = new FutureTask<>(() -> subscriber.getInputStream().readNBytes(encodedBytes));
+        FutureTask<byte[]> events =
+                new FutureTask<>(() -> subscriber.getInputStream().readNBytes(encodedBytes));
         Thread.startVirtualThread(events);
 
         readUntilFrozenClientsAreEnded(

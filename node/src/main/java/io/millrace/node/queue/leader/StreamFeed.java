@@ -307,7 +307,8 @@ final class StreamFeed {
             checksDone = checksStarted;
             idleUntil = time.monotonicNanos() + POLL_INTERVAL.toNanos();
             measures = Map.of();
-        } else if (checksMeasured > checksDone && readable(host.ask(QueueView::cursors)).isEmpty()) {
+        } else if (checksMeasured > checksDone
+                && readable(host.ask(QueueView::cursors)).isEmpty()) {
             // On a busy stream, every round finds new records.
             checksDone = checksMeasured;
         }

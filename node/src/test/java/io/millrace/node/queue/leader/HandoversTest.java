@@ -83,6 +83,7 @@ class HandoversTest {
         assertThat(calls.receive(queue, upTo(1))).hasSize(1);
         queue.limitReads(1000);
         calls.env.timers().every(Duration.ofMillis(2), () -> queue.put("a", "later"));
+        calls.env.runFor(Duration.ofMillis(100));
 
         assertThat(calls.receive(queue, upTo(1))).isEmpty();
 
