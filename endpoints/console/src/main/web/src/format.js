@@ -1,6 +1,7 @@
 // Numbers and times as the browser's language has them.
 
 const number = new Intl.NumberFormat(undefined, { maximumFractionDigits: 1 });
+const tiny = new Intl.NumberFormat(undefined, { maximumSignificantDigits: 1 });
 const whole = new Intl.NumberFormat(undefined, { maximumFractionDigits: 0 });
 const compact = new Intl.NumberFormat(undefined, { notation: 'compact', maximumFractionDigits: 1 });
 const percentage = new Intl.NumberFormat(undefined, { style: 'percent', maximumFractionDigits: 0 });
@@ -45,7 +46,7 @@ function size(bytes, suffix) {
 
 export const count = (value) => whole.format(value);
 export const short = (value) => (value < 10_000 ? whole : compact).format(value);
-export const rate = (value) => (value < 10 ? number : value < 10_000 ? whole : compact).format(value);
+export const rate = (value) => (value > 0 && value < 0.1 ? tiny : value < 10 ? number : value < 10_000 ? whole : compact).format(value);
 export const percent = (value) => (value > 0 && value < 0.01 ? small : percentage).format(value);
 export const bytes = (value) => size(value, '');
 export const bytesPerSecond = (value) => size(value, '-per-second');

@@ -35,18 +35,18 @@ record ShardEnds(Map<Integer, Long> readable, HeldBack held) {
         List<GetShardIteratorResponse> responses =
                 viewer.callAll(StreamServiceGrpc.getGetShardIteratorMethod(), requests);
         Map<Integer, Long> readable = new HashMap<>();
-        Map<GetShardIteratorRequest, GetShardIteratorResponse> unused = new HashMap<>();
+        Map<GetShardIteratorRequest, GetShardIteratorResponse> fetched = new HashMap<>();
         for (int i = 0; i < shards.size(); i++) {
             readable.put(
                     shards.get(i).number(),
                     SequenceNumber.parse(responses.get(i).getSequenceNumber()).offset());
-            unused.put(requests.get(i), responses.get(i));
+            fetched.put(requests.get(i), responses.get(i));
         }
         // HeldBack asks for one shard after the other, so it gets these responses first.
         ShardCalls calls = viewer.shardCalls(stream);
         ShardCalls prefetched = new ShardCalls(
                 stream,
-                request -> Optional.ofNullable(unused.remove(request))
+                request -> Optional.ofNullable(fetched.remove(request))
                         .orElseGet(() -> calls.iterators().apply(request)),
                 calls.records());
         return new ShardEnds(

@@ -7,6 +7,7 @@ import io.millrace.client.DeliveryFormat;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.NewAccessKey;
 import io.millrace.client.NewDelivery;
+import io.millrace.client.ObjectCompression;
 import io.millrace.client.ObjectDestination;
 import io.millrace.client.Producer;
 import io.millrace.client.StartPosition;
@@ -18,6 +19,7 @@ import io.millrace.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +82,8 @@ class ConsoleRecordsIT {
                         "held",
                         StartPosition.trimHorizon(),
                         DeliveryFormat.TEXT,
-                        ObjectDestination.bucket("archive"),
+                        // It holds its records for as long as it buffers them.
+                        new ObjectDestination("archive", "", "", ObjectCompression.NONE, Duration.ofMinutes(15)),
                         Map.of()));
         cluster.streams().put("held", "key", "a", "b", "c");
         client.topics().configure("held", Map.of("retention.ms", "1000"), List.of());
@@ -109,7 +112,7 @@ class ConsoleRecordsIT {
     @Test
     void theCommandLineSaysWhatADeletionKeepsAndThatItsGroupHasNotCaughtUp() {
         cluster.streams().createTopic("clicks", 1);
-        assertThat(millrace("group", "reset", "counter", "--create", "--stream", "clicks", "--to", "earliest", "--yes"))
+        assertThat(millrace("group", "reset", "counter", "--create", "--stream", "clicks", "--to", "earliest"))
                 .startsWith("0");
         assertThat(millrace("group", "lag", "counter")).contains("caught up");
 
