@@ -1,10 +1,8 @@
 package io.millrace.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.millrace.client.AdminClient;
 import io.millrace.client.MillraceClient;
 import io.millrace.client.Producer;
-import io.millrace.client.ShardDescription;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Needs;
 import io.millrace.testkit.TestHandlers;
@@ -18,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleFailoverIT {
 
     private static final String STREAM = "orders";
+    private static final List<String> SERVERS = List.of("dev-1", "dev-2", "dev-3");
 
     private final AtomicInteger lost = new AtomicInteger();
     private final AtomicInteger written = new AtomicInteger();
@@ -41,47 +41,45 @@ class ConsoleFailoverIT {
                         .start();
                 TestHandlers handlers = new TestHandlers()) {
             cluster.streams().create(STREAM, 6);
-            // Only the first server has a console.
-            if (leader(cluster) == 0) {
-                cluster.stop(0);
-                Await.until("another controller leads", () -> leader(cluster) > 0);
-                cluster.restart(0);
-                cluster.awaitReady();
-            }
             write(cluster.client(), "record", 2500);
             Map<String, Runnable> actions = Map.of(
                     "write", () -> write(cluster.client(), "live", 10),
-                    "loseLeader", () -> loseLeader(cluster),
+                    "loseLeaders", () -> loseLeaders(cluster),
                     "loseMajority", () -> cluster.stop(3 - lost.get()),
                     "recover", () -> cluster.restart(lost.get()));
             return BrowserScript.checks("failover", BrowserScript.task(cluster.consoleUrl(), handlers, actions));
         }
     }
 
-    /** Stops the server that leads both the controllers and a shard. */
-    private void loseLeader(TestCluster cluster) {
-        lost.set(leader(cluster));
-        assertThat(lost.get()).as("the leading controller").isPositive();
-        Optional<String> node = Optional.of(id(lost.get()));
+    /** Takes away the leader of a shard, and then that of the controllers. One server stays down, but not the first, which has the console. */
+    private void loseLeaders(TestCluster cluster) {
+        AdminClient admin = cluster.client().admin();
+        Supplier<Optional<String>> ofShard = () -> admin.listShards(STREAM).getFirst().leaderNode();
+        Supplier<Optional<String>> ofControllers = () -> admin.clusterStatus().controllerLeader();
+        cluster.restart(depose(cluster, ofShard));
+        cluster.awaitReady();
+        lost.set(depose(cluster, ofControllers));
+        if (lost.get() == 0) {
+            cluster.restart(0);
+            cluster.awaitReady();
+            lost.set(1);
+            cluster.stop(1);
+        }
+    }
+
+    /** Stops a leader, waits for its successor, and returns the index of the stopped server. */
+    private static int depose(TestCluster cluster, Supplier<Optional<String>> leader) {
+        AtomicInteger server = new AtomicInteger();
+        Await.until("there is a leader", () -> {
+            server.set(leader.get().map(SERVERS::indexOf).orElse(-1));
+            return server.get() >= 0;
+        });
+        String former = SERVERS.get(server.get());
+        cluster.stop(server.get());
         Await.until(
-                node + " leads a shard",
-                () -> cluster.client().admin().listShards(STREAM).stream()
-                        .map(ShardDescription::leaderNode)
-                        .anyMatch(node::equals));
-        cluster.stop(lost.get());
-    }
-
-    /** Returns the index of the leading controller, or -1. */
-    private static int leader(TestCluster cluster) {
-        Optional<String> leader = cluster.client().admin().clusterStatus().controllerLeader();
-        return IntStream.range(0, 3)
-                .filter(server -> leader.equals(Optional.of(id(server))))
-                .findFirst()
-                .orElse(-1);
-    }
-
-    private static String id(int server) {
-        return "dev-" + (server + 1);
+                former + " has a successor",
+                () -> leader.get().filter(now -> !now.equals(former)).isPresent());
+        return server.get();
     }
 
     private void write(MillraceClient client, String text, int count) {

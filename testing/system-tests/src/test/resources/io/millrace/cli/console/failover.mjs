@@ -13,7 +13,17 @@ async function hasEachOnce(page, count) {
   require(texts.length === count && new Set(texts).size === count, `${texts.length} rows show ${new Set(texts).size} records`);
 }
 
-/** The export's second and third parts wait for these. */
+/** Waits until the search has paused or ended, and returns its number of rows. A slow server makes its pages uneven. */
+async function searched(before) {
+  await hasRows(searcher, before + 1);
+  await seen(searcher, /Searched [\d,]+ records/);
+  const count = await data(searcher).count();
+  await hasEachOnce(searcher, count);
+  return count;
+}
+let rows = 0;
+
+/** The export's second and third parts wait at these. A part has at most 1,000 records. */
 const gates = [Promise.withResolvers(), Promise.withResolvers()];
 let parts = 0;
 await exporter.route('**/api/export', async (route) => {
@@ -26,7 +36,7 @@ let download;
 
 await check(searcher, 'a search, Live and an export begin', async () => {
   await go(searcher, `/streams/orders/records?${new URLSearchParams({ start: 'oldest', text: 'record 2' })}`);
-  await hasEachOnce(searcher, 100);
+  rows = await searched(0);
   await go(follower, '/streams/orders/records');
   await button(follower, 'Live').click();
   await seen(follower, 'Waiting for the next record');
@@ -34,17 +44,18 @@ await check(searcher, 'a search, Live and an export begin', async () => {
   download = exporter.waitForEvent('download', { timeout: 600_000 });
   download.catch(() => {});
   await button(exporter, 'Export JSON Lines').click();
-  await seen(exporter, 'Exporting: 1,000 matches');
+  await seen(exporter, /Exporting: [1-9]/);
 });
 
-await check(searcher, 'they go on when the leader of the controllers and of a shard is lost', async () => {
-  await backstage('loseLeader');
+await check(searcher, 'they go on when the leaders of a shard and of the controllers are lost', async () => {
+  const progress = await exporter.getByText('Exporting:').innerText();
+  await backstage('loseLeaders');
   gates[0].resolve();
   await button(searcher, 'Continue').click();
   await backstage('write');
-  await hasEachOnce(searcher, 200);
+  rows = await searched(rows);
   await hasEachOnce(follower, 10);
-  await seen(exporter, /Exporting: 2,\d+ matches/);
+  await exporter.getByText('Exporting:').filter({ hasNotText: progress }).waitFor();
 });
 
 await check(searcher, 'without a majority, they say that they are interrupted', async () => {
@@ -61,10 +72,8 @@ await check(searcher, 'without a majority, they say that they are interrupted', 
 await check(searcher, 'when a server returns, they end with every record once', async () => {
   await backstage('recover');
   // Of the numbers below 2,500, 1 + 10 + 100 + 500 begin with 2.
-  for (const count of [300, 400, 500, 600]) {
-    await hasRows(searcher, count);
-    await button(searcher, 'Continue').click();
-  }
+  while ((rows = await searched(rows)) < 611) await button(searcher, 'Continue').click();
+  if (await button(searcher, 'Continue').count()) await button(searcher, 'Continue').click();
   await seen(searcher, 'The search is complete.');
   await hasEachOnce(searcher, 611);
   await seen(exporter, 'Exported 2,500 records. The export is complete.');
