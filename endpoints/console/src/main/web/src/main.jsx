@@ -12,6 +12,7 @@ import { Stream } from './stream.jsx';
 import { DeletedStreams } from './removals.jsx';
 import { Records } from './records.jsx';
 import { Group, Groups } from './groups.jsx';
+import { keepResetsOf } from './reset.jsx';
 import { Deliveries, Delivery } from './deliveries.jsx';
 import { Schema, Schemas } from './schemas.jsx';
 import { Functions } from './functions.jsx';
@@ -76,6 +77,7 @@ function Boundary({ children }) {
 async function leave() {
   try {
     await post('sign-out', {});
+    keepResetsOf(undefined);
     location.reload();
   } catch (error) {
     alert(`You are still signed in. ${error.message}`);
@@ -100,6 +102,7 @@ function App() {
     session.onFailure = () => setFailed(true);
     session.onEnd = setRefusal;
   }, []);
+  useLayoutEffect(() => void (me && keepResetsOf(me.principal)), [me?.principal]);
   const [area = ''] = parts;
   if (refusal) return <SignIn refusal={refusal} onDone={() => setRefusal(undefined)} />;
   if (area === 'signed-in') return <SignedIn onRefusal={setRefusal} />;

@@ -121,6 +121,20 @@ export function Reset({ group, onDone }) {
 /** The resets of this tab. Browsers can deny access to their storage, and these then last until the page is reloaded. */
 const resets = new Map();
 
+const PREFIX = 'millrace-reset ';
+
+/** The start of the keys of a user's resets. */
+const keyOf = (principal) => `${PREFIX}${JSON.stringify(principal ?? null)} `;
+
+/** Leaves nothing for the next user of the tab: it forgets the resets of everybody but `principal`. */
+export function keepResetsOf(principal) {
+  const others = (keys) => [...keys].filter((key) => key.startsWith(PREFIX) && !key.startsWith(keyOf(principal)));
+  others(resets.keys()).forEach((key) => resets.delete(key));
+  try {
+    others(Object.keys(sessionStorage)).forEach((key) => sessionStorage.removeItem(key));
+  } catch {}
+}
+
 function stored(key) {
   try {
     return resets.get(key) ?? JSON.parse(sessionStorage.getItem(key));
@@ -133,7 +147,7 @@ function stored(key) {
 export function useLastReset(group) {
   const { principal, cluster } = useContext(Me);
   const [, setVersion] = useState(0);
-  const key = `millrace-reset ${JSON.stringify([cluster, principal, group?.name, group?.createdMillis])}`;
+  const key = keyOf(principal) + JSON.stringify([cluster, group?.name, group?.createdMillis]);
   const set = (reset) => {
     resets.set(key, { ...reset, millis: Date.now() });
     setVersion((version) => version + 1);

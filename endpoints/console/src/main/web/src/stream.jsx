@@ -10,7 +10,7 @@ import { DeliveryTable } from './deliveries.jsx';
 import { AddPartitions, CleaningNotice, Compaction, isFixed, KafkaPanel, PartitionTable, TierNotice } from './topic.jsx';
 import { deletionText, Erasures, GraceNotice, HoldNotices } from './removals.jsx';
 import { useInternal } from './internal.jsx';
-import { atMost, Figure, Incomplete, known, TrafficCharts, UsageFigures } from './usage.jsx';
+import { Figure, Incomplete, known, STORED_RECORDS, TrafficCharts, UsageFigures } from './usage.jsx';
 
 /** Splits in the middle, for which the shard's exact range is needed. */
 async function splitRequest(stream, number) {
@@ -53,7 +53,8 @@ function SelectedShard({ stream, shard, shards, onChoose, reload }) {
           label="Split"
           kind="small"
           title={`Split shard ${shard.number}`}
-          text="Two shards replace it, each with half of its hash key range. Readers continue automatically."
+          text="Two shards replace it, each with half of its hash key range. Readers continue automatically. Kafka clients may see a new partition, which cannot be removed."
+          destroys={stream.name}
           run="AdminService/SplitShard"
           request={() => splitRequest(stream.name, shard.number)}
           command={() => `stream split ${word(stream.name)} ${shard.number}`}
@@ -67,7 +68,8 @@ function SelectedShard({ stream, shard, shards, onChoose, reload }) {
           label={`Merge with ${next?.number}`}
           kind="small"
           title={`Merge shards ${shard.number} and ${next?.number}`}
-          text="One shard replaces both."
+          text="One shard replaces both. This leaves a Kafka partition idle, and Kafka clients cannot write to a stream that has one."
+          destroys={stream.name}
           run="AdminService/MergeShards"
           request={() => ({ streamName: stream.name, shardId: shardId(shard.number), adjacentShardId: shardId(next.number) })}
           command={() => `stream merge ${word(stream.name)} ${shard.number} ${next.number}`}
@@ -94,7 +96,8 @@ function StreamActions({ stream, reload }) {
           may={may.scale}
           label="Scale"
           title={`Scale ${name}`}
-          text={`It has ${plural(stream.shards, 'open shard')}. Shards are split and merged until their ranges are even.`}
+          text={`It has ${plural(stream.shards, 'open shard')}. Shards are split and merged until their ranges are even. This can add Kafka partitions, which cannot be removed.`}
+          destroys={name}
           run="AdminService/UpdateShardCount"
           fields={[{ name: 'target', label: 'Open shards', type: 'number', min: 1, value: stream.shards }]}
           request={({ target }) => ({ streamName: name, targetShardCount: Number(target) })}
@@ -298,12 +301,12 @@ function ShardTable({ shards }) {
   const ordered = [...shards].sort((a, b) => b.isOpen - a.isOpen || a.number - b.number);
   return (
     <>
-      <Table label="Size and traffic of each shard" head={['Shard', '-State', '>Records', '>Size', '->Write rate', '>Read rate', '-Leader']}>
+      <Table label="Size and traffic of each shard" head={['Shard', '-State', `>${STORED_RECORDS}`, '>Size', '->Write rate', '>Read rate', '-Leader']}>
         {ordered.slice(0, limit).map(({ number, isOpen, usage, leader }) => (
           <tr key={number}>
             <td>{number}</td>
             <td class="extra">{isOpen ? <State level="good">open</State> : <State>closed</State>}</td>
-            <td class="number">{atMost(usage) + known(usage?.storedRecords, count)}</td>
+            <td class="number">{known(usage?.storedRecords, count)}</td>
             <td class="number">{known(usage?.storedBytes, bytes)}</td>
             <td class="number extra">{known(usage?.writtenBytes, bytesPerSecond)}</td>
             <td class="number">{known(usage?.readBytes, bytesPerSecond)}</td>

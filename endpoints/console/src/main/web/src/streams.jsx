@@ -6,7 +6,7 @@ import { Lag } from './overview.jsx';
 import { Action, Empty, Page, Spark, Stale, State, Table, Use, Waiting } from './ui.jsx';
 import { InternalSwitch, InternalTag, useInternal } from './internal.jsx';
 import { CreateTopic } from './topic.jsx';
-import { atMost, Incomplete, known } from './usage.jsx';
+import { Incomplete, known, STORED_RECORDS } from './usage.jsx';
 
 export const MODES = [
   ['PROVISIONED', 'Provisioned: you set the number of shards'],
@@ -75,7 +75,7 @@ export function Streams() {
         <Waiting error={error} />
       ) : data.streams.length ? (
         <>
-          <Table label="Streams" head={['Name', '->Shards', '->Records', '>Size', '-Recent writes', '->Write rate', '->Read rate', 'Hottest shard', '-Consumer groups', '-Retention']}>
+          <Table label="Streams" head={['Name', '->Shards', `->${STORED_RECORDS}`, '>Size', '-Recent writes', '->Write rate', '->Read rate', 'Hottest shard', '-Consumer groups', '-Retention']}>
             {data.streams.map((stream) => (
               <tr key={stream.name}>
                 <td>
@@ -86,7 +86,7 @@ export function Streams() {
                 <td class="number extra">
                   {stream.mode === 'ON_DEMAND' && <span class="soft">on demand,</span>} {count(stream.shards)}
                 </td>
-                <td class="number extra">{atMost(stream.usage) + known(stream.usage?.storedRecords, count)}</td>
+                <td class="number extra">{known(stream.usage?.storedRecords, count)}</td>
                 <td class="number">{known(stream.usage?.storedBytes, bytes)}</td>
                 <td class="extra">
                   <Spark values={stream.history ?? []} />

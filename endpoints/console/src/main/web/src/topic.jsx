@@ -2,7 +2,7 @@
 import { bytes, bytesPerSecond, count, duration, FOREVER, plural, word } from './format.js';
 import { navigate, streamPath } from './router.jsx';
 import { Action, Copy, Folded, Panel, State, Table } from './ui.jsx';
-import { atMost, known } from './usage.jsx';
+import { known, STORED_RECORDS } from './usage.jsx';
 
 const CONFIGURE = 'TopicService/ConfigureTopic';
 const UNLIMITED = '9223372036854775807';
@@ -99,7 +99,7 @@ export function PartitionTable({ stream, shards, onMore }) {
   const byNumber = new Map(shards.map((shard) => [shard.number, shard]));
   return (
     <>
-      <Table label="Offsets and size of each partition" head={['Partition', '-State', '>First offset', '>End offset', '->Records', '>Size', '->Write rate', '-Leader', '-Shards']}>
+      <Table label="Offsets and size of each partition" head={['Partition', '-State', '>First offset', '>End offset', `->${STORED_RECORDS}`, '>Size', '->Write rate', '-Leader', '-Shards']}>
         {topic.partitions.map((partition) => {
           const chain = partition.shards.map((number) => byNumber.get(number));
           const leader = chain.at(-1)?.leader;
@@ -111,7 +111,7 @@ export function PartitionTable({ stream, shards, onMore }) {
               </td>
               <td class="number">{partition.first ?? '–'}</td>
               <td class="number">{partition.end ?? '–'}</td>
-              <td class="number extra">{atMost(...chain.map((shard) => shard?.usage)) + known(total(chain, 'storedRecords'), count)}</td>
+              <td class="number extra">{known(total(chain, 'storedRecords'), count)}</td>
               <td class="number">{known(total(chain, 'storedBytes'), bytes)}</td>
               <td class="number extra">{known(total(chain, 'writtenBytes'), bytesPerSecond)}</td>
               <td class="soft extra">{leader}</td>
@@ -305,6 +305,8 @@ export function KafkaPanel({ stream, reload, children }) {
             label="Change"
             kind="small"
             title="Change the partitioning"
+            text="A stream never becomes undecided again, and it cannot become fixed while a merge has left a partition idle."
+            destroys={name}
             run="TopicService/SetPartitioning"
             fields={[{ name: 'partitioning', label: 'Shards', value: topic.partitioning.replace('UNSPECIFIED', 'FIXED'), options: PARTITIONING_CHOICES }]}
             request={({ partitioning }) => ({ name, partitioning })}

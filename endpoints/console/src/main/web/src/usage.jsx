@@ -15,8 +15,9 @@ export function Figure({ value, label, note, level }) {
 /** Formats a number that may be unknown. */
 export const known = (value, format) => (value === undefined ? '–' : format(value));
 
-/** Servers count offsets, which in a compacted topic include the records that compaction has removed. */
-export const atMost = (...usages) => (usages.some((usage) => usage?.atMost) ? 'at most ' : '');
+/** Servers count offsets, and do not know how many of them have lost their records to an erasure, compaction or an abort. */
+export const STORED_RECORDS = 'Records, at most';
+const storedRecords = (records) => (records ? 'at most ' : '') + plural(records, 'record');
 
 export const UsageFigures = ({ usage, refused }) => (
   <>
@@ -27,7 +28,7 @@ export const UsageFigures = ({ usage, refused }) => (
       note={`${bytesPerSecond(usage.writtenBytes)}${refused ? `, ${rate(refused)} records/s rejected` : ''}`}
     />
     <Figure value={rate(usage.readRecords)} label="records/s read" note={bytesPerSecond(usage.readBytes)} />
-    <Figure value={known(usage.storedBytes, bytes)} label="stored" note={usage.storedRecords !== undefined && atMost(usage) + plural(usage.storedRecords, 'record')} />
+    <Figure value={known(usage.storedBytes, bytes)} label="stored" note={usage.storedRecords !== undefined && storedRecords(usage.storedRecords)} />
   </>
 );
 

@@ -37,16 +37,12 @@ final class Usage {
     /**
      * What one replica retains.
      *
+     * @param records an upper bound, because it counts offsets, including those of erased, compacted and aborted records
      * @param hasBytes false while the bytes of a shard have not been measured
-     * @param compacted true if the records are an upper bound, because they include those that compaction has removed
      */
-    record Size(long records, long bytes, boolean hasBytes, boolean compacted) {
+    record Size(long records, long bytes, boolean hasBytes) {
         Size plus(Size other) {
-            return new Size(
-                    records + other.records,
-                    bytes + other.bytes,
-                    hasBytes && other.hasBytes,
-                    compacted || other.compacted);
+            return new Size(records + other.records, bytes + other.bytes, hasBytes && other.hasBytes);
         }
     }
 
@@ -108,7 +104,7 @@ final class Usage {
     }
 
     private static Size size(ShardSize size) {
-        return new Size(size.getRecords(), size.getBytes(), size.hasBytes(), size.getCompacted());
+        return new Size(size.getRecords(), size.getBytes(), size.hasBytes());
     }
 
     synchronized List<Rates.Point> history(Collection<Long> streamUids) {

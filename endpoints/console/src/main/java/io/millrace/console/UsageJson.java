@@ -32,7 +32,6 @@ final class UsageJson {
                 .put("readBytes", Json.rounded(current.perSecond(Traffic::readBytes)))
                 .put("readRecords", Json.rounded(current.perSecond(Traffic::readRecords)));
         size.ifPresent(known -> json.put("storedRecords", known.records()));
-        size.filter(known -> known.compacted() && known.records() > 0).ifPresent(known -> json.put("atMost", true));
         size.filter(Usage.Size::hasBytes).ifPresent(known -> json.put("storedBytes", known.bytes()));
         return json;
     }

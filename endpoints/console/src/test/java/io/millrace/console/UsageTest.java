@@ -103,6 +103,6 @@ class UsageTest {
                                 .addSizes(size.toBuilder().setShardUid(8))
                                 .build())));
 
-        assertThat(usage.size(STREAM)).contains(new Usage.Size(10, 100, true, false));
+        assertThat(usage.size(STREAM)).contains(new Usage.Size(10, 100, true));
     }
 }

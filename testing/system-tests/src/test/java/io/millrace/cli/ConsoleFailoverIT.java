@@ -54,7 +54,8 @@ class ConsoleFailoverIT {
     /** Takes away the leader of a shard, and then that of the controllers. One server stays down, but not the first, which has the console. */
     private void loseLeaders(TestCluster cluster) {
         AdminClient admin = cluster.client().admin();
-        Supplier<Optional<String>> ofShard = () -> admin.listShards(STREAM).getFirst().leaderNode();
+        Supplier<Optional<String>> ofShard =
+                () -> admin.listShards(STREAM).getFirst().leaderNode();
         Supplier<Optional<String>> ofControllers = () -> admin.clusterStatus().controllerLeader();
         cluster.restart(depose(cluster, ofShard));
         cluster.awaitReady();

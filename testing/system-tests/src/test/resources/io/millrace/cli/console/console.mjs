@@ -82,12 +82,12 @@ async function reshards(page) {
     await go(page, `/streams/${resharded}`);
     await heading(page, '2 open shards');
     await page.getByLabel('Shard', { exact: true }).selectOption('0');
-    await act(page, button(page, 'Split'), {}, 'Split');
+    await act(page, button(page, 'Split'), { 'to confirm': resharded }, 'Split');
     await heading(page, '3 open shards');
     await page.getByLabel('Shard', { exact: true }).selectOption('2');
-    await act(page, button(page, 'Merge with 3'), {}, 'Merge');
+    await act(page, button(page, 'Merge with 3'), { 'to confirm': resharded }, 'Merge');
     await heading(page, '2 open shards');
-    await act(page, button(page, 'Scale'), { 'Open shards': '4' }, 'Scale');
+    await act(page, button(page, 'Scale'), { 'Open shards': '4', 'to confirm': resharded }, 'Scale');
     await heading(page, '4 open shards');
   });
 }

@@ -304,7 +304,7 @@ export async function managesTopics(page) {
     await page.getByRole('group', { name: 'Topic configs', exact: true }).getByText('60 min').waitFor();
     await act(page, button(page, 'Compact'), { 'to confirm': 'prices' }, 'Change');
     await panel(page, 'Settings').getByText('on, keeps the latest record of each key').waitFor();
-    await rowOf(page, 'Partition 0').getByText('at most 4').waitFor();
+    await page.getByRole('columnheader', { name: 'Records, at most' }).first().waitFor();
   });
 
   await check(page, 'records: from an offset, across the shards of a partition', async () => {

@@ -12,6 +12,13 @@ const absent = async (text, where = page) => require(!(await where.getByText(tex
 const exported = () => Promise.all([page.waitForEvent('download'), button(page, 'Export JSON Lines').click()]);
 const put = (streamName, text) => call(page, 'StreamService/PutRecord', { streamName, partitionKey: 'key', data: btoa(text) });
 
+/** The cluster does not require a sign-in, so the page offers none. */
+async function signInAsOutsider(where) {
+  const [scheme, seconds] = ['MILLRACE-HMAC-SHA256', Math.floor(Date.now() / 1000)];
+  const proof = createHmac('sha256', scheme + outsider.secret).update([scheme, outsider.id, seconds, 'millrace.console/SignIn'].join('\n'));
+  await where.request.post(`${url}/api/sign-in`, { data: { signature: `${scheme} ${outsider.id}:${seconds}:${proof.digest('hex')}` }, headers: { origin: url } });
+}
+
 await check(page, 'an export warns of a transaction that began after its search', async () => {
   await go(page, '/streams/paid/records?start=oldest');
   await seen(page, 'The search is complete.');
@@ -165,10 +172,22 @@ await check(page, 'the Split and Merge dialogs keep their target when another sh
     hot = 1;
     await page.locator('svg[aria-label*="the hottest is 1"]').waitFor();
     require(await dialog(page).getByText(title).isVisible(), `${title} is gone`);
+    require(await dialog(page).locator('button.danger').isDisabled(), `${title} does not ask for the name`);
   }
+  await dialog(page).getByLabel('to confirm').fill('split');
   await button(dialog(page), 'Split').click();
   await heading(page, '3 open shards');
   await page.unrouteAll({ behavior: 'ignoreErrors' });
+});
+
+await check(page, 'Scale and a change of partitioning ask for the name', async () => {
+  await go(page, '/streams/split');
+  await act(page, button(panel(page, 'Kafka'), 'Change'), { Shards: 'PARTITIONING_ELASTIC', 'to confirm': 'split' }, 'Change');
+  await seen(page, 'elastic: Kafka clients only read');
+  await button(page, 'Scale').click();
+  require(await button(dialog(page), 'Scale').isDisabled(), 'Scale does not ask for the name');
+  await fitsAPhone(page, 'scale');
+  await page.keyboard.press('Escape');
 });
 
 await check(page, 'a shorter retention asks for the name, is pending, and can be undone or applied', async () => {
@@ -193,11 +212,8 @@ await check(page, 'a shorter retention asks for the name, is pending, and can be
 });
 
 await check(page, 'a user who may only describe sees holds, but no buttons, erasures, groups or deleted streams', async () => {
-  // The cluster does not require a sign-in, so the page offers none.
   const other = await visitor();
-  const [scheme, seconds] = ['MILLRACE-HMAC-SHA256', Math.floor(Date.now() / 1000)];
-  const proof = createHmac('sha256', scheme + outsider.secret).update([scheme, outsider.id, seconds, 'millrace.console/SignIn'].join('\n'));
-  await other.request.post(`${url}/api/sign-in`, { data: { signature: `${scheme} ${outsider.id}:${seconds}:${proof.digest('hex')}` }, headers: { origin: url } });
+  await signInAsOutsider(other);
   await go(other, '/streams/held');
   await seen(other, 'holds up to 3 expired records');
   await seen(other, 'You are not allowed to list consumer groups.');
@@ -232,6 +248,7 @@ await check(page, 'erasures are listed without their keys, hashes or salts', asy
   const { erasures } = await (await answer).json();
   require(Object.keys(erasures[0]).join() === 'number,millis,keys,state,mirrorsBehind' && erasures[0].keys === 1, JSON.stringify(erasures));
   await seen(page, 'applied here');
+  await seen(page, 'at most 5 records');
   await fitsAPhone(page, 'erasures');
 });
 
@@ -243,6 +260,20 @@ await check(page, 'a reset is no progress, and its tables fit a phone', async ()
   await page.locator('.figure', { hasText: 'records to read' }).waitFor();
   await page.locator('.figure', { hasText: 'records/s read' }).getByText('–').waitFor();
   await fitsAPhone(page, 'group');
+});
+
+await check(page, 'the Undo of a reset outlasts a link, but is not left to the next user', async () => {
+  await go(page, '/groups/billing');
+  await button(page, 'Undo').waitFor();
+  await signInAsOutsider(page);
+  try {
+    await go(page, '/streams');
+    await page.getByText('outsider', { exact: true }).waitFor();
+    const left = await page.evaluate(() => JSON.stringify(sessionStorage));
+    require(!left.includes('billing'), `the tab still has ${left}`);
+  } finally {
+    await page.context().clearCookies();
+  }
 });
 
 await check(page, 'a deleted topic is kept, its group has not caught up, and it comes back', async () => {
