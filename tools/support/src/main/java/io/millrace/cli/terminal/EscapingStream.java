@@ -45,17 +45,19 @@ final class EscapingStream extends PrintStream {
     /** In a subclass, {@code println}, {@code printf} and {@code append} print their text through these methods. */
     @Override
     public void print(@Nullable String text) {
-        String all = String.valueOf(text);
-        super.print(
-                isPlain(all)
-                        ? all
-                        : special.matcher(all).replaceAll(found -> found.group(1) == null ? escape(found) : "$1"));
+        super.print(safe(String.valueOf(text)));
     }
 
     /** The inherited method would make a second system call for the line's end. */
     @Override
     public void println(@Nullable String text) {
-        print(text + System.lineSeparator());
+        super.print(safe(String.valueOf(text)) + System.lineSeparator());
+    }
+
+    private String safe(String text) {
+        return isPlain(text)
+                ? text
+                : special.matcher(text).replaceAll(found -> found.group(1) == null ? escape(found) : "$1");
     }
 
     /** A quick test that spares most lines the regular expression. */
