@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -155,10 +154,12 @@ public final class KeyPlacement {
      * @return the number of the partition, from 0
      */
     public int partition(HashKey hash) {
-        return IntStream.range(0, partitions.size())
-                .filter(number -> partitions.get(number).contains(hash))
-                .findFirst()
-                .orElse(0);
+        for (int number = 0; number < partitions.size(); number++) {
+            if (partitions.get(number).contains(hash)) {
+                return number;
+            }
+        }
+        return 0;
     }
 
     /**

@@ -73,6 +73,9 @@ public final class PutCommand implements Callable<Integer> {
     /** Small, so that a slow stream slows the reading and not the delivery of what was read. */
     private static final long BUFFER_BYTES = 2L * 1024 * 1024;
 
+    /** Fuller blocks cost both sides less. It is short, because with many shards the buffer is full before any block. */
+    private static final Duration GATHERING = Duration.ofMillis(20);
+
     private static final Duration DELIVERY = Duration.ofMinutes(2);
 
     private static final String SPRING_ATTEMPTS = "retry_topic-attempts";
@@ -274,6 +277,8 @@ public final class PutCommand implements Callable<Integer> {
     private static ProducerOptions options() {
         return ProducerOptions.builder()
                 .buffer(BUFFER_BYTES, ProducerOptions.WhenFull.BLOCK)
+                .gather(ProducerOptions.Gather.FULL_BLOCKS)
+                .recordMaxBufferedTime(GATHERING)
                 .timeouts(DELIVERY, ProducerOptions.defaults().requestTimeout())
                 .build();
     }

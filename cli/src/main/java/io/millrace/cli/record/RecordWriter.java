@@ -106,11 +106,11 @@ final class RecordWriter {
         for (HashKey partition : places.chosen()) {
             results.add(producer.sendTo(partition, key, value, headers));
         }
-        return new Sent(
-                bytes,
-                results.stream()
-                        .reduce((one, other) -> one.thenCombine(other, (first, second) -> first))
-                        .orElseThrow());
+        CompletableFuture<PutResult> all = results.getFirst();
+        for (int i = 1; i < results.size(); i++) {
+            all = all.thenCombine(results.get(i), (first, _) -> first);
+        }
+        return new Sent(bytes, all);
     }
 
     /** Records from one partition stay together, and so in order. */
