@@ -447,7 +447,7 @@ public final class Controller implements AutoCloseable {
     private AdminCalls callsOn(Executor thread, ControllerFace face) {
         ReadTurns reads =
                 new ReadTurns(face.proposer()::upToDate, thread, env.time(), config.noting(Pressure.CONTROLLER_READS));
-        return new AdminCalls(face, new Forwarding(channels), reads);
+        return new AdminCalls(face, new Forwarding(channels), reads, config.noting(Pressure.CONTROLLER_WRITES));
     }
 
     /**

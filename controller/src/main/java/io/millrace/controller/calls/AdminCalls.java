@@ -19,11 +19,20 @@ import java.util.function.Supplier;
  */
 public final class AdminCalls {
 
+    /** Of the calls that are not reads. One caller may use half of these for one method, which includes waiting members of groups. */
+    static final int MAX_IN_PROGRESS = 40_000;
+
     private final AdminBackend backend;
     private final Forwarding forwarding;
     private final ReadTurns reads;
+    private final CallerShares shares;
 
-    public AdminCalls(AdminBackend backend, Forwarding forwarding, ReadTurns reads) {
+    /** @param onPressure is run for each call that is rejected because its caller has too many in progress */
+    public AdminCalls(AdminBackend backend, Forwarding forwarding, ReadTurns reads, Runnable onPressure) {
+        shares = new CallerShares(
+                MAX_IN_PROGRESS,
+                "Too many of this client's calls are in progress at the leading controller. Send fewer at a time.",
+                onPressure);
         this.reads = reads;
         this.backend = backend;
         this.forwarding = forwarding;
@@ -53,7 +62,11 @@ public final class AdminCalls {
             Q request,
             StreamObserver<A> caller,
             Function<Q, CompletableFuture<A>> answering) {
-        onLeader(method, request, caller, () -> checked(method, request, answering));
+        onLeader(
+                method,
+                request,
+                caller,
+                () -> shares.admit(method.getFullMethodName(), 1, () -> checked(method, request, answering)));
     }
 
     private <Q, A> CompletableFuture<A> checked(

@@ -1,10 +1,5 @@
 package io.millrace.controller.calls;
 
-import io.millrace.common.auth.Callers;
-import io.millrace.common.error.ErrorCode;
-import io.millrace.common.error.MillraceException;
-import io.millrace.common.limits.FairBudget;
-import io.millrace.common.limits.Lane;
 import io.millrace.proto.storage.v1.MetadataEntry;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -20,26 +15,17 @@ public final class CommandShares {
 
     private static final int UNIT_BYTES = 16 << 10;
 
-    private final FairBudget budget = new FairBudget(MAX_UNITS);
-    private final Runnable onPressure;
+    private final CallerShares shares;
 
     /** @param onPressure is run for each rejection */
     public CommandShares(Runnable onPressure) {
-        this.onPressure = onPressure;
+        shares = new CallerShares(
+                MAX_UNITS, "Too many changes are waiting for the metadata log. Send fewer at a time.", onPressure);
     }
 
     /** Proposes a command of the current caller, or fails with OVERLOADED if the caller has its share of such commands in the log. */
     public <A> CompletableFuture<A> admit(MetadataEntry command, Supplier<CompletableFuture<A>> propose) {
-        Lane lane = new Lane(
-                Callers.client(Callers.current()), command.getCommandCase().name());
         int units = Math.min(MAX_UNITS, 1 + command.getSerializedSize() / UNIT_BYTES);
-        if (!budget.tryTake(lane, units)) {
-            onPressure.run();
-            return CompletableFuture.failedFuture(new MillraceException(
-                    ErrorCode.OVERLOADED, "Too many changes are waiting for the metadata log. Send fewer at a time."));
-        }
-        return CompletableFuture.completedFuture(propose)
-                .thenCompose(Supplier::get)
-                .whenComplete((result, failure) -> budget.release(lane, units));
+        return shares.admit(command.getCommandCase().name(), units, propose);
     }
 }

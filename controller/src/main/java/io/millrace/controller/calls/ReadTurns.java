@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Admits clients' reads to one of the controller's threads, one at a time. The thread's own work therefore waits for one read at most.
- * Callers take turns, and so do the methods that a caller uses. Thread-safe.
+ * Admits clients' reads to one of the controller's threads, one at a time. The thread's own work waits for a {@linkplain TimeSlices slice} of
+ * time and one read at most. Callers take turns, and so do the methods that a caller uses. Thread-safe.
  */
 public final class ReadTurns {
 
@@ -35,7 +35,7 @@ public final class ReadTurns {
                         1,
                         MAX_WAITING,
                         "Too many of this client's requests are waiting for the leading controller. Send fewer at a time."),
-                thread,
+                new TimeSlices(thread, time),
                 time,
                 onPressure);
     }

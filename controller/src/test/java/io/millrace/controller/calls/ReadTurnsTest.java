@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class ReadTurnsTest {
 
+    private static final int READS_PER_SLICE = 5;
+
     private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
     private final Queue<Runnable> thread = new ArrayDeque<>();
     private final List<String> served = new ArrayList<>();
@@ -34,12 +36,26 @@ class ReadTurnsTest {
 
         CompletableFuture<?> ofOther = read("other", "List");
         CompletableFuture<?> otherMethod = read("careless", "Describe");
-        for (int i = 0; i < 4; i++) {
-            thread.remove().run();
-        }
+        thread.remove().run();
 
         assertThat(ofOther).isCompleted();
         assertThat(otherMethod).isCompleted();
+        assertThat(served).hasSize(READS_PER_SLICE);
+        assertThat(thread).hasSize(1);
+    }
+
+    @Test
+    void aBusyThreadServesManyShortReadsBetweenItsOwnTasks() {
+        for (int i = 0; i < 2 * READS_PER_SLICE; i++) {
+            assertThat(read("ann", "List")).isNotDone();
+        }
+        thread.add(() -> served.add("own task"));
+        while (!thread.isEmpty()) {
+            thread.remove().run();
+        }
+
+        assertThat(served).hasSize(2 * READS_PER_SLICE + 1);
+        assertThat(served.indexOf("own task")).isEqualTo(READS_PER_SLICE);
     }
 
     @Test
@@ -68,7 +84,6 @@ class ReadTurnsTest {
         CompletableFuture<?> waiting = turns.inTurn("Await", CompletableFuture::new);
         CompletableFuture<?> next = read("ann", "List");
         thread.remove().run();
-        thread.remove().run();
 
         assertThat(waiting).isNotDone();
         assertThat(next).isCompleted();
@@ -77,7 +92,10 @@ class ReadTurnsTest {
     private CompletableFuture<?> read(String user, String method) {
         AtomicReference<CompletableFuture<?>> result = new AtomicReference<>();
         Callers.contextOf(Callers.ANONYMOUS.toBuilder().setPrincipal(user).build())
-                .run(() -> result.set(turns.inTurn(method, () -> CompletableFuture.completedFuture(served.add(user)))));
+                .run(() -> result.set(turns.inTurn(method, () -> {
+                    environment.runFor(TimeSlices.SLICE.dividedBy(READS_PER_SLICE));
+                    return CompletableFuture.completedFuture(served.add(user));
+                })));
         return result.get();
     }
 }
