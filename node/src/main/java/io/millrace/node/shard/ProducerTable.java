@@ -170,8 +170,9 @@ final class ProducerTable {
      */
     synchronized void inherit(ProducerTable parent, ProducerRows view) {
         if (parent.hasRows()) {
-            rows = view;
             view.forEach((producer, memory) -> count(memory));
+            // An empty table is not stored, and would go on reading its parent.
+            rows = size > 0 ? view : null;
         } else {
             view.forEach(this::put);
         }

@@ -148,18 +148,27 @@ class ProducerCacheTest {
     }
 
     @Test
-    void theHeapLetsGoOfAProducerThatIsNotCached() {
-        append(List.of(block(1, STEADY, 0)));
-        WeakReference<Object> memory = new WeakReference<>(replicas.get(FEW)
-                .replica
-                .transactions()
-                .kafkaProducer(1, id(STEADY))
-                .orElseThrow());
+    void shortLivedProducersStayWithinTheCacheWhileEachRetryOfASteadyOneIsStoredOnce() {
+        ReplicaRig rig = replicas.get(FEW);
+        List<WeakReference<Object>> memories = new ArrayList<>();
+        for (int round = 0; round < 10; round++) {
+            List<BlockAppend> steady = List.of(block(1, STEADY, round));
+            long offset = round * 201L;
+            assertThat(append(steady)).containsExactly(Commands.stored(1, offset, now, false));
 
-        append(newProducers(1, 300));
+            append(newProducers(1, 200));
+
+            for (int kafka = producers - 200; kafka < producers; kafka += 2) {
+                memories.add(new WeakReference<>(
+                        rig.replica.transactions().kafkaProducer(1, id(kafka)).orElseThrow()));
+            }
+            assertThat(append(steady)).containsExactly(Commands.stored(1, offset, now, true));
+        }
         System.gc();
 
-        assertThat(memory.get()).isNull();
+        assertThat(memories.stream().filter(memory -> !memory.refersTo(null)).count())
+                .as("producers on the heap, of 1,000")
+                .isLessThanOrEqualTo(50);
     }
 
     /** Applies entries with new producers, repeated and misplaced blocks of earlier ones, and a steady producer that repeats each batch. */

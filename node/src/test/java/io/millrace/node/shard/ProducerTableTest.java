@@ -60,6 +60,18 @@ class ProducerTableTest {
         assertThat(rows.passes).isLessThan(10);
     }
 
+    @Test
+    void anHeirOfNoProducersDoesNotReadItsParentAgain() {
+        table.stored(() -> rows);
+        ProducerTable heir = new ProducerTable();
+        heir.inherit(table, rows);
+
+        put(new ProducerId(1, 1), 1, 1);
+        table.stored(() -> rows);
+
+        assertThat(heir.get(new ProducerId(1, 1))).isNull();
+    }
+
     private void put(ProducerId producer, long logIndex, long arrivalMillis) {
         ProducerMemory memory = new ProducerMemory(List.of(new ProducerBlock(0, 0, arrivalMillis, 1)), logIndex);
         table.put(producer, memory);
