@@ -105,6 +105,16 @@ final class AppendQueue {
         }
     }
 
+    /** Returns whether appends of any stream but this one are waiting. */
+    boolean hasOthersThan(long stream) {
+        lock.lock();
+        try {
+            return waitingBytes > waitingByStream.getOrDefault(stream, 0L);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /**
      * Waits until appends are ready and another entry may be in flight, then takes the appends for one entry. The
      * caller must report the entry's completion.

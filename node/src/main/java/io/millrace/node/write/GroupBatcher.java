@@ -98,7 +98,8 @@ final class GroupBatcher implements AutoCloseable {
                 ? step.write().step().getQueueUid()
                 : streamOfShard.applyAsLong(appends.getFirst().shardUid());
         int queued = queue.offer(appends, stream);
-        if (queued < appends.size() && !queue.isClosed()) {
+        // A stream that has the group to itself delays nobody, and a full budget is how it finds its speed.
+        if (queued < appends.size() && !queue.isClosed() && queue.hasOthersThan(stream)) {
             pressures.note(Pressure.WRITE_BUDGET);
         }
         return queued;

@@ -99,7 +99,10 @@ public final class ImportWriter {
         Lane lane = StreamLanes.of(stream.uid());
         int charge = Math.max(size, MIN_CHARGE);
         if (!pendingBytes.tryTake(lane, charge)) {
-            pressures.note(Pressure.IMPORTS);
+            // A single mirror that catches up delays nobody.
+            if (pendingBytes.hasOthersThan(lane)) {
+                pressures.note(Pressure.IMPORTS);
+            }
             throw new MillraceException(
                     ErrorCode.OVERLOADED, "Too many imports are waiting on this server; try again.");
         }

@@ -305,7 +305,19 @@ class GroupBatcherTest {
         Await.until("all have outcomes", () -> outcomes.size() == 31);
         outcomes.remove("careless");
         assertThat(outcomes.values()).allMatch(AppendOutcome.Stored.class::isInstance);
-        assertThat(pressures.count(Pressure.WRITE_BUDGET)).isEqualTo(30);
+        assertThat(pressures.warnings()).containsExactly(Pressure.WRITE_BUDGET.sentences());
+    }
+
+    @Test
+    void aStreamThatIsAloneGetsTheWholeBudgetWithoutAWarning() {
+        GroupBatcher batcher = start(new BatcherSettings(1, 10 * KIB, 4 * KIB, 64 * KIB));
+        log.hold();
+
+        batcher.append(Collections.nCopies(2_000, record(10, "fast", 50)));
+
+        assertThat(refusal("fast").code()).isEqualTo(ErrorCode.OVERLOADED);
+        assertThat(batcher.pendingBytes()).isGreaterThan(63 * KIB);
+        assertThat(pressures.warnings()).isEmpty();
     }
 
     @Test

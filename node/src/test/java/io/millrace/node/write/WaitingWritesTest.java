@@ -89,7 +89,11 @@ class WaitingWritesTest {
                 })
                 .hasMessageContaining("Too many imports");
 
+        assertThat(pressures.warnings()).as("while one stream is alone").isEmpty();
+
         assertThat(imports.write(replica, ordinary, shard, small)).isNotDone();
+        assertThatThrownBy(() -> imports.write(replica, careless, shard, small))
+                .hasMessageContaining("Too many imports");
         assertThat(replica.log().heldCount())
                 .as("of the 2,048 that a log takes")
                 .isLessThan(1_024);

@@ -53,6 +53,16 @@ public final class FairBudget {
         return held;
     }
 
+    /**
+     * Returns whether other lanes hold a part.
+     *
+     * @param lane the one that does not count
+     * @return false if the lane has the budget to itself
+     */
+    public synchronized boolean hasOthersThan(Lane lane) {
+        return held > lanes.getOrDefault(lane, 0L);
+    }
+
     private void add(Lane lane, long amount) {
         held += amount;
         add(lanes, lane, amount);
