@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Deliveries in memory. The look at a bucket is over when one has been described twice, the end when it was listed. For one thread. */
@@ -176,8 +177,12 @@ public final class FakeDeliveries implements DeliveryClient {
                 ""));
     }
 
+    /** Gets the name of each delivery whose errors are counted. */
+    public Consumer<String> beforeCount = name -> {};
+
     @Override
     public Optional<FailedRecords> countErrors(String name) {
+        beforeCount.accept(name);
         return Optional.of(
                 new FailedRecords(errors.stream().mapToLong(RetriedErrors::left).sum(), false));
     }

@@ -345,9 +345,10 @@ public final class UserCommand {
         private String name = "";
 
         @Parameters(index = "1", paramLabel = "GROUP", description = "Name of the group, without group/.")
-        private String group = "";
+        private String given = "";
 
         int change(ConnectionOptions connection, OutputOption output, boolean joins) throws IOException {
+            String group = given.startsWith(Callers.GROUP) ? given.substring(Callers.GROUP.length()) : given;
             return connection.run(cluster -> {
                 IdentityDescription before = existing(cluster.access(), name);
                 List<String> groups = new ArrayList<>(before.groups());

@@ -8,9 +8,11 @@ import io.millrace.client.DeliveryClient;
 import io.millrace.client.DeliveryDescription;
 import io.millrace.client.FailedRecords;
 import io.millrace.client.RetryDescription;
+import io.millrace.common.env.TimeSource;
 import io.millrace.common.error.ErrorCode;
 import io.millrace.common.error.MillraceException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,11 @@ final class DeliveryErrors {
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+
+    /** No count begins after so long, so that slow buckets do not hold up a list. */
+    private static final Duration COUNTING = Duration.ofSeconds(10);
+
+    private static final Duration SLOW_FAILURE = Duration.ofSeconds(2);
 
     /** For how many failures in a row a watcher waits. The cluster gives up on a lost server long before that. */
     private static final int MAX_FAILURES = 10;
@@ -35,22 +42,33 @@ final class DeliveryErrors {
     static Map<String, FailedRecords> count(
             ConnectionOptions connection, DeliveryClient client, List<DeliveryDescription> deliveries) {
         Map<String, FailedRecords> counts = new LinkedHashMap<>();
-        Map<String, MillraceException> failures = new LinkedHashMap<>();
+        Set<String> slowBuckets = new HashSet<>();
+        String problem = "";
+        TimeSource time = connection.context().environment().time();
+        long endNanos = time.monotonicNanos() + COUNTING.toNanos();
         for (DeliveryDescription delivery : deliveries) {
             String bucket = delivery.destination().bucket();
-            // Each further delivery to a bucket that does not respond would cost the same wait.
-            if (failures.containsKey(bucket) && failures.get(bucket).code() == ErrorCode.TIMEOUT) {
+            long begunNanos = time.monotonicNanos();
+            if (begunNanos - endNanos >= 0) {
+                problem = "That takes too long. `millrace delivery describe` counts those of one delivery.";
+                break;
+            }
+            if (slowBuckets.contains(bucket)) {
                 continue;
             }
             try {
                 client.countErrors(delivery.name()).ifPresent(count -> counts.put(delivery.name(), count));
             } catch (MillraceException e) {
-                failures.put(bucket, e);
+                problem = problem.isEmpty() ? String.valueOf(e.getMessage()) : problem;
+                // Each further delivery to this bucket would cost the same wait, whatever the error is.
+                if (time.monotonicNanos() - begunNanos > SLOW_FAILURE.toNanos()) {
+                    slowBuckets.add(bucket);
+                }
             }
         }
-        failures.values().stream()
-                .findFirst()
-                .ifPresent(e -> connection.remark("Not all failed records are counted: " + e.getMessage()));
+        if (!problem.isEmpty()) {
+            connection.remark("Not all failed records are counted: " + problem);
+        }
         return counts;
     }
 

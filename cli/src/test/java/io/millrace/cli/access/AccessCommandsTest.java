@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.cli.CommandLineHarness;
 import io.millrace.cli.terminal.ExitCode;
+import io.millrace.cli.terminal.TerminalTraits;
 import io.millrace.client.ClientIdQuota;
 import io.millrace.client.IdentityDescription;
 import io.millrace.client.UserQuota;
@@ -38,6 +39,16 @@ class AccessCommandsTest {
     }
 
     @Test
+    void aKeyIsKeptUnlessThePersonAtTheTerminalAgrees() {
+        cli.traits = new TerminalTraits(true, false, false, false, 80);
+
+        assertThat(cli.run("access-key", "delete", "MRAK1")).isEqualTo(ExitCode.REFUSED);
+
+        assertThat(cli.err).contains("lock everybody out", "nothing was deleted");
+        assertThat(cli.cluster.calls).doesNotContain("delete access key MRAK1");
+    }
+
+    @Test
     void makesUsersAndGivesAndTakesPolicies() {
         assertThat(cli.run("user", "create", "billing", "--policy", "Consumer,ReadOnly"))
                 .isZero();
@@ -49,6 +60,7 @@ class AccessCommandsTest {
         assertThat(cli.out).contains("user/billing").contains("Consumer, Producer");
         assertThat(cli.run("user", "join", "billing", "old")).isZero();
         assertThat(cli.run("user", "join", "billing", "new")).isZero();
+        assertThat(cli.run("user", "join", "billing", "group/new")).isZero();
         assertThat(cli.run("user", "leave", "billing", "old")).isZero();
         assertThat(cli.run("user", "leave", "billing", "old")).isEqualTo(ExitCode.REFUSED);
         assertThat(cli.cluster.access.identities())

@@ -18,10 +18,13 @@ import io.millrace.client.SearchDestination;
 import io.millrace.client.SearchDestination.Rotation;
 import io.millrace.client.SplunkDestination;
 import io.millrace.client.StartPosition;
+import io.millrace.common.error.ErrorCode;
+import io.millrace.common.error.MillraceException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -174,6 +177,28 @@ class DeliveryCommandsTest {
         assertThat(cli.out).contains("4 records from 2 objects were delivered, and 2 remain: not JSON");
         assertThat(cli.run("delivery", "list")).isZero();
         assertThat(cli.out).containsPattern("ACTIVE +2");
+    }
+
+    @Test
+    void slowBucketsDoNotHoldUpTheList() {
+        for (String name : List.of("a1", "a2", "b1", "c1", "d1")) {
+            assertThat(cli.run("delivery", "create", name, "--stream", "clicks", "--bucket", name.substring(0, 1)))
+                    .isZero();
+        }
+        List<String> counted = new ArrayList<>();
+        cli.cluster.deliveries.beforeCount = name -> {
+            counted.add(name);
+            if (!name.equals("b1")) {
+                cli.skipped = Duration.ofSeconds(name.equals("a1") ? 5 : 10);
+                throw new MillraceException(ErrorCode.UNAVAILABLE, "The bucket is down.");
+            }
+        };
+
+        assertThat(cli.run("delivery", "list")).isZero();
+
+        assertThat(counted).containsExactly("a1", "b1", "c1");
+        assertThat(cli.out).containsPattern("b1 .* 0").containsPattern("d1 .* \\?");
+        assertThat(cli.err).contains("Not all failed records are counted");
     }
 
     @Test
