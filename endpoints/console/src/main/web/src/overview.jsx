@@ -133,9 +133,9 @@ function Unseen({ data: { may, unmeasured, uncounted, isOld } }) {
   return (
     <>
       {parts.length > 0 && <NotAllowed to={`see ${listed(parts)}`}>This page leaves out their figures and problems.</NotAllowed>}
-      {uncounted > 0 && !isOld && (
+      {uncounted > 0 && (
         <p class="notice soft">
-          The number of failed records is unknown for <a href="/deliveries">{plural(uncounted, 'delivery', 'deliveries')}</a>.
+          The number of failed records is {isOld ? 'not yet known' : 'unknown'} for <a href="/deliveries">{plural(uncounted, 'delivery', 'deliveries')}</a>.
         </p>
       )}
     </>

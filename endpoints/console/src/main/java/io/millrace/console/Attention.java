@@ -12,6 +12,7 @@ import io.millrace.proto.api.v1.HotKey;
 import io.millrace.proto.api.v1.ShardLoad;
 import io.millrace.proto.api.v1.StreamMode;
 import io.millrace.proto.api.v1.StreamSummary;
+import io.millrace.proto.api.v1.TableReport;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds the problems that the overview shows, each with a command that fixes or explains it. Pure. */
 final class Attention {
@@ -167,6 +169,18 @@ final class Attention {
                                 + " in its error output.",
                         "/deliveries/" + delivery.getName(),
                         "delivery retry-errors " + delivery.getName()));
+    }
+
+    static List<Finding> ofTable(Delivery delivery) {
+        TableReport table = delivery.getTableReport();
+        String failure = table.getCompactionFailure();
+        return Stream.of(table.getWarning(), failure.isEmpty() ? "" : "its files cannot be merged: " + failure)
+                .filter(text -> !text.isEmpty())
+                .map(text -> new Finding(
+                        "The table of delivery " + delivery.getName() + ": " + text,
+                        "/deliveries/" + delivery.getName(),
+                        "delivery describe " + delivery.getName()))
+                .toList();
     }
 
     static Optional<Finding> ofFunction(FunctionInfo function) {

@@ -29,7 +29,13 @@ final class ErrorCounts {
     private static final int MAX_DELIVERIES = 10_000;
 
     /** @param isLowerBound whether there may be more records */
-    record Count(long records, boolean isLowerBound) {}
+    record Count(long records, boolean isLowerBound) {
+
+        /** Returns whether it tells if any record has failed. */
+        boolean isConclusive() {
+            return records > 0 || !isLowerBound;
+        }
+    }
 
     private record Known(Optional<Count> count, long countedNanos, long restNanos) {}
 

@@ -62,8 +62,9 @@ final class OverviewPage {
             Attention.ofDelivery(delivery).ifPresent(findings::add);
             Optional<ErrorCounts.Count> failed = visible.failedRecords(delivery);
             failed.flatMap(count -> Attention.ofErrors(delivery, count)).ifPresent(findings::add);
-            uncounted += failed.isEmpty() ? 1 : 0;
+            uncounted += failed.filter(ErrorCounts.Count::isConclusive).isEmpty() ? 1 : 0;
         }
+        visible.tables().forEach(table -> findings.addAll(Attention.ofTable(table)));
         visible.functions().forEach(function -> Attention.ofFunction(function).ifPresent(findings::add));
 
         ObjectNode json = Json.object();

@@ -9,6 +9,7 @@ import io.millrace.proto.api.v1.ClusterStatusResponse;
 import io.millrace.proto.api.v1.Delivery;
 import io.millrace.proto.api.v1.DeliveryErrorServiceGrpc;
 import io.millrace.proto.api.v1.DeliveryServiceGrpc;
+import io.millrace.proto.api.v1.DescribeDeliveryRequest;
 import io.millrace.proto.api.v1.DescribeStreamLoadRequest;
 import io.millrace.proto.api.v1.DescribeStreamLoadResponse;
 import io.millrace.proto.api.v1.FunctionInfo;
@@ -218,6 +219,29 @@ final class Visible {
                 .map(it -> it.toBuilder()
                         .setSpec(EndpointUrls.hidden(it.getSpec()))
                         .build())
+                .toList();
+    }
+
+    /** Returns the names and reports of the deliveries to Iceberg tables, which only their descriptions have. */
+    List<Delivery> tables() {
+        var method = DeliveryServiceGrpc.getDescribeDeliveryMethod();
+        List<DescribeDeliveryRequest> requests = deliveries().stream()
+                .filter(it -> it.getSpec().getHttp().hasIceberg())
+                .map(it -> DescribeDeliveryRequest.newBuilder()
+                        .setName(it.getName())
+                        .build())
+                .filter(request -> viewer.may(method, request))
+                .toList();
+        return server
+                .tryAll(
+                        method,
+                        requests,
+                        it -> Delivery.newBuilder()
+                                .setName(it.getName())
+                                .setTableReport(it.getTableReport())
+                                .build())
+                .stream()
+                .flatMap(Optional::stream)
                 .toList();
     }
 

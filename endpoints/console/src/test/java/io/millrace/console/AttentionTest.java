@@ -71,6 +71,18 @@ class AttentionTest {
     }
 
     @Test
+    void aTableWithAWarningOrUnmergedFilesNeedsAttention() {
+        Delivery.Builder delivery = Delivery.newBuilder().setName("lake");
+        assertThat(Attention.ofTable(delivery.build())).isEmpty();
+
+        delivery.getTableReportBuilder().setWarning("it is slow").setCompactionFailure("no room");
+
+        assertThat(Attention.ofTable(delivery.build()))
+                .extracting(Finding::page)
+                .containsExactly("/deliveries/lake", "/deliveries/lake");
+    }
+
+    @Test
     void aDeliveryThatNoServerRunsNeedsAttention() {
         Delivery delivery = Delivery.newBuilder()
                 .setName("lake")

@@ -50,6 +50,12 @@ class ErrorCountsTest {
     }
 
     @Test
+    void noRecordInAPartOfTheOutputProvesNothing() {
+        assertThat(new Count(0, true).isConclusive()).isFalse();
+        assertThat(List.of(new Count(0, false), new Count(1, true))).allMatch(Count::isConclusive);
+    }
+
+    @Test
     void aBucketThatCannotBeReadHasNoCount() {
         assertThat(counts.of(LAKE)).isEmpty();
         respond(0);
